@@ -7,11 +7,11 @@ struct BackupConfigurationTests {
 
     init() throws { scratch = try Scratch() }
 
-    private func complaint(about backup: String) throws -> String {
+    private func problem(about backup: String) throws -> String {
         let fence = "{kind: nftables, ports: [5432], fence_timeout: 2s}"
         let text = Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence)
         try scratch.write("agent.yaml", "\(text)\nbackups:\n  main: \(backup)\n")
-        let agent = World.binary("holdfast-agent")
+        let agent = Testbed.binary("holdfast-agent")
         let file = scratch.file("agent.yaml")
         return try TestSupport.Program(agent, "backup", "test", "main", "--config", file).output
     }
@@ -30,9 +30,9 @@ struct BackupConfigurationTests {
             ("{rds: {instance: acme, region: x}, log: wal}", "backups.main: names, log and restore are for files"),
         ]
     )
-    func invalidConfigurationIsRefusedInOneLine(backup: String, words: String) throws {
-        let output = try complaint(about: backup)
-        #expect(output.contains(words), "\(output)")
+    func invalidConfigurationIsRefusedInOneLine(backup: String, message: String) throws {
+        let output = try problem(about: backup)
+        #expect(output.contains(message), "\(output)")
         #expect(output.split(separator: "\n").count == 1)
     }
 }

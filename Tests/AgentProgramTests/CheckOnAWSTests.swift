@@ -25,20 +25,20 @@ struct CheckOnAWSTests {
             """
         let lines = try lines(about: section)
         #expect(lines.contains { $0.hasPrefix("ok ") && $0.hasSuffix("parameters.good") }, "\(lines)")
-        for (name, words) in [
+        for (name, message) in [
             ("missing", "there is no parameter /check/dbhost in us-east-1: create it once"),
             ("unasked", "/check/db-host cannot be read: the credentials are refused"),
         ] {
             let line = lines.first { $0.contains("parameters.\(name): ") }
-            #expect(line?.hasPrefix("error ") == true && line?.contains(words) == true, "\(lines)")
+            #expect(line?.hasPrefix("error ") == true && line?.contains(message) == true, "\(lines)")
         }
     }
 
     @Test func aTestOfBackupsNeedsItsLogin() throws {
         let rds = "{rds: {instance: printapp-db, \(agent.access), dsn_file: none.dsn}}"
         let lines = try lines(about: "backups:\n  main: \(rds)")
-        let complaint = lines.first { $0.contains("backups.main.rds.dsn_file: ") }
-        #expect(complaint?.hasPrefix("error ") == true, "\(lines)")
-        #expect(complaint?.hasSuffix("none.dsn cannot be read: No such file or directory") == true, "\(lines)")
+        let problem = lines.first { $0.contains("backups.main.rds.dsn_file: ") }
+        #expect(problem?.hasPrefix("error ") == true, "\(lines)")
+        #expect(problem?.hasSuffix("none.dsn cannot be read: No such file or directory") == true, "\(lines)")
     }
 }

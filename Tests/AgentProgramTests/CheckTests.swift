@@ -5,41 +5,41 @@ import Testing
 /// `--check` of both programs: says what is wrong, and changes nothing.
 @Suite(.timeLimit(.minutes(10))) struct CheckTests {
     private func check(_ program: String, _ file: String) throws -> (status: Int32, lines: [String]) {
-        let run = try TestSupport.Program(World.binary(program), "--check", "--config", file)
+        let run = try TestSupport.Program(Testbed.binary(program), "--check", "--config", file)
         return (run.status, run.output.split(separator: "\n").map(String.init))
     }
 
     @Test func runningProgramsAreFoundAndNotDisturbed() async throws {
-        try await World.with { world in
-            _ = try await world.startController(leaseOf: 30)
-            try await world.startWriter()
-            let supervisor = try world.startSupervisor(fence: Files.doorFence(in: world.scratch))
+        try await Testbed.with { testbed in
+            _ = try await testbed.startController(leaseOf: 30)
+            try await testbed.startWriter()
+            let supervisor = try testbed.startSupervisor(fence: Files.writeGateFence(in: testbed.scratch))
             try #require(
-                await eventually { world.isWritten && supervisor.logged.contains("fence lifted") },
+                await eventually { testbed.isWritten && supervisor.logged.contains("fence lifted") },
                 "\(supervisor.logged)"
             )
-            let (logged, closings) = (supervisor.logged, world.closings)
+            let (logged, closings) = (supervisor.logged, testbed.closings)
 
-            let agent = try check("holdfast-agent", world.scratch.file("agent.yaml"))
+            let agent = try check("holdfast-agent", testbed.scratch.file("agent.yaml"))
             #expect(agent.status == 0, "\(agent.lines)")
             #expect(agent.lines.count { $0.hasPrefix("ok ") && $0.hasSuffix("a running agent has it") } == 3)
             #expect(
                 agent.lines.contains { $0.contains("is c1 and lets this agent in; the clocks agree") },
                 "\(agent.lines)"
             )
-            let controller = try check("holdfast-controller", world.scratch.file("controller.yaml"))
+            let controller = try check("holdfast-controller", testbed.scratch.file("controller.yaml"))
             #expect(controller.status == 0, "\(controller.lines)")
             #expect(controller.lines.count { $0.hasSuffix("a running controller has it") } == 2, "\(controller.lines)")
 
             #expect(supervisor.logged == logged, "the agent has noticed it")
-            #expect(world.isWritten && world.closings == closings)
+            #expect(testbed.isWritten && testbed.closings == closings)
         }
     }
 
     @Test func theShortestFileIsCompletedByTheCertificate() async throws {
-        try await World.with { world in
-            await world.issueCertificates()
-            let pki = world.scratch.file("pki")
+        try await Testbed.with { testbed in
+            await testbed.issueCertificates()
+            let pki = testbed.scratch.file("pki")
             for (from, to) in [
                 ("issued/agent-us-east-1-east-1.crt", "agent.crt"), ("issued/agent-us-east-1-east-1.key", "agent.key"),
             ] {
@@ -65,27 +65,27 @@ import Testing
         ("secret_file: good, key: site.key", "key: name its certificate too, as links.certificate"),
         ("secret_file: good, listen: '0.0.0.0:7421'", "listen: 0.0.0.0:7421 can be read by others"),
     ])
-    func whatIsWrongWithLinksHasItsPlaceAndItsFix(keys: String, complaint: String) async throws {
-        try await World.with { world in
-            await world.issueCertificates()
-            let scratch = world.scratch
+    func whatIsWrongWithLinksHasItsPlaceAndItsFix(keys: String, problem: String) async throws {
+        try await Testbed.with { testbed in
+            await testbed.issueCertificates()
+            let scratch = testbed.scratch
             try scratch.write("good", String(repeating: "x", count: 64))
             let text = Files.controller(in: scratch, port: freePort())
             let links = "links: {url: 'https://holdfast.example.com', \(keys)}"
             try scratch.write("controller.yaml", "\(text)\n\(links)\n")
             let found = try check("holdfast-controller", scratch.file("controller.yaml"))
             let line = text.split(separator: "\n").count + 1
-            let expected = "controller.yaml:\(line): links.\(complaint)".replacing("FOLDER", with: scratch.file(""))
+            let expected = "controller.yaml:\(line): links.\(problem)".replacing("FOLDER", with: scratch.file(""))
                 .replacing("//", with: "/")
             #expect(found.status == 1 && found.lines.contains { $0.contains(expected) }, "\(expected): \(found)")
         }
     }
 
     @Test(arguments: [("holdfast.example.com", false), ("localhost", true)])
-    func aCertificateForAnotherHostIsToldBeforeBrowsersRefuseIt(host: String, isRight: Bool) async throws {
-        try await World.with { world in
-            await world.issueCertificates()
-            let scratch = world.scratch
+    func aCertificateForAnotherHostIsReportedBeforeBrowsersRefuseIt(host: String, isRight: Bool) async throws {
+        try await Testbed.with { testbed in
+            await testbed.issueCertificates()
+            let scratch = testbed.scratch
             try scratch.write("good", String(repeating: "x", count: 64))
             let names = ["-subj", "/CN=site", "-addext", "subjectAltName=DNS:localhost"]
             let files = ["-keyout", scratch.file("site.key"), "-out", scratch.file("site.crt")]
@@ -101,9 +101,9 @@ import Testing
     }
 
     @Test func eachMistakeIsALineWithItsPlace() async throws {
-        try await World.with { world in
-            await world.issueCertificates()
-            let scratch = world.scratch
+        try await Testbed.with { testbed in
+            await testbed.issueCertificates()
+            let scratch = testbed.scratch
             let fence =
                 "{kind: command, close: [/nowhere/off], open: [\"true\"], hard_stop: {reboot: true}, fence_timeout: 7s}"
             let text = Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence)
@@ -129,7 +129,7 @@ import Testing
             let found = try check("holdfast-agent", scratch.file("agent.yaml"))
             #expect(found.status == 1)
             let line = text.split(separator: "\n").count
-            for words in [
+            for message in [
                 "agent.yaml:\(line): fences.printapp: there is no program /nowhere/off",
                 "agent.yaml:\(line + 2): hooks.deploy: \(scratch.file("script")) is not executable: chmod +x",
                 "agent.yaml:\(line + 3): hooks.other: there is no user none-such",
@@ -139,8 +139,8 @@ import Testing
                 "none.dsn cannot be read: No such file",
             ] {
                 #expect(
-                    found.lines.contains { $0.hasPrefix("error ") && $0.contains(words) },
-                    "\(words): \(found.lines)"
+                    found.lines.contains { $0.hasPrefix("error ") && $0.contains(message) },
+                    "\(message): \(found.lines)"
                 )
             }
             #expect(!found.lines.contains { $0.hasPrefix("error ") && $0.contains("hooks.right") }, "\(found.lines)")

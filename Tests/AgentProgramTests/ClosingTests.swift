@@ -12,7 +12,7 @@ struct ClosingTests {
             """
         let file = Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence)
         try scratch.write("agent.yaml", "\(file)\n  broken: {kind: command, fence_timeout: 7s}\n")
-        let agent = World.binary("holdfast-agent")
+        let agent = Testbed.binary("holdfast-agent")
         let path = scratch.file("agent.yaml")
         let program = try TestSupport.Program(agent, "guard", "--config", path, "--fence-expired", "--at-once")
         #expect(FileManager.default.fileExists(atPath: mark), "\(program.output)")
@@ -21,15 +21,15 @@ struct ClosingTests {
 
     /// It would begin with the hard stop, and with a restart of the host again after each one.
     @Test func anAgentWhoseClosingCommandIsMissingDoesNotStart() async throws {
-        try await World.with { world in
-            await world.issueCertificates()
-            let scratch = world.scratch
+        try await Testbed.with { testbed in
+            await testbed.issueCertificates()
+            let scratch = testbed.scratch
             let fence = """
                 {kind: command, close: [/nowhere/off], open: ["true"], hard_stop: {command: [touch, \(scratch.file("stopped"))]},
                 fence_timeout: 7s}
                 """
             try scratch.write("agent.yaml", Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence))
-            let agent = World.binary("holdfast-agent")
+            let agent = Testbed.binary("holdfast-agent")
             let program = try TestSupport.Program("timeout", "30", agent, "--config", scratch.file("agent.yaml"))
             #expect(program.status != 0 && !scratch.exists("stopped"))
             #expect(
@@ -45,7 +45,7 @@ struct ClosingTests {
         let fence = Files.idleFence.replacing("close: [\"true\"]", with: "close: [touch, \(mark)]")
         let file = Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence)
         try scratch.write("agent.yaml", "\(file)\nhooks: {deploy: {timeout: soon}}\n")
-        let agent = World.binary("holdfast-agent")
+        let agent = Testbed.binary("holdfast-agent")
         let program = try TestSupport.Program(
             agent,
             "--config",

@@ -192,7 +192,7 @@ struct ContentRestoreTests {
         _ = try agent.run(services, restore + ["--dry-run"])
         let begun = try agent.aws.requests(of: name)
         let process = Process()
-        process.executableURL = URL(fileURLWithPath: World.binary("holdfast-agent"))
+        process.executableURL = URL(fileURLWithPath: Testbed.binary("holdfast-agent"))
         process.arguments = restore + ["--since", "2h", "--config", agent.scratch.file("agent.yaml")]
         process.standardOutput = FileHandle.nullDevice
         try process.run()

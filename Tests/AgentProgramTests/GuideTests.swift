@@ -6,7 +6,7 @@ struct GuideTests {
     @Test func everyCommandLineOfTheAgentParses() throws {
         let commands = try Guide().commands(of: "holdfast-agent")
         #expect(commands.count > 5)
-        let program = World.binary("holdfast-agent")
+        let program = Testbed.binary("holdfast-agent")
         for command in commands {
             // The last of two counts.
             let arguments = command + ["--config", "/nonexistent"]

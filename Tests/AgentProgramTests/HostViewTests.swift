@@ -17,7 +17,8 @@ struct HostViewTests {
                 hard_stop: {kill_pid_file: \(scratch.file("shared/app.pid"))}, fence_timeout: 7s}
             """
         try scratch.write("agent.yaml", Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence))
-        let agent = "\(World.binary("holdfast-agent")) --config \(scratch.file("agent.yaml")) --fence-expired --at-once"
+        let agent =
+            "\(Testbed.binary("holdfast-agent")) --config \(scratch.file("agent.yaml")) --fence-expired --at-once"
         let script = "set -e; cd \(scratch.path); mkdir -p shared; \(host); \(environment) \(agent); \(then)"
         return try TestSupport.Program("unshare", "--mount", "--propagation", "shared", "sh", "-c", script)
     }
@@ -68,7 +69,7 @@ struct HostViewTests {
         try scratch.write("env", "SECRET=x\nDB_HOST=db-1.acme.example\nLAST=1\n")
         let script = """
             set -e; cd \(scratch.path); touch seen; mount --bind env seen
-            \(World.binary("holdfast-agent")) parameter set host 10.2.0.5 --config agent.yaml; cat seen
+            \(Testbed.binary("holdfast-agent")) parameter set host 10.2.0.5 --config agent.yaml; cat seen
             """
         let run = try TestSupport.Program("unshare", "--mount", "--propagation", "private", "sh", "-c", script)
         #expect(run.output == "SECRET=x\nDB_HOST=10.2.0.5\nLAST=1\n")

@@ -77,9 +77,9 @@ import Testing
             ("{rds: {instance: a, region: x, backup_days: 40}}", "databases.main.rds.backup_days: write a number"),
             ("{}", "databases.main: write one of dsn_file or dsn_env"),
         ]
-        for (definition, words) in refusals {
+        for (definition, message) in refusals {
             let refusal = try agent.run("databases:\n  main: \(definition)", ["database", "promote", "main"])
-            #expect(refusal.status != 0 && refusal.output.contains(words), "\(refusal.output)")
+            #expect(refusal.status != 0 && refusal.output.contains(message), "\(refusal.output)")
             #expect(refusal.output.split(separator: "\n").count == 1, "\(refusal.output)")
         }
     }

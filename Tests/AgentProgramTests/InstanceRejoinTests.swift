@@ -164,7 +164,7 @@ struct InstanceRejoinTests {
     }
 
     /// It is known by day whether the step could work.
-    @Test func checkTellsOfBothInstances() throws {
+    @Test func checkReportsBothInstances() throws {
         let good = try agent.run(east, ["--check"]).output
         #expect(good.contains("databases.main: standalone instance, available"), "\(good)")
         #expect(good.contains("databases.main.rds.source: replica of arn:aws:rds:us-east-1:"), "\(good)")
@@ -177,9 +177,9 @@ struct InstanceRejoinTests {
 
     /// One that serves is left alone, whoever asks.
     @Test func anInstanceThatWasNotReplacedIsRefused() throws {
-        func expectRefusal(_ databases: String, _ words: String, step: String? = "rejoin") throws {
+        func expectRefusal(_ databases: String, _ message: String, step: String? = "rejoin") throws {
             let refusal = try agent.run(databases, rejoin, step: step)
-            #expect(refusal.status != 0 && refusal.output.contains(words), "\(refusal.output)")
+            #expect(refusal.status != 0 && refusal.output.contains(message), "\(refusal.output)")
         }
         try expectRefusal(east, "\(new) takes no writes, because it replicates from")
         try promote()
@@ -224,9 +224,9 @@ struct InstanceRejoinTests {
             (database("none", in: "us-east-1", source: source(new, in: "us-west-2")), "no instance none in us-east-1"),
         ]
         try promote()
-        for (databases, words) in mistakes {
+        for (databases, message) in mistakes {
             let refusal = try agent.run(databases, rejoin)
-            #expect(refusal.status != 0 && refusal.output.contains(words), "\(refusal.output)")
+            #expect(refusal.status != 0 && refusal.output.contains(message), "\(refusal.output)")
             #expect(refusal.output.split(separator: "\n").count == 1, "\(refusal.output)")
         }
     }

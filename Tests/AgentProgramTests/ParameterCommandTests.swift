@@ -44,7 +44,7 @@ struct ParameterCommandTests {
         try scratch.write("agent.yaml", "\(text)\nparameters:\n  database-host: \(definition)\n")
         let own = ["HOME": scratch.path, "AWS_ENDPOINT_URL_STS": aws.endpoint].merging(environment) { $1 }
         let variables = ["-u", "AWS_ACCESS_KEY_ID", "-u", "AWS_EC2_METADATA_DISABLED"] + own.map { "\($0)=\($1)" }
-        let program = [World.binary("holdfast-agent"), "parameter", "set", "database-host"]
+        let program = [Testbed.binary("holdfast-agent"), "parameter", "set", "database-host"]
         return try TestSupport.Program(
             ["env"] + variables + program + words + ["--config", scratch.file("agent.yaml")]
         )

@@ -74,12 +74,12 @@ struct ServiceCommandTests {
     }
 
     @Test(arguments: [("Failed", "cannot run", "3"), ("Inactive", "calls fail until", "2")])
-    func aVersionThatCannotRunIsNamed(state: String, words: String, live: String) throws {
+    func aVersionThatCannotRunIsNamed(state: String, message: String, live: String) throws {
         try makeFunction()
         try agent.aws.put(version: 2, of: name, into: state)
         let services = "services:\n  api: {lambda: {function: \(name), alias: live, \(agent.access)}}"
         let done = try agent.run(services, ["service", "rollback", "api"], step: "rollback")
-        #expect(done.output.contains(words), "\(done.output)")
+        #expect(done.output.contains(message), "\(done.output)")
         let alias = try agent.aws.call("lambda", "get_alias", #"{"FunctionName": "\#(name)", "Name": "live"}"#)
         #expect(alias.contains(#""FunctionVersion": "\#(live)""#), "\(alias)")
     }
@@ -137,13 +137,15 @@ struct ServiceCommandTests {
             "echo \"$@\"; case $3 in bad*) echo 'Unit bad.service not found.' >&2; exit 5;; esac"
         )
         let path = "\(systemctl.split(separator: "/").dropLast().map { "/\($0)" }.joined()):/usr/bin:/bin"
-        for (unit, status, words) in [("good.service", 0, "restart -- good.service"), ("bad.service", 1, "not found")] {
+        for (unit, status, message) in [
+            ("good.service", 0, "restart -- good.service"), ("bad.service", 1, "not found"),
+        ] {
             let done = try agent.run(
                 "services:\n  worker: {unit: \(unit)}",
                 ["service", "restart", "worker"],
                 ["PATH": path]
             )
-            #expect(done.status == status && done.output.contains(words), "\(done.output)")
+            #expect(done.status == status && done.output.contains(message), "\(done.output)")
         }
     }
 
@@ -161,9 +163,9 @@ struct ServiceCommandTests {
             ("{s3: {bucket: \(name), \(agent.access)}}", "restore", "there is no bucket \(name)"),
             ("{cloudfront: {distribution: E0, \(agent.access)}}", "invalidate", "there is no distribution E0"),
         ]
-        for (definition, action, words) in refusals {
+        for (definition, action, message) in refusals {
             let refusal = try agent.run("services:\n  x: \(definition)", ["service", action, "x"])
-            #expect(refusal.status != 0 && refusal.output.contains(words), "\(refusal.output)")
+            #expect(refusal.status != 0 && refusal.output.contains(message), "\(refusal.output)")
             #expect(refusal.output.split(separator: "\n").count == 1, "\(refusal.output)")
         }
     }

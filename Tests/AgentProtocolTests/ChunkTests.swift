@@ -36,7 +36,7 @@ struct ChunkTests {
     }
 
     @Test func theLimitHoldsForAllOpenBodiesTogether() throws {
-        var assembler = ChunkAssembler(longestBody: 10)
+        var assembler = ChunkAssembler(maxBodySize: 10)
         _ = try assembler.add(Chunk(request: 1, number: 1, isLast: false, text: "123456"))
         _ = try assembler.add(Chunk(request: 2, number: 1, isLast: false, text: "1234"))
         #expect(throws: Refusal.self) { try assembler.add(Chunk(request: 2, number: 2, isLast: true, text: "5")) }

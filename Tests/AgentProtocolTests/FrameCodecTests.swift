@@ -84,7 +84,7 @@ struct FrameCodecTests {
     }
 
     @Test func aLineBeyondTheLimitIsRefused() {
-        let padding = String(repeating: " ", count: ProtocolLimits.longestLine)
+        let padding = String(repeating: " ", count: ProtocolLimits.maxLineLength)
         let fault = #expect(throws: FrameFault.self) { try codec.decode(Array(("{}" + padding).utf8)) }
         #expect(fault == .lineTooLong)
     }

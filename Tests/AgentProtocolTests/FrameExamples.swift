@@ -144,7 +144,7 @@ enum FrameExamples {
         ]
     )
 
-    static let order = HookRequest(
+    static let hookRequest = HookRequest(
         key: key,
         purpose: .run,
         term: 11,
@@ -157,7 +157,7 @@ enum FrameExamples {
     )
 
     static let inspection: HookRequest = {
-        var inspection = order
+        var inspection = hookRequest
         inspection.purpose = .inspect
         return inspection
     }()
@@ -165,7 +165,7 @@ enum FrameExamples {
     static let controllerFrames: [ProtocolFrame] =
         [
             .ack(ack), .ack(ReportAck(process: 1, number: 1, reportEvery: .seconds(2), leases: [])),
-            .assignment(assignment), .hookOrder(order), .hookOrder(inspection), .hookStop(key),
+            .assignment(assignment), .hookOrder(hookRequest), .hookOrder(inspection), .hookStop(key),
         ].map(ProtocolFrame.controller)
         + Refusal.Code.allCases.map { .controller(.refusal(Refusal($0, "what to do about it"))) }
 

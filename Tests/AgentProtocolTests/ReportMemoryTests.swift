@@ -75,7 +75,7 @@ struct ReportMemoryTests {
         }
     }
 
-    @Test mutating func figuresForPeopleAreRenewedNowAndThen() throws {
+    @Test mutating func figuresForOperatorsAreRenewedNowAndThen() throws {
         var whole: [UInt64] = []
         for number in 1...200 as ClosedRange<UInt64> where try !isShort(report(number)) {
             whole.append(number)

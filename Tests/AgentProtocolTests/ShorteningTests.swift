@@ -55,9 +55,9 @@ struct ShorteningTests {
 
     @Test func frameThatCannotBeShortenedIsRefused() {
         let refusal = #expect(throws: Refusal.self) {
-            var order = FrameExamples.order
-            order.parameters = ["blob": String(repeating: "x", count: ProtocolLimits.guaranteedLine)]
-            _ = try codec.encode(.controller(.hookOrder(order)))
+            var request = FrameExamples.hookRequest
+            request.parameters = ["blob": String(repeating: "x", count: ProtocolLimits.guaranteedLine)]
+            _ = try codec.encode(.controller(.hookOrder(request)))
         }
         #expect(refusal?.code == .lineTooLong)
     }

@@ -11,7 +11,7 @@ import Testing
 
 /// A program at an API whose time stands still but for its pauses.
 private struct Caller {
-    let time = HastyTime()
+    let time = FastForwardTime()
     let token = Token()
     let api: API
 
@@ -37,7 +37,7 @@ private struct Caller {
 }
 
 /// Short pauses are over at once, and long waits never.
-private final class HastyTime: TimeSource {
+private final class FastForwardTime: TimeSource {
     private let time = ManualTime()
 
     var now: Moment { time.now }
@@ -115,7 +115,7 @@ struct APITests {
         ("/controllers/c1/replace", #"{"with":"c4","reason":"x"}"#, "controllers replace c1 c4 --reason x", 200),
         ("/incidents/INC-1/acknowledge", "", "incidents ack INC-1", 200),
     ])
-    func anOrderIsThatOfTheCommandLine(path: String, body: String, line: String, status: Int) async throws {
+    func aRequestIsThatOfTheCommandLine(path: String, body: String, line: String, status: Int) async throws {
         let (typedAt, postedAt) = (Day.controller(), Day.controller())
         let printed = try await Bench([typedAt]).runAsOperator(
             line.split(separator: " ").map(String.init) + ["--output", "json"]
@@ -210,7 +210,7 @@ struct APITests {
     }
 
     @Test func aYesDoesNotGoOutAfterItsCallerMayHaveBeenAnswered() async throws {
-        let clock = Mutex<HastyTime?>(nil)
+        let clock = Mutex<FastForwardTime?>(nil)
         let controller = FakeController { command in
             clock.withLock { $0?.advance(by: .seconds(20)) }
             return Day.answer(command)
@@ -218,7 +218,7 @@ struct APITests {
         let caller = try Caller(controller)
         clock.withLock { $0 = caller.time }
         let reply = await caller.ask("/questions/Q-7/answer", #"{"isApproved":true,"seenLoss":"41s"}"#)
-        #expect(reply.status == 503 && controller.orders.isEmpty)
+        #expect(reply.status == 503 && controller.commands.isEmpty)
     }
 
     @Test(arguments: [("41s", 200), ("10s", 409)])
@@ -228,10 +228,10 @@ struct APITests {
             "/questions/Q-7/answer",
             #"{"isApproved":true,"seenLoss":"\#(seen)"}"#
         )
-        #expect(reply.status == status && controller.orders.count == (status == 200 ? 1 : 0))
+        #expect(reply.status == status && controller.commands.count == (status == 200 ? 1 : 0))
     }
 
-    @Test func anOrderIsRepeatedWithItsKeyUntilALeaderAnswers() async throws {
+    @Test func aRequestIsRepeatedWithItsKeyUntilALeaderAnswers() async throws {
         let tries = Mutex(0)
         let controller = FakeController { command throws(PortError) in
             switch tries.withLock({
@@ -280,7 +280,7 @@ struct APITests {
         withExtendedLifetime(open) {}
     }
 
-    @Test func aReaderBeyondTheEndOfTheJournalIsTold() async throws {
+    @Test func aReaderBeyondTheEndOfTheJournalGetsAnError() async throws {
         let reply = try await Caller(Day.controller()).ask("/events", headers: ["last-event-id": "999999"])
         #expect(reply.status == 404 && reply.body.contains("the journal ends at"))
     }

@@ -27,7 +27,7 @@ struct ConnectionTests {
         #expect(slow.asked == [.status])
     }
 
-    @Test func anOrderGoesOnToTheLeader() async throws {
+    @Test func aRequestGoesOnToTheLeader() async throws {
         let follower = FakeController("a:7420") { _ in OperatorAnswer(.noQuorumOrLeader, "a does not lead; ask b") }
         let leader = FakeController("b:7420") { _ in OperatorAnswer(.done, "everything is frozen") }
         let run = try await (try Bench([follower, leader])).runAsOperator(["freeze", "--reason", "storm"])
@@ -57,7 +57,7 @@ struct ConnectionTests {
     }
 
     /// The first controller may have executed it, so it must not be sent again.
-    @Test func anOrderOfUnknownOutcomeIsNotRepeatedElsewhere() async throws {
+    @Test func aRequestOfUnknownOutcomeIsNotRepeatedElsewhere() async throws {
         let first = FakeController("a:7420") { _ throws(PortError) in throw PortError(.outcomeUnknown, "no answer came")
         }
         let second = FakeController("b:7420") { _ in OperatorAnswer(.done, "") }
@@ -143,9 +143,9 @@ struct ConnectionTests {
         let (first, last) = (silent("a:7420"), silent("b:7420"))
         let bench = try Bench([first, last])
         #expect(try await bench.runAsOperator(["status"]).code == 4)
-        #expect(first.patience == [.seconds(8)] && last.patience == [.seconds(60)])
+        #expect(first.timeLimit == [.seconds(8)] && last.timeLimit == [.seconds(60)])
         #expect(try await bench.runAsOperator(["freeze", "--reason", "storm"]).code == 1)
-        #expect(first.patience.last == .seconds(60), "an order is not repeated elsewhere, so it waits")
+        #expect(first.timeLimit.last == .seconds(60), "an order is not repeated elsewhere, so it waits")
     }
 
     @Test(arguments: [

@@ -7,16 +7,16 @@ import Testing
 
 /// A button does what stands beside it: once, and at the cost that was read.
 struct ConsoleActionTests {
-    private let night = Night()
+    private let pending = PendingApproval()
     private static let yes = OperatorCommand.answer("Q-7", isApproved: true, reason: "pressed in the console")
 
     @Test func aFormThatIsSentAgainAndAgainIsCarriedOutOnce() async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         let form = try await visit.form("approve Q-7")
         async let (first, second) = (visit.press(form), visit.press(form))
         for page in await [first, second, visit.press(form)] { #expect(page.body.contains("it is in the journal")) }
-        #expect(controller.orders == [Self.yes])
+        #expect(controller.commands == [Self.yes])
     }
 
     @Test(arguments: [
@@ -25,30 +25,30 @@ struct ConsoleActionTests {
         (.seconds(3), nil),
     ])
     func aYesCountsOnlyForTheLossThatWasRead(loss: Duration?, objection: String?) async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         let form = try await visit.form("approve Q-7")
-        night.status.withLock { $0 = Night.asking(loss: loss) }
+        pending.status.withLock { $0 = PendingApproval.asking(loss: loss) }
         let page = await visit.press(form)
         #expect(
             page.status == (objection == nil ? 200 : 409) && page.body.contains(objection ?? "Done"),
             "\(page.body)"
         )
-        #expect(controller.orders == (objection == nil ? [Self.yes] : []))
+        #expect(controller.commands == (objection == nil ? [Self.yes] : []))
     }
 
     @Test func aChoiceThatIsOverIsNotSent() async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         let form = try await visit.form("approve Q-7")
-        night.status.withLock { $0 = Samples.briefed([Samples.well]) }
-        #expect(await visit.press(form).status == 409 && controller.orders.isEmpty)
+        pending.status.withLock { $0 = Samples.briefed([Samples.well]) }
+        #expect(await visit.press(form).status == 409 && controller.commands.isEmpty)
     }
 
     @Test func aYesIsNotSentWhileItsCostCannotBeAskedFor() async throws {
-        let visit = try await Visit(night.controller())
+        let visit = try await Visit(pending.controller())
         let form = try await visit.form("approve Q-7")
-        night.status.withLock { $0 = nil }
+        pending.status.withLock { $0 = nil }
         let page = await visit.press(form)
         #expect(page.status == 409 && page.body.contains("cannot estimate its cost right now"))
     }
@@ -58,8 +58,8 @@ struct ConsoleActionTests {
         status.freeze = FreezeView(by: "bob", reason: "audit", until: nil)
         status.applications[1].application = "blog"
         status.applications[1].briefing?.choices[1].loss = .seconds(90)
-        night.status.withLock { [status] in $0 = status }
-        let visit = try await Visit(night.controller())
+        pending.status.withLock { [status] in $0 = status }
+        let visit = try await Visit(pending.controller())
         let page = await visit.get("confirm?order=unfreeze").body
         #expect(page.contains("bob has frozen all 2 applications") && page.contains("each of them automatically again"))
         #expect(page.matches(of: /(\w+): go on in/).map(\.1) == ["blog", "printapp"])
@@ -68,7 +68,7 @@ struct ConsoleActionTests {
 
     @Test(arguments: ["the power comes back", "--dry-run", "-", "it's 50% & +1\nZoë"])
     func aReasonReachesTheJournalAsItWasWritten(reason: String) async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         var form = try await visit.form("reject Q-7", on: "confirm?order=reject+Q-7")
         form["written"] = reason
@@ -77,59 +77,59 @@ struct ConsoleActionTests {
         note["written"] = reason
         _ = await visit.press(note)
         #expect(
-            controller.orders == [
+            controller.commands == [
                 .answer("Q-7", isApproved: false, reason: reason), .note(Samples.incident.id, text: reason),
             ]
         )
     }
 
     @Test(arguments: ["backup /tmp/x", "init", "console", "plan apply x.yaml", "--help", "nonsense", ""])
-    func whatIsNoOrderToTheControllersIsNotRun(command: String) async throws {
-        let controller = night.controller()
+    func whatIsNoCommandForTheControllersIsNotRun(command: String) async throws {
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         var form = try await visit.form("approve Q-7")
         form["order"] = command
-        #expect(await visit.press(form).status == 400 && controller.orders.isEmpty)
+        #expect(await visit.press(form).status == 400 && controller.commands.isEmpty)
     }
 
     @Test func aMoveGoesWhereItsDryRunHasSaid() async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         var form = try await visit.form("failover printapp --to us-west-2", on: "confirm?order=failover+printapp")
-        #expect(controller.orders.isEmpty)
+        #expect(controller.commands.isEmpty)
         form["written"] = "it burns"
         _ = await visit.press(form)
-        let order = MoveRequest(kind: .failover, application: "printapp", target: "us-west-2", reason: "it burns")
-        #expect(controller.orders == [.move(order)])
+        let request = MoveRequest(kind: .failover, application: "printapp", target: "us-west-2", reason: "it burns")
+        #expect(controller.commands == [.move(request)])
     }
 
     @Test(arguments: [(60, false, "has become 1m"), (2, true, "has moved since")])
     func aMoveThatIsNoLongerThatOfItsDryRunIsNotSent(loss: Int, hasMoved: Bool, objection: String) async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         var form = try await visit.form("failover printapp --to us-west-2", on: "confirm?order=failover+printapp")
         form["written"] = "it burns"
-        night.move.withLock {
+        pending.move.withLock {
             $0.loss?.loss = .seconds(loss)
             if hasMoved { $0.epoch = $0.epoch.next }
         }
         let page = await visit.press(form)
-        #expect(page.status == 409 && page.body.contains(objection) && controller.orders.isEmpty)
+        #expect(page.status == 409 && page.body.contains(objection) && controller.commands.isEmpty)
         #expect(page.body.contains("written=it%20burns"))
     }
 
     @Test func aDryRunHasTheWarningsOfTheControllers() async throws {
-        let page = try await Visit(night.controller()).get("confirm?order=failover+printapp").body
+        let page = try await Visit(pending.controller()).get("confirm?order=failover+printapp").body
         #expect(page.contains("it is allowed, with warnings") && page.contains("no hook deploy"))
     }
 
     @Test func aDeniedMoveOffersWhatItsDenialsNameWhereThatWouldLetItGo() async throws {
-        let visit = try await Visit(night.controller())
-        night.move.withLock { $0.denials = [Denial(.dataLoss, "the loss is unknown", override: .unknownLoss)] }
+        let visit = try await Visit(pending.controller())
+        pending.move.withLock { $0.denials = [Denial(.dataLoss, "the loss is unknown", override: .unknownLoss)] }
         let page = await visit.get("confirm?order=failover+printapp").body
         #expect(page.contains("<button disabled>") && page.contains("accepting that any number of writes may be lost"))
         #expect(page.contains("order=failover%20printapp%20--override%20unknown-loss&"), "\(page)")
-        night.move.withLock { $0.denials.append(Denial(.targetHealth, "it is down")) }
+        pending.move.withLock { $0.denials.append(Denial(.targetHealth, "it is down")) }
         #expect(await !visit.get("confirm?order=failover+printapp").body.contains("order=failover"))
     }
 }

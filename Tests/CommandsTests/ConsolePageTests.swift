@@ -11,16 +11,16 @@ import Testing
 
 /// What the pages say, and how honest they are about their age.
 struct ConsolePageTests {
-    private let night = Night()
+    private let pending = PendingApproval()
 
     private static var withoutQuorum: StatusView {
-        var status = Night.asking(loss: nil)
+        var status = PendingApproval.asking(loss: nil)
         status.undecided = UndecidedView(since: status.at + .seconds(-5), reason: "etcd has no leader")
         return status
     }
 
     @Test func allPagesShareOneQuestionASecond() async throws {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         for _ in 1...5 {
             for _ in 1...7 { _ = await visit.get() }
@@ -29,10 +29,10 @@ struct ConsolePageTests {
         #expect(controller.asked.count == 5)
     }
 
-    @Test func whenNoControllerAnswersThePageSaysItsAgeAndTakesNoOrder() async throws {
-        let visit = try await Visit(night.controller())
+    @Test func whenNoControllerAnswersThePageSaysItsAgeAndTakesNoRequest() async throws {
+        let visit = try await Visit(pending.controller())
         _ = await visit.get()
-        night.status.withLock { $0 = nil }
+        pending.status.withLock { $0 = nil }
         visit.time.advance(by: .seconds(5))
         #expect(await !visit.get().body.contains(#"id="stale""#))
         visit.time.advance(by: .seconds(19))
@@ -60,14 +60,14 @@ struct ConsolePageTests {
     @Test func afterAPauseThePageWaitsForNewsInsteadOfBeginningWithAnAlarm() async throws {
         let (visit, _) = try await visitOfSlowController()
         visit.time.advance(by: .seconds(3600))
-        night.status.withLock { $0 = Samples.briefed([Samples.well]) }
+        pending.status.withLock { $0 = Samples.briefed([Samples.well]) }
         let page = await visit.get().body
         #expect(page.contains("all is well") && !page.contains("No controller has answered"))
     }
 
     /// After its first page; each answer takes a second.
     private func visitOfSlowController() async throws -> (Visit, FakeController) {
-        let controller = night.controller()
+        let controller = pending.controller()
         let visit = try await Visit(controller)
         controller.delay.withLock { [time = visit.time] in $0 = { time.advance(by: .seconds(1)) } }
         _ = await visit.get()
@@ -75,10 +75,10 @@ struct ConsolePageTests {
     }
 
     @Test func aControllerThatIsCutOffIsNotBelievedOverTheOthers() async throws {
-        let other = Night()
-        night.status.withLock { $0 = Self.withoutQuorum }
+        let other = PendingApproval()
+        pending.status.withLock { $0 = Self.withoutQuorum }
         other.status.withLock { $0 = Samples.briefed([Samples.well]) }
-        let visit = try await Visit(night.controller(), other.controller("b:7420"))
+        let visit = try await Visit(pending.controller(), other.controller("b:7420"))
         let page = await visit.get().body
         #expect(page.contains("all is well") && !page.contains(#"id="alone""#), "\(page)")
     }
@@ -90,30 +90,30 @@ struct ConsolePageTests {
     func aMoveThatLosesNothingIsOfferedWhileItMayWork(verdict: Verdict, service: Briefing.Service, kinds: [String])
         async throws
     {
-        night.status.withLock { status in
+        pending.status.withLock { status in
             guard var application = status?.applications[0] else { return }
             application.activeRegion = application.regions[0].region
             application.regions[0].verdict = verdict
             application.briefing?.service = service
             status?.applications = [application]
         }
-        let page = try await Visit(night.controller()).get().body
+        let page = try await Visit(pending.controller()).get().body
         #expect(page.matches(of: /order=(\w+)%20printapp%20--to/).map { String($0.1) } == kinds)
     }
 
     @Test func aQuestionWithoutItsCostIsNoSinglePress() async throws {
         let second = QuestionView(id: "Q-8", application: "printapp", text: "Promote it?", askedAt: Samples.now)
-        night.status.withLock { $0?.questions.append(second) }
-        let visit = try await Visit(night.controller())
+        pending.status.withLock { $0?.questions.append(second) }
+        let visit = try await Visit(pending.controller())
         let page = await visit.get().body
         #expect(page.contains("order=approve%20Q-8") && !page.contains("approve Q-8"))
         #expect(await visit.get("confirm?order=approve+Q-8").body.contains("Promote it?"))
     }
 
     @Test func anElectionIsNoAlarmUntilItLasts() async throws {
-        let visit = try await Visit(night.controller())
+        let visit = try await Visit(pending.controller())
         _ = await visit.get()
-        night.status.withLock { $0?.leader = nil }
+        pending.status.withLock { $0?.leader = nil }
         visit.time.advance(by: .seconds(3))
         #expect(await !visit.get().body.contains("No decisions are possible"))
         visit.time.advance(by: .seconds(2))
@@ -121,12 +121,12 @@ struct ConsolePageTests {
     }
 
     @Test func aSilentStoreIsNoAlarmUntilItLasts() async throws {
-        let visit = try await Visit(night.controller())
+        let visit = try await Visit(pending.controller())
         _ = await visit.get()
-        night.loseStore(for: .seconds(3))
+        pending.loseStore(for: .seconds(3))
         visit.time.advance(by: .seconds(5))
         #expect(await visit.get("alarm").body.allSatisfy(\.isWhitespace))
-        night.loseStore(for: .seconds(4))
+        pending.loseStore(for: .seconds(4))
         visit.time.advance(by: .milliseconds(950))
         for page in ["alarm", ""] {
             let text = await visit.get(page).body
@@ -135,11 +135,11 @@ struct ConsolePageTests {
     }
 
     @Test func whenItsControllerLosesTheStoreTheConsoleGoesOnWithAnother() async throws {
-        let other = Night()
+        let other = PendingApproval()
         other.status.withLock { $0 = nil }
-        let visit = try await Visit(night.controller(), other.controller("b:7420"))
+        let visit = try await Visit(pending.controller(), other.controller("b:7420"))
         _ = await visit.get()
-        night.loseStore(for: .seconds(2))
+        pending.loseStore(for: .seconds(2))
         other.status.withLock { $0 = Samples.briefed([Samples.well]) }
         visit.time.advance(by: .seconds(2))
         let isWell = await eventually {
@@ -156,28 +156,28 @@ struct ConsolePageTests {
     }
 
     @Test func aLostQuorumIsSaidAndOverWhenItIsBack() async throws {
-        let visit = try await Visit(night.controller())
+        let visit = try await Visit(pending.controller())
         _ = await visit.get()
-        night.status.withLock { $0 = Self.withoutQuorum }
+        pending.status.withLock { $0 = Self.withoutQuorum }
         visit.time.advance(by: .milliseconds(1500))
         let page = await visit.get().body
         #expect(page.contains("No decisions are possible") && page.contains("etcd has no leader"))
         #expect(!page.contains("<button>"))
-        night.status.withLock { $0 = Night.asking(loss: nil) }
+        pending.status.withLock { $0 = PendingApproval.asking(loss: nil) }
         visit.time.advance(by: .seconds(1))
         #expect(await visit.get().body.contains("<button>Yes"))
     }
 
     @Test func beforeAnyAnswerNothingIsSaidToBeWell() async throws {
-        night.status.withLock { $0 = nil }
-        let page = try await Visit(night.controller()).get()
+        pending.status.withLock { $0 = nil }
+        let page = try await Visit(pending.controller()).get()
         #expect(page.status == 503 && page.body.contains("a:7420 refuses"))
     }
 
     @Test(arguments: ["", "applications/printapp", "incidents", "incidents/INC-1", "confirm?order=reject+Q-7"])
-    func whatPeopleAndHooksWriteStaysText(page: String) async throws {
+    func whatOperatorsAndHooksWriteStaysText(page: String) async throws {
         let text = "<script>\"onload=\u{301}\"\u{301}<\u{301}i \u{1B}[2J\u{202E}"
-        var status = Night.asking(loss: nil)
+        var status = PendingApproval.asking(loss: nil)
         var (briefing, incident) = (try #require(status.applications[0].briefing), Samples.incident)
         (briefing.headline, briefing.wrong, briefing.waitsFor) = (text, [text, text], text)
         (briefing.choices[0], briefing.did) = (.init(text, cost: text), [.init(at: Samples.now, text)])
@@ -186,19 +186,19 @@ struct ConsolePageTests {
         status.applications[0].onCall = text
         status.applications += Samples.briefed([Samples.well]).applications
         status.openIncidents = [incident]
-        night.status.withLock { [status] in $0 = status }
-        let bytes = Array(try await Visit(night.controller()).get(page).body.utf8)
+        pending.status.withLock { [status] in $0 = status }
+        let bytes = Array(try await Visit(pending.controller()).get(page).body.utf8)
         #expect(bytes.contains(Array("&lt;script&gt;&quot;onload=".utf8)))
         for part in ["<script>", "\"onload", "\"\u{301}", "<\u{301}", "\u{1B}", "\u{202E}"] {
             #expect(!bytes.contains(Array(part.utf8)))
         }
     }
 
-    @Test func manyApplicationsFitAndThoseThatNeedAPersonComeFirst() async throws {
+    @Test func manyApplicationsFitAndThoseThatNeedAnOperatorComeFirst() async throws {
         var status = Samples.briefed(Array(repeating: Samples.well, count: 199) + [Samples.held])
         for index in 0..<199 { status.applications[index].application = ApplicationID("shop-\(index)") }
-        night.status.withLock { [status] in $0 = status }
-        let visit = try await Visit(night.controller())
+        pending.status.withLock { [status] in $0 = status }
+        let visit = try await Visit(pending.controller())
         let page = await visit.get().body
         #expect(page.contains("1 of 200 applications needs you") && page.utf8.count < 100_000)
         #expect(page.firstMatch(of: /applications\/([\w-]+)/)?.1 == "printapp")
@@ -206,7 +206,7 @@ struct ConsolePageTests {
     }
 
     @Test func aWrongNameIsAnsweredWithTheRightOne() async throws {
-        let page = try await Visit(night.controller()).get("applications/printap")
+        let page = try await Visit(pending.controller()).get("applications/printap")
         #expect(page.status == 404 && page.body.contains("printapp"))
     }
 

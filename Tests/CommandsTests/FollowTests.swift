@@ -35,7 +35,7 @@ struct FollowTests {
     }
 
     @Test func eachChangeIsPrintedOnce() throws {
-        var log = FollowLog(isUnderWay: false)
+        var log = FollowLog(isInProgress: false)
         var text = ""
         for (view, output) in Self.story {
             text += "---\n" + log.take(view, output).map { $0.plain + "\n" }.joined()
@@ -53,7 +53,7 @@ struct FollowTests {
             OutputLine(step: steps[2].id, attempt: 1, text: "of the try before"),
             OutputLine(step: steps[2].id, attempt: 2, text: "of this try"),
         ]
-        var log = FollowLog(isUnderWay: true)
+        var log = FollowLog(isInProgress: true)
         let first = log.take(Samples.execution(steps: steps), output).map(\.plain)
         #expect(first.filter { $0.contains("of ") && $0.contains("│") } == ["  \(steps[2].id) │ of this try"])
         let next = log.take(Samples.execution(steps: steps), [OutputLine(step: steps[0].id, attempt: 1, text: "late")])
@@ -100,9 +100,9 @@ struct FollowTests {
     }
 
     @Test func followingSurvivesAnElection() async throws {
-        let looks = SharedCount()
+        let polls = SharedCount()
         let controller = FakeController { _ throws(PortError) in
-            guard looks.take() > 40 else { throw PortError(.unavailable, "a is away") }
+            guard polls.take() > 40 else { throw PortError(.unavailable, "a is away") }
             return OperatorAnswer(.done, "", body: .execution(Self.good, output: [], nextOutput: 0))
         }
         let run = try await (try Bench([controller])).runAsOperator(["executions", "follow", "printapp-7"])
@@ -132,14 +132,14 @@ struct FollowTests {
     }
 
     @Test func aMoveIsFollowedThroughTheCommitToTheEndOfItsRunbook() async throws {
-        let looks = SharedCount()
+        let polls = SharedCount()
         let controller = Self.controller([Samples.execution(), Self.good]) { command in
             guard case .status = command else {
                 guard case .move = command else { return nil }
                 return OperatorAnswer(.done, "moving printapp to us-west-2", body: .move(Samples.move()))
             }
             let status =
-                switch looks.take() {
+                switch polls.take() {
                 case 0, 1: Samples.status([Samples.application(proposal: Samples.proposal)])
                 default: Samples.status([Samples.application(epoch: 5)], executions: [Samples.execution()])
                 }
@@ -151,7 +151,7 @@ struct FollowTests {
     }
 
     @Test func aPreparedMoveIsFollowedAsOneStory() async throws {
-        let looks = SharedCount()
+        let polls = SharedCount()
         let views = [Samples.preparation(), Samples.preparation(.ended, outcome: .succeeded), Self.good]
         var proposal = Samples.proposal
         proposal.preparation = "printapp-6"
@@ -161,7 +161,7 @@ struct FollowTests {
                 return OperatorAnswer(.done, "preparing to move printapp", body: .move(Samples.preparedMove))
             }
             let status =
-                looks.take() == 0
+                polls.take() == 0
                 ? Samples.status([Samples.application(proposal: proposal)])
                 : Samples.status([Samples.application(epoch: 5)], executions: [Samples.execution()])
             return OperatorAnswer(.done, "", body: .status(status))
@@ -229,13 +229,13 @@ struct FollowTests {
         #expect(run.error.contains("no majority voted in time"))
     }
 
-    @Test func aMoveCarriesWhatThePersonAccepts() async throws {
+    @Test func aMoveCarriesWhatTheOperatorAccepts() async throws {
         let controller = FakeController { _ in OperatorAnswer(.done, "", body: .move(Samples.move(isDryRun: true))) }
         _ = try await (try Bench([controller])).runAsOperator([
             "failover", "printapp", "--to", "us-west-2", "--reason", "fire", "--accept-loss", "22m",
             "--override", "target-health,readiness", "--dry-run",
         ])
-        let order = MoveRequest(
+        let request = MoveRequest(
             kind: .failover,
             application: "printapp",
             target: "us-west-2",
@@ -244,7 +244,7 @@ struct FollowTests {
             overrides: [.targetHealth, .readiness],
             dryRun: true
         )
-        #expect(controller.asked == [.move(order)])
+        #expect(controller.asked == [.move(request)])
     }
 }
 

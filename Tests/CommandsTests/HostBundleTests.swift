@@ -148,9 +148,9 @@ struct HostBundleTests {
     /// Two hosts with one certificate throw each other out.
     @Test func aBundleOnAnotherHostSaysSo() throws {
         let script = #"eval "$(sed '/^main() {/,$d' "$0")"; own 127.0.0.1; own 203.0.113.9"#
-        let said = try Program("sh", "-c", script, bundle("10.1.0.5"))
-        #expect(said.output.contains("does not have the address 203.0.113.9"))
-        #expect(said.status == 0 && !said.output.contains("127.0.0.1"))
+        let output = try Program("sh", "-c", script, bundle("10.1.0.5"))
+        #expect(output.output.contains("does not have the address 203.0.113.9"))
+        #expect(output.status == 0 && !output.output.contains("127.0.0.1"))
     }
 
     @Test func aMissingProgramIsNamedBeforeAnythingIsWritten() throws {
@@ -169,19 +169,19 @@ struct HostBundleTests {
         let script =
             #"case $1 in is-active) [ -e "$0.runs" ] ;; enable) echo "$@" >>"$0.enabled" ;; *) echo "$@" >>"$0.orders" ;; esac"#
         _ = try root.script("tools/systemctl", script)
-        func orders() throws -> [String] {
+        func commands() throws -> [String] {
             defer { try? root.remove("tools/systemctl.orders") }
             #expect(try setUp("10.3.0.5").status == 0)
             return (root.text("tools/systemctl.orders") ?? "").split(separator: "\n").map(String.init)
         }
         #expect(
-            try orders() == [
+            try commands() == [
                 "restart holdfast-etcd", "restart holdfast-controller --no-block", "restart holdfast-agent",
             ]
         )
         let enabled = ["holdfast-etcd", "holdfast-controller", "holdfast-agent holdfast-boot-fence"]
         #expect(root.text("tools/systemctl.enabled") == enabled.map { "enable --quiet \($0)\n" }.joined())
         try root.write("tools/systemctl.runs", "")
-        #expect(try orders() == ["start holdfast-etcd", "start holdfast-controller", "start holdfast-agent"])
+        #expect(try commands() == ["start holdfast-etcd", "start holdfast-controller", "start holdfast-agent"])
     }
 }

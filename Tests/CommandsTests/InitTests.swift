@@ -250,12 +250,13 @@ struct InitTests {
         let bench = try Bench(terminal: { FakeTerminal(isInteractive: true, lines: lines) })
         let asked = await bench.run(["init", "--dir", bench.path("acme")])
         #expect(asked.code == 0, "\(asked.output)\(asked.error)")
-        let told = try Bench()
+        let reported = try Bench()
         #expect(
-            await set(told, Self.regions + ["--web", "8080/health", "--postgres", "15", "--needs-database"]).code == 0
+            await set(reported, Self.regions + ["--web", "8080/health", "--postgres", "15", "--needs-database"]).code
+                == 0
         )
         let paths = ["shop.yaml", "agents/us-east-1.yaml", "operator/config.yaml"]
-        let (first, second) = (try files(bench.path("acme")), try files(told.path("acme")))
+        let (first, second) = (try files(bench.path("acme")), try files(reported.path("acme")))
         for path in paths { #expect(first[path] == second[path] && first[path] != nil) }
     }
 

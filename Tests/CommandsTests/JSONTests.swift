@@ -71,7 +71,7 @@ struct JSONTests {
         func isReadBack<View: Codable & Equatable>(_ view: View) throws -> Bool {
             try JSONDecoder().decode(View.self, from: Data(JSONText.text(of: view).utf8)) == view
         }
-        #expect(try isReadBack(Samples.trouble))
+        #expect(try isReadBack(Samples.duringIncident))
         #expect(try isReadBack(Samples.agents))
         #expect(try isReadBack(Samples.objectives))
         #expect(try isReadBack(Samples.objectivesHistory))

@@ -117,7 +117,7 @@ struct PKITests {
         #expect(lost.error.contains("--dns"))
     }
 
-    @Test func listTellsWhichCertificateOfAHolderIsInUse() async throws {
+    @Test func listReportsWhichCertificateOfAHolderIsInUse() async throws {
         let bench = try await bench()
         try await expect(bench, ["issue", "operator", "ann"])
         try await expect(bench, ["issue", "operator", "ann", "--renew"])

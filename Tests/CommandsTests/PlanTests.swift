@@ -33,7 +33,7 @@ struct PlanTests {
     }
 
     @Test(arguments: [([], "plan-render.md"), (["--html"], "plan-render.html")] as [([String], String)])
-    func aPlanIsADocumentForPeopleToo(options: [String], file: String) async throws {
+    func aPlanIsADocumentForOperatorsToo(options: [String], file: String) async throws {
         let run = await (try Bench()).run(["plan", "render", Self.example] + options)
         #expect(run.code == 0, "\(run.error)")
         try golden.check(run.output, against: file)
@@ -45,7 +45,7 @@ struct PlanTests {
         try golden.check(run.output, against: "plan-render-aws.md")
     }
 
-    @Test func aControllerTellsTheVersionAndTheLastDrills() async throws {
+    @Test func aControllerReportsTheVersionAndTheLastDrills() async throws {
         let text = try String(contentsOfFile: Self.example, encoding: .utf8)
         let plan = try #require(PlanFile.read(text: text, fileName: "x").plan)
         let controller = FakeController { command in

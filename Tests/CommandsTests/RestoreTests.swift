@@ -8,9 +8,9 @@ import Testing
 
 struct RestoreTests {
     /// Keeps what it is given to do.
-    final class Shelf: Backups {
+    final class RecordingBackups: Backups {
         struct Sink: BackupSink {
-            let shelf: Shelf
+            let rotation: RecordingBackups
             let head: BackupHead
             var position: JournalPosition = 0
             var isComplete: Bool { position >= head.position }
@@ -18,44 +18,44 @@ struct RestoreTests {
             mutating func add(_ records: [String]) throws(PortError) {
                 position = JournalPosition(position.rawValue + UInt64(records.count))
             }
-            func finish() throws(PortError) { shelf.log("sealed at \(position)") }
-            func discard() { shelf.log("discarded") }
+            func finish() throws(PortError) { rotation.log("sealed at \(position)") }
+            func discard() { rotation.log("discarded") }
         }
 
         private let lines = Mutex<[String]>([])
-        private let orders = Mutex<[RestoreRequest]>([])
+        private let commands = Mutex<[RestoreRequest]>([])
         let refusal: PortError?
 
         init(refusal: PortError? = nil) { self.refusal = refusal }
 
         var logged: [String] { lines.withLock { $0 } }
-        var ordered: [RestoreRequest] { orders.withLock { $0 } }
+        var ordered: [RestoreRequest] { commands.withLock { $0 } }
         func log(_ line: String) { lines.withLock { $0.append(line) } }
 
         func create(_ path: String, cluster: String, _ head: BackupHead) throws(PortError) -> any BackupSink {
             log("\(path) of \(cluster)")
-            return Sink(shelf: self, head: head)
+            return Sink(rotation: self, head: head)
         }
 
         func verify(_ path: String) throws(PortError) -> BackupCheck { throw PortError(.damaged, "\(path) is damaged") }
 
-        func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport {
-            log("\(order.operators.map(\.certificate)): \(order.reason)")
+        func breakGlass(_ request: BreakGlassRequest) async throws(PortError) -> RestoreReport {
+            log("\(request.operators.map(\.certificate)): \(request.reason)")
             return try await restore(
                 RestoreRequest(
                     file: "",
-                    configuration: order.configuration,
+                    configuration: request.configuration,
                     controllers: [],
                     replaces: true,
                     by: [],
-                    reason: order.reason,
-                    at: order.at
+                    reason: request.reason,
+                    at: request.at
                 )
             )
         }
 
-        func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport {
-            orders.withLock { $0.append(order) }
+        func restore(_ request: RestoreRequest) async throws(PortError) -> RestoreReport {
+            commands.withLock { $0.append(request) }
             if let refusal { throw refusal }
             return RestoreReport(
                 place: "/var/lib/x",
@@ -86,66 +86,66 @@ struct RestoreTests {
     }
 
     @Test func aBackupIsTakenPageByPage() async throws {
-        let shelf = Shelf()
-        let run = try await (try Bench([Self.controller(records: 5)], backups: shelf)).runAsOperator([
+        let rotation = RecordingBackups()
+        let run = try await (try Bench([Self.controller(records: 5)], backups: rotation)).runAsOperator([
             "backup", "b.hfb",
         ])
         #expect(run.code == 0, "\(run.error)")
-        #expect(shelf.logged == ["b.hfb of test", "sealed at 5"])
+        #expect(rotation.logged == ["b.hfb of test", "sealed at 5"])
         #expect(run.output.contains("b.hfb is valid: test up to record 5"))
     }
 
     @Test func aBackupThatCannotBeFinishedLeavesNoFile() async throws {
-        let shelf = Shelf()
+        let rotation = RecordingBackups()
         let short = Self.controller(records: 5, ends: 3)
-        let run = try await (try Bench([short], backups: shelf)).runAsOperator(["backup", "b.hfb"])
+        let run = try await (try Bench([short], backups: rotation)).runAsOperator(["backup", "b.hfb"])
         #expect(run.code == 1)
-        #expect(shelf.logged == ["b.hfb of test", "discarded"])
+        #expect(rotation.logged == ["b.hfb of test", "discarded"])
     }
 
     @Test func restorePrintsTheNextSteps() async throws {
-        let shelf = Shelf()
-        let bench = try Bench(backups: shelf, environment: ["SUDO_USER": "ann", "USER": "root"])
-        let words = [
+        let rotation = RecordingBackups()
+        let bench = try Bench(backups: rotation, environment: ["SUDO_USER": "ann", "USER": "root"])
+        let message = [
             "restore", "b.hfb", "--config", "c.yaml", "--controllers", "c1", "c2", "c3", "--reason", "all is lost",
         ]
-        let run = await bench.run(words)
+        let run = await bench.run(message)
         #expect(run.code == 0, "\(run.error)")
-        let order = try #require(shelf.ordered.first)
-        #expect(order.by == ["ann"] && order.controllers == ["c1", "c2", "c3"] && !order.replaces)
+        let request = try #require(rotation.ordered.first)
+        #expect(request.by == ["ann"] && request.controllers == ["c1", "c2", "c3"] && !request.replaces)
         for part in ["on the hosts of c2 and c3", "holdfast declare printapp --active REGION"] {
             #expect(run.output.contains(part), "\(run.output)")
         }
     }
 
     @Test func restoreOverARunningControllerIsRefused() async throws {
-        let shelf = Shelf(refusal: PortError(.conditionFailed, "a controller is running"))
-        let run = await (try Bench(backups: shelf)).run(["restore", "b.hfb", "--config", "c.yaml", "--reason", "x"])
+        let rotation = RecordingBackups(refusal: PortError(.conditionFailed, "a controller is running"))
+        let run = await (try Bench(backups: rotation)).run(["restore", "b.hfb", "--config", "c.yaml", "--reason", "x"])
         #expect(run.code == 3)
         #expect(run.error.contains("a controller is running"))
     }
 
     @Test(arguments: ["--cert a.crt --key a.key", "--cert a.crt --cert b.crt --key a.key"])
     func breakGlassNeedsTwoOperators(line: String) async throws {
-        let shelf = Shelf()
-        let words = ["break-glass", "--reason", "x"] + line.split(separator: " ").map(String.init)
-        let run = await (try Bench(backups: shelf)).run(words)
+        let rotation = RecordingBackups()
+        let message = ["break-glass", "--reason", "x"] + line.split(separator: " ").map(String.init)
+        let run = await (try Bench(backups: rotation)).run(message)
         #expect(run.code == 2)
         #expect(run.error.contains("two operators"))
-        #expect(shelf.logged.isEmpty)
+        #expect(rotation.logged.isEmpty)
     }
 
     @Test func twoOperatorsCanBreakTheGlass() async throws {
-        let shelf = Shelf()
+        let rotation = RecordingBackups()
         let line = "break-glass --cert a.crt --key a.key --cert b.crt --key b.key --reason floods"
-        let run = await (try Bench(backups: shelf)).run(line.split(separator: " ").map(String.init))
+        let run = await (try Bench(backups: rotation)).run(line.split(separator: " ").map(String.init))
         #expect(run.code == 0, "\(run.error)")
-        #expect(shelf.logged == [#"["a.crt", "b.crt"]: floods"#])
+        #expect(rotation.logged == [#"["a.crt", "b.crt"]: floods"#])
         #expect(run.output.contains("holdfast declare printapp --active REGION"))
     }
 
     @Test func aDamagedBackupFails() async throws {
-        let run = await (try Bench(backups: Shelf())).run(["backup", "verify", "b.hfb"])
+        let run = await (try Bench(backups: RecordingBackups())).run(["backup", "verify", "b.hfb"])
         #expect(run.code == 1)
         #expect(run.error.contains("b.hfb is damaged"))
     }

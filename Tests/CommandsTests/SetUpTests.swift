@@ -11,7 +11,7 @@ import Testing
 /// `holdfast check` and the refusals of `holdfast add-controllers`. deploy/package.d/cluster.py has both on real hosts.
 struct SetUpTests {
     /// What hosts and controllers say.
-    private final class World: Sendable {
+    private final class Testbed: Sendable {
         struct State {
             var files: [String: [String]] = [:]
             /// `nil` while no controller answers.
@@ -53,17 +53,17 @@ struct SetUpTests {
     }
 
     private static let hosts = ["10.1.0.5", "10.1.0.6", "10.2.0.5", "10.2.0.6", "10.3.0.5", "10.3.0.6"]
-    private let world = World()
+    private let testbed = Testbed()
     private let home: Scratch
     private let bench: Bench
 
     init() async throws {
-        let world = world
+        let testbed = testbed
         home = try Scratch()
         bench = try Bench(
-            [FakeController { command throws(PortError) in try world.answer(command) }],
+            [FakeController { command throws(PortError) in try testbed.answer(command) }],
             hosts: { host, _ in
-                let files = world.state.withLock { state in
+                let files = testbed.state.withLock { state in
                     state.scripts += 1
                     return state.files[host]
                 }
@@ -88,7 +88,7 @@ struct SetUpTests {
     }
 
     private func put(_ file: String, on hosts: [String]) {
-        world.state.withLock { state in for host in hosts { state.files[host, default: []].append(file) } }
+        testbed.state.withLock { state in for host in hosts { state.files[host, default: []].append(file) } }
     }
 
     private func enable(on hosts: [String]) {
@@ -122,7 +122,7 @@ struct SetUpTests {
         // No port is closed to customers while no controller could open it.
         enable(on: Array(Self.hosts.dropFirst()))
         #expect(try await check().next?.contains("holdfast-controller --check") == true)
-        world.state.withLock {
+        testbed.state.withLock {
             ($0.controllers, $0.agents) = (["c1", "c2", "c3"], Self.hosts.dropFirst().map { AgentID($0) })
         }
         let last =
@@ -137,11 +137,11 @@ struct SetUpTests {
                 unadopted: "public"
             )
         ]
-        world.state.withLock { ($0.agents, $0.ready) = (Self.hosts.map { AgentID($0) }, [ready]) }
+        testbed.state.withLock { ($0.agents, $0.ready) = (Self.hosts.map { AgentID($0) }, [ready]) }
         #expect(try await check().next == #"holdfast dns adopt shop public --reason "first plan""#)
-        world.state.withLock { $0.ready[0].obstacles = [.init("frozen", remedy: .run("holdfast unfreeze"))] }
+        testbed.state.withLock { $0.ready[0].obstacles = [.init("frozen", remedy: .run("holdfast unfreeze"))] }
         #expect(try await check().next == "holdfast unfreeze")
-        world.state.withLock { $0.ready[0].obstacles = [] }
+        testbed.state.withLock { $0.ready[0].obstacles = [] }
         #expect(try await check().isGuarded)
     }
 
@@ -159,9 +159,9 @@ struct SetUpTests {
     func addingControllersIsRefusedBeforeAHostIsTouched(hosts: [String], directory: String, reason: String) async throws
     {
         try configureOperator()
-        world.state.withLock { $0.controllers = ["c1", "c2", "c3"] }
+        testbed.state.withLock { $0.controllers = ["c1", "c2", "c3"] }
         let run = await bench.run(["add-controllers", "--dir", bench.path(directory), "--reason", "test"] + hosts)
         #expect(run.error.contains(reason), "\(run.error)")
-        #expect(world.state.withLock { $0.scripts } == 0)
+        #expect(testbed.state.withLock { $0.scripts } == 0)
     }
 }

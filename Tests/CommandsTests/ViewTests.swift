@@ -20,7 +20,7 @@ struct ViewTests {
     }
 
     static let cases = [
-        Case("status", ["status"], OperatorAnswer(.done, "", body: .status(Samples.trouble))),
+        Case("status", ["status"], OperatorAnswer(.done, "", body: .status(Samples.duringIncident))),
         Case("status-calm", ["status"], OperatorAnswer(.done, "", body: .status(Samples.calm))),
         Case("status-briefed", ["status"], OperatorAnswer(.done, "", body: .status(Samples.briefed([Samples.held])))),
         Case(

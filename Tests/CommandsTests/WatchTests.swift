@@ -13,7 +13,7 @@ struct WatchTests {
         var text = ""
         let pictures = [
             ("asking", StatusScreen()), ("calm", StatusScreen(view: Samples.calm)),
-            ("trouble", StatusScreen(view: Samples.trouble)),
+            ("trouble", StatusScreen(view: Samples.duringIncident)),
             ("cut off", StatusScreen(view: Samples.calm, failure: "cannot connect to a:7420: refused", firstLine: 2)),
         ]
         for (name, screen) in pictures {
@@ -26,7 +26,7 @@ struct WatchTests {
         for (columns, rows) in [(1, 1), (3, 2), (20, 3), (80, 9), (80, 24), (200, 60)] {
             for line in [0, 5, 1000] {
                 let size = ScreenSize(columns: columns, rows: rows)
-                let lines = StatusScreen(view: Samples.trouble, failure: "away", firstLine: line).lines(size)
+                let lines = StatusScreen(view: Samples.duringIncident, failure: "away", firstLine: line).lines(size)
                 #expect(lines.count == rows)
                 #expect(lines.allSatisfy { $0.width <= columns })
             }

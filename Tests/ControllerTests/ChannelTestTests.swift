@@ -72,13 +72,13 @@ struct ChannelTestTests {
         let bench = try await Self.follower(plans)
         try await bench.run {
             try await bench.wait(until: { await bench.controller.machine?.cluster.position == 2 }, "c1 does not follow")
-            for (command, words) in [
+            for (command, message) in [
                 (OperatorCommand.testChannel("osp", application: nil), #"did you mean "ops"?"#),
                 (.testChannel("ops", application: nil), "--application"),
                 (.testChannel("ops", application: "bolg"), "no applied plan"),
             ] {
                 let answer = try await bench.ask(command)
-                #expect(answer.outcome == .usage && answer.message.contains(words), "\(answer.message)")
+                #expect(answer.outcome == .usage && answer.message.contains(message), "\(answer.message)")
             }
             #expect(bench.notifier.notifications.isEmpty)
         }

@@ -16,13 +16,13 @@ import Testing
             bench.store.refuseAppends(beyond: most)
             let command = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
             let body = [UInt8](try JSONEncoder().encode(command))
-            let orders = (0..<10).map { _ in bench.gateway.ask(body, at: bench.time.now.instant) }
+            let requests = (0..<10).map { _ in bench.gateway.ask(body, at: bench.time.now.instant) }
             try await bench.wait(
-                until: { orders.allSatisfy { bench.gateway.answer(to: $0) != nil } },
+                until: { requests.allSatisfy { bench.gateway.answer(to: $0) != nil } },
                 "not all are answered"
             )
-            for order in orders {
-                let answer = Data(bench.gateway.answer(to: order) ?? [])
+            for request in requests {
+                let answer = Data(bench.gateway.answer(to: request) ?? [])
                 #expect(try JSONDecoder().decode(OperatorAnswer.self, from: answer).outcome == .done)
             }
         }
@@ -31,12 +31,12 @@ import Testing
     }
 
     @Test func theyAreStoredInOneTransactionEachOnce() async throws {
-        let (orders, largest) = try await order(atMost: .max)
-        #expect(orders == 10 && largest > 1, "\(largest) at once")
+        let (requests, largest) = try await order(atMost: .max)
+        #expect(requests == 10 && largest > 1, "\(largest) at once")
     }
 
     @Test func whatIsTooMuchTogetherIsStoredApart() async throws {
-        let (orders, largest) = try await order(atMost: 1)
-        #expect(orders == 10 && largest == 1)
+        let (requests, largest) = try await order(atMost: 1)
+        #expect(requests == 10 && largest == 1)
     }
 }

@@ -10,7 +10,7 @@ import Testing
 /// Safety contract, 3.4: an inspection of a DNS change asks every name server too, not only the primary.
 @Suite struct DNSInspectionTests {
     /// Time that passes as soon as a task waits for it.
-    private final class HastyTime: TimeSource {
+    private final class FastForwardTime: TimeSource {
         private let instant = Mutex(Instant(sinceBoot: .seconds(1000)))
 
         var now: Moment { Moment(instant: instant.withLock { $0 }, wall: Timestamp(milliseconds: 1_700_000_000_000)) }
@@ -58,7 +58,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepRequest(
+        let request = StepRequest(
             key: HookKey(execution: "app-1", step: "dns", attempt: 1),
             isCompensation: false,
             action: action,
@@ -67,7 +67,7 @@ import Testing
         )
         let bench = ControllerBench()
         let ports = ControllerPorts(
-            time: HastyTime(),
+            time: FastForwardTime(),
             store: bench.store,
             gateway: bench.gateway,
             plans: NoPlans(),
@@ -75,9 +75,9 @@ import Testing
             notifiers: bench.notifier,
             web: bench.web
         )
-        var part = NamedInPlan(order, of: nil)
+        var part = NamedInPlan(request, of: nil)
         part.group = group
-        return await StepWork(ports: ports, part: part).inspect(order)
+        return await StepWork(ports: ports, part: part).inspect(request)
     }
 
     @Test func aChangeIsDoneWhenEveryServerAnswersIt() async {

@@ -109,7 +109,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepRequest(
+        let request = StepRequest(
             key: HookKey(execution: "e", step: "s", attempt: 1),
             isCompensation: false,
             action: step.action,
@@ -118,7 +118,7 @@ import Testing
         )
         try await bench.run {
             try await bench.wait(until: { await bench.controller.process != nil }, "c1 never starts")
-            let result = await bench.controller.perform(order, NamedInPlan(order, of: nil))
+            let result = await bench.controller.perform(request, NamedInPlan(request, of: nil))
             #expect("\(result)".contains("leadership was not confirmed") == isHeldBack, "\(result)")
         }
     }

@@ -10,7 +10,7 @@ import Testing
 @Suite struct LostLeadershipTests {
     private static let freeze = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
 
-    @Test func anOrderToALeaderThatCannotGiveItsLeadershipUpIsNotConfirmed() async throws {
+    @Test func aRequestToALeaderThatCannotGiveItsLeadershipUpIsNotConfirmed() async throws {
         let bench = ControllerBench()
         try await bench.run {
             try await bench.waitUntilItLeads()

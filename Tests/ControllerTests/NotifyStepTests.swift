@@ -7,7 +7,7 @@ import Testing
 
 /// The notifications that a runbook sends.
 @Suite struct NotifyStepTests {
-    private func told(in kind: ExecutionHeader.Kind, of drill: DrillID? = nil) async -> Notification? {
+    private func notification(in kind: ExecutionHeader.Kind, of drill: DrillID? = nil) async -> Notification? {
         let action = Action(uses: "notify", with: ["channel": "ops", "text": "app runs in b"])
         let step = Step(id: "tell", action: action, timeout: .seconds(30))
         let header = ExecutionHeader(
@@ -23,7 +23,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepRequest(
+        let request = StepRequest(
             key: HookKey(execution: "app-1", step: "tell", attempt: 1),
             isCompensation: false,
             action: action,
@@ -40,18 +40,18 @@ import Testing
             notifiers: bench.notifier,
             web: bench.web
         )
-        var part = NamedInPlan(order, of: nil)
+        var part = NamedInPlan(request, of: nil)
         part.channel = Channel(id: "ops", uses: "log")
-        _ = await StepWork(ports: ports, part: part).perform(order)
+        _ = await StepWork(ports: ports, part: part).perform(request)
         return bench.notifier.notifications.last
     }
 
     @Test func aDrillsMessageSaysThatItIsOne() async throws {
-        let drill = try #require(await told(in: .drill))
+        let drill = try #require(await notification(in: .drill))
         #expect(drill.title == "Drill: app runs in b" && drill.drill)
-        let move = try #require(await told(in: .manual, of: "yearly"))
+        let move = try #require(await notification(in: .manual, of: "yearly"))
         #expect(move.title == drill.title && move.drill)
-        let real = try #require(await told(in: .automatic))
+        let real = try #require(await notification(in: .automatic))
         #expect(real.title == "app runs in b" && !real.drill)
     }
 }

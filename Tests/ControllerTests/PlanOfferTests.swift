@@ -30,13 +30,13 @@ import Testing
 
     /// Errors have to be fixed first; warnings and notes would only distract.
     @Test func aRefusedPlanReportsOnlyItsErrors() {
-        let told = findings([.note, .error, .warning])
-        #expect(told.count == 1 && told.first?.contains("this is error") == true, "\(told)")
+        let reported = findings([.note, .error, .warning])
+        #expect(reported.count == 1 && reported.first?.contains("this is error") == true, "\(reported)")
         #expect(findings([.note, .warning]).count == 2)
     }
 
     /// Better found now than during the incident in which they have to point elsewhere.
-    @Test func recordsThatTheControllerCannotChangeAreToldWithThePlan() {
+    @Test func recordsThatTheControllerCannotChangeAreReportedWithThePlan() {
         let record = DNSRecordPlan(
             name: "app.example.com",
             type: .a,
@@ -49,11 +49,11 @@ import Testing
             regions: [PlannedRegion(id: "a", role: .active), PlannedRegion(id: "b", role: .standby)],
             dns: [DNSGroup(id: "public", uses: "rfc2136", with: provider, records: [record])]
         )
-        let told = offer(PlanReading(plan: plan, findings: [], places: PlanPlaces(fileName: "plan.yaml"))).findings
-        #expect(told.contains { $0.contains("/dns.key cannot be read") }, "\(told)")
+        let reported = offer(PlanReading(plan: plan, findings: [], places: PlanPlaces(fileName: "plan.yaml"))).findings
+        #expect(reported.contains { $0.contains("/dns.key cannot be read") }, "\(reported)")
     }
 
-    @Test func channelsThatTheControllerCannotUseAreToldWithThePlan() {
+    @Test func channelsThatTheControllerCannotUseAreReportedWithThePlan() {
         let plan = Plan(
             application: "app",
             regions: [PlannedRegion(id: "a", role: .active), PlannedRegion(id: "b", role: .standby)],
@@ -61,8 +61,11 @@ import Testing
                 Channel(id: "ops", uses: "webhook", with: ["url": "https://pager.example"])
             ])
         )
-        let told = offer(PlanReading(plan: plan, findings: [], places: PlanPlaces(fileName: "plan.yaml"))).findings
-        #expect(told.contains { $0.contains("channels.ops") && $0.contains("/pager cannot be read") }, "\(told)")
+        let reported = offer(PlanReading(plan: plan, findings: [], places: PlanPlaces(fileName: "plan.yaml"))).findings
+        #expect(
+            reported.contains { $0.contains("channels.ops") && $0.contains("/pager cannot be read") },
+            "\(reported)"
+        )
     }
 
     @Test func onlyNotesThatThePlanInForceHasTooAreKnown() {
@@ -81,7 +84,7 @@ import Testing
         #expect(changed.knownNotes.count < same.knownNotes.count, "\(changed.findings)")
     }
 
-    @Test func aCalendarThatTheControllerCannotReadIsToldWithThePlan() async {
+    @Test func aCalendarThatTheControllerCannotReadIsReportedWithThePlan() async {
         var plan = Plan(
             application: "app",
             regions: [PlannedRegion(id: "a", role: .active), PlannedRegion(id: "b", role: .standby)]
@@ -89,8 +92,11 @@ import Testing
         plan.communications.onCall = Rota(calendar: "/on-call.ics")
         let obstacle = await NoCalendar().obstacle(in: plan, at: Timestamp(milliseconds: 0))
         let reading = PlanReading(plan: plan, findings: [], places: PlanPlaces(fileName: "plan.yaml"))
-        let told = offer(reading, rota: obstacle).findings
-        #expect(told.contains { $0.contains("on_call") && $0.contains("/on-call.ics cannot be read") }, "\(told)")
+        let reported = offer(reading, rota: obstacle).findings
+        #expect(
+            reported.contains { $0.contains("on_call") && $0.contains("/on-call.ics cannot be read") },
+            "\(reported)"
+        )
         plan.communications.onCall = Rota(calendar: "https://calendar.example/on-call.ics")
         #expect(await NoCalendar().obstacle(in: plan, at: Timestamp(milliseconds: 0)) == nil, "it is not asked")
     }

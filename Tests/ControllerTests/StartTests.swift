@@ -24,8 +24,8 @@ import Testing
             #expect(view.undecided?.reason.contains("did not take register") == true)
             let agents = try await bench.ask(.agents)
             #expect(agents.outcome == .noQuorumOrLeader && agents.body == .agents([]))
-            let order = try await bench.ask(.freeze(application: nil, reason: "storm", duration: nil))
-            #expect(order.outcome == .noQuorumOrLeader)
+            let request = try await bench.ask(.freeze(application: nil, reason: "storm", duration: nil))
+            #expect(request.outcome == .noQuorumOrLeader)
             try await bench.waitUntilItLeads()
             #expect(try await bench.ask(.status).outcome == .done)
         }

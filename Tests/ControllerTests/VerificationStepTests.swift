@@ -25,7 +25,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepRequest(
+        let request = StepRequest(
             key: HookKey(execution: "shop-1", step: "verify", attempt: 1),
             isCompensation: false,
             action: action,
@@ -40,6 +40,6 @@ import Testing
         )
         var plan = Plan(application: "shop", regions: [])
         plan.dns = [DNSGroup(id: "public", uses: "route53", with: [:], records: [record])]
-        #expect(NamedInPlan(order, of: plan).targetAddresses == places)
+        #expect(NamedInPlan(request, of: plan).targetAddresses == places)
     }
 }

@@ -18,7 +18,7 @@ struct DrillCalendarTests {
     ]
 
     @Test(arguments: openings)
-    func itBeginsWhileItsWindowHasRoomAndNoDayIsBlocked(
+    func itBeginsWhileItsWindowHasTimeLeftAndNoDayIsBlocked(
         window: String?,
         blocked: String?,
         from: String,

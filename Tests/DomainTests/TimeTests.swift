@@ -31,7 +31,7 @@ struct TimeTests {
     }
 
     @Test(arguments: [(900, "0s"), (50_250, "50s"), (60_000, "1m"), (725_000, "12m"), (5_400_999, "1h30m")])
-    func peopleReadMinutesAndBelowOneMinuteSeconds(milliseconds: Int, text: String) {
+    func operatorsReadMinutesAndBelowOneMinuteSeconds(milliseconds: Int, text: String) {
         #expect(Duration.milliseconds(milliseconds).brief.text == text)
     }
 

@@ -22,8 +22,8 @@ struct RefusedRequestTests {
         let server = try await HTTP.WebServer.listen(
             host: "127.0.0.1",
             port: 0,
-            mostConnections: 4,
-            longestBody: 100,
+            maxConnections: 4,
+            maxBodySize: 100,
             refusal: { fault in
                 var reply = HTTP.WebServer.Reply(refusing: fault)
                 reply.contentType = "application/problem+json"

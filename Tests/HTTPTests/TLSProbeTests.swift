@@ -64,8 +64,8 @@ struct TLSProbeTests {
     }
 
     @Test func anAuthorityThatIsNotTrustedIsRefused() async throws {
-        let stranger = try await TestAuthority(names: "DNS:web.example.com", days: 20)
-        #expect(try await ask(trustFile: stranger.trustFile).outcome == .failed)
+        let outsider = try await TestAuthority(names: "DNS:web.example.com", days: 20)
+        #expect(try await ask(trustFile: outsider.trustFile).outcome == .failed)
         #expect(try await ask(trustFile: nil).outcome == .failed)
     }
 
@@ -83,11 +83,11 @@ struct TLSProbeTests {
     }
 
     @Test func aNewTrustFileIsNoticed() async throws {
-        let stranger = try await TestAuthority(names: "DNS:web.example.com", days: 20)
+        let outsider = try await TestAuthority(names: "DNS:web.example.com", days: 20)
         try await WebServer.with(identity: authority.server) { port in
             #expect(await ask(port, trustFile: authority.trustFile).outcome == .passed)
             try FileManager.default.removeItem(atPath: authority.trustFile)
-            try FileManager.default.copyItem(atPath: stranger.trustFile, toPath: authority.trustFile)
+            try FileManager.default.copyItem(atPath: outsider.trustFile, toPath: authority.trustFile)
             #expect(await ask(port, trustFile: authority.trustFile).outcome == .failed)
         }
     }

@@ -40,7 +40,7 @@ final class TestAuthority {
             Command(["openssl"] + arguments),
             limits: CommandLimits(timeout: .seconds(300), starting: .seconds(60))
         )
-        let (end, lastWords) = await run.runQuietly()
-        try #require(end == .exited(0), "openssl \(arguments.joined(separator: " ")): \(lastWords)")
+        let (end, lastOutput) = await run.runQuietly()
+        try #require(end == .exited(0), "openssl \(arguments.joined(separator: " ")): \(lastOutput)")
     }
 }

@@ -4,16 +4,16 @@ import Testing
 @testable import HTTP
 
 struct WebClientTests {
-    private static let patience = Duration.seconds(60)
+    private static let timeLimit = Duration.seconds(60)
 
     private func text(
         of url: String,
         over client: WebClient,
-        _ change: (inout WebClient.Question) -> Void = { _ in }
+        _ change: (inout WebClient.Request) -> Void = { _ in }
     ) async throws -> String {
-        var question = WebClient.Question(url: url, longestBody: 10_000)
-        change(&question)
-        return String(decoding: try await client.ask(question, within: Self.patience).body, as: UTF8.self)
+        var request = WebClient.Request(url: url, maxBodySize: 10_000)
+        change(&request)
+        return String(decoding: try await client.ask(request, within: Self.timeLimit).body, as: UTF8.self)
     }
 
     @Test func aKeptConnectionServesTheNextQuestion() async throws {
@@ -38,8 +38,8 @@ struct WebClientTests {
 
     @Test func streamIsReadAsItArrives() async throws {
         try await WebServer.with { port in
-            let question = WebClient.Question(url: "http://127.0.0.1:\(port)/lines", longestBody: 0)
-            let stream = try await WebClient().open(question, within: Self.patience)
+            let request = WebClient.Request(url: "http://127.0.0.1:\(port)/lines", maxBodySize: 0)
+            let stream = try await WebClient().open(request, within: Self.timeLimit)
             var text = ""
             // The server waits for us now, so the answer has no end.
             while text != "0\n1\n2\n", let bytes = try await stream.next() { text += String(buffer: bytes) }
@@ -51,7 +51,7 @@ struct WebClientTests {
     }
 
     /// The server waits for more than the beginning of a handshake.
-    @Test(arguments: [("http", "breaks", patience, true), ("https", "", Duration.milliseconds(500), false)])
+    @Test(arguments: [("http", "breaks", timeLimit, true), ("https", "", Duration.milliseconds(500), false)])
     func onlyARequestThatWasSentMayHaveArrived(
         scheme: String,
         path: String,
@@ -59,8 +59,8 @@ struct WebClientTests {
         mayHaveArrived: Bool
     ) async throws {
         try await WebServer.with { port in
-            let question = WebClient.Question(url: "\(scheme)://127.0.0.1:\(port)/\(path)", longestBody: 10)
-            let failure = await #expect(throws: WebFailure.self) { try await WebClient().ask(question, within: limit) }
+            let request = WebClient.Request(url: "\(scheme)://127.0.0.1:\(port)/\(path)", maxBodySize: 10)
+            let failure = await #expect(throws: WebFailure.self) { try await WebClient().ask(request, within: limit) }
             #expect(failure?.mayHaveArrived == mayHaveArrived, "\(failure?.message ?? "")")
         }
     }
@@ -69,16 +69,16 @@ struct WebClientTests {
         let authority = try await TestAuthority(names: "DNS:web.example.com", days: 20)
         try await WebServer.with { port in
             let client = WebClient(proxies: Proxies(["http_proxy": "127.0.0.1:\(port)"]))
-            let said = try await text(of: "http://web.example.com/echo", over: client) { $0.usesProxy = true }
-            #expect(said.hasPrefix("GET http://web.example.com/echo HTTP/1.1\r\nhost: web.example.com\r\n"))
+            let message = try await text(of: "http://web.example.com/echo", over: client) { $0.usesProxy = true }
+            #expect(message.hasPrefix("GET http://web.example.com/echo HTTP/1.1\r\nhost: web.example.com\r\n"))
         }
         try await WebServer.with(identity: authority.server) { port in
             let proxies = Proxies(["HTTPS_PROXY": "http://ada:secret@127.0.0.1:\(port)"])
-            let said = try await text(of: "https://web.example.com/echo", over: WebClient(proxies: proxies)) {
+            let message = try await text(of: "https://web.example.com/echo", over: WebClient(proxies: proxies)) {
                 $0.usesProxy = true
                 $0.trust = .file(authority.trustFile)
             }
-            #expect(said.hasPrefix("GET /echo HTTP/1.1\r\n") && !said.lowercased().contains("proxy"))
+            #expect(message.hasPrefix("GET /echo HTTP/1.1\r\n") && !message.lowercased().contains("proxy"))
 
             let refused = WebClient(proxies: Proxies(["HTTPS_PROXY": "http://127.0.0.1:\(port)"]))
             let failure = await #expect(throws: WebFailure.self) {

@@ -26,7 +26,7 @@ struct AgentClientTests {
         configuration.connectTimeout = .seconds(600)
         configuration.handshakeTimeout = .seconds(600)
         configuration.controllerSilence = .seconds(600)
-        configuration.shortestBackoff = .milliseconds(20)
+        configuration.minBackoff = .milliseconds(20)
         configuration.longestBackoff = .milliseconds(100)
         change(&configuration)
         let log = LogLines()

@@ -11,23 +11,27 @@ struct ControllerProbeTests {
 
     init() throws { cluster = try TestCluster() }
 
-    private func look(
+    private func query(
         at port: Int,
         with configuration: TLSConfiguration,
         clockLag: Duration = .zero
-    ) async throws(PortError) -> ControllerProbe.Sight {
+    ) async throws(PortError) -> ControllerProbe.Response {
         let now = Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000))
         let tls: TLSContext
         do { tls = try TLSContext(configuration) } catch { throw PortError(.damaged, "\(error)") }
         let probe = ControllerProbe(cluster: TestCluster.name, tls: tls, clock: WallClock(now + (.zero - clockLag)))
-        return try await probe.look(at: NetworkAddress(host: "127.0.0.1", port: port))
+        return try await probe.query(at: NetworkAddress(host: "127.0.0.1", port: port))
     }
 
     @Test func anAcceptedCertificateShowsTheControllerAndItsClock() async throws {
         try await TestServer.run(in: cluster) { test in
-            let sight = try await look(at: test.server.port, with: try cluster.issue(.agent), clockLag: .seconds(3600))
-            #expect(sight.controller == "a")
-            #expect(sight.clockLead > .seconds(3598) && sight.clockLead < .seconds(7200))
+            let inspection = try await query(
+                at: test.server.port,
+                with: try cluster.issue(.agent),
+                clockLag: .seconds(3600)
+            )
+            #expect(inspection.controller == "a")
+            #expect(inspection.clockLead > .seconds(3598) && inspection.clockLead < .seconds(7200))
             #expect(test.events.all.isEmpty, "it counts as a connection of the agent")
         }
     }
@@ -39,7 +43,7 @@ struct ControllerProbeTests {
         try cluster.revoke(agent)
         try await TestServer.run(in: cluster) { test in
             let error = await #expect(throws: PortError.self) {
-                try await look(at: test.server.port, with: withoutList)
+                try await query(at: test.server.port, with: withoutList)
             }
             #expect(error?.code == .rejected && error?.message.contains("revoked") == true, "\(error?.message ?? "")")
         }
@@ -48,7 +52,7 @@ struct ControllerProbeTests {
     @Test func aPeerThatIsNoControllerIsReported() async throws {
         try await TestServer.run(in: cluster, as: .agent) { test in
             let agent = try cluster.issue(.agent)
-            let error = await #expect(throws: PortError.self) { try await look(at: test.server.port, with: agent) }
+            let error = await #expect(throws: PortError.self) { try await query(at: test.server.port, with: agent) }
             #expect(error?.message.contains("not a controller") == true, "\(error?.message ?? "")")
         }
     }

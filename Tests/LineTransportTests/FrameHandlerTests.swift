@@ -45,7 +45,7 @@ struct FrameHandlerTests {
     }
 
     @Test(arguments: [
-        "hello\n", "\n", "{\n", String(repeating: "x", count: ProtocolLimits.longestLine + 1), #"{"bye":[]}"# + "\n",
+        "hello\n", "\n", "{\n", String(repeating: "x", count: ProtocolLimits.maxLineLength + 1), #"{"bye":[]}"# + "\n",
     ])
     func lineThatIsNotAFrameIsAnsweredAndEndsTheConnection(text: String) throws {
         try receive(text)
@@ -57,7 +57,7 @@ struct FrameHandlerTests {
     }
 
     @Test func aLineOfExactlyTheLimitIsRead() throws {
-        let padding = String(repeating: " ", count: ProtocolLimits.longestLine - byeLine.utf8.count + 1)
+        let padding = String(repeating: " ", count: ProtocolLimits.maxLineLength - byeLine.utf8.count + 1)
         try receive(padding + byeLine)
         #expect(try delivered() == bye)
         try receive(" " + padding + byeLine)

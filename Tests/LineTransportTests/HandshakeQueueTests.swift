@@ -7,38 +7,38 @@ import Testing
 struct HandshakeQueueTests {
     private func room(waiting: Int, admitted: Int) -> HandshakeQueue {
         var configuration = AgentServer.Configuration(cluster: "test", host: "127.0.0.1")
-        configuration.mostHandshakes = waiting
-        configuration.mostConnections = admitted
+        configuration.maxHandshakes = waiting
+        configuration.maxConnections = admitted
         return HandshakeQueue(configuration)
     }
 
     @Test func longestWaitingSocketIsClosed() {
-        let room = room(waiting: 2, admitted: 1)
+        let available = room(waiting: 2, admitted: 1)
         let channels = (0..<4).map { _ in EmbeddedChannel() }
-        #expect(room.enter(7, channels[0]) == nil)
-        #expect(room.enter(8, channels[1]) == nil)
-        #expect(room.enter(9, channels[2]) === channels[0])
-        #expect(room.enter(10, channels[3]) === channels[1])
+        #expect(available.enter(7, channels[0]) == nil)
+        #expect(available.enter(8, channels[1]) == nil)
+        #expect(available.enter(9, channels[2]) === channels[0])
+        #expect(available.enter(10, channels[3]) === channels[1])
     }
 
     @Test func socketThatLeavesOrIsAdmittedNoLongerWaits() {
-        let room = room(waiting: 2, admitted: 1)
+        let available = room(waiting: 2, admitted: 1)
         let channels = (0..<4).map { _ in EmbeddedChannel() }
-        _ = room.enter(1, channels[0])
-        _ = room.enter(2, channels[1])
-        room.leave(1)
-        #expect(room.enter(3, channels[2]) == nil)
-        #expect(room.admit(2))
-        #expect(room.enter(4, channels[3]) == nil)
+        _ = available.enter(1, channels[0])
+        _ = available.enter(2, channels[1])
+        available.leave(1)
+        #expect(available.enter(3, channels[2]) == nil)
+        #expect(available.admit(2))
+        #expect(available.enter(4, channels[3]) == nil)
     }
 
     @Test func admittedConnectionsCountUntilTheyClose() {
-        let room = room(waiting: 3, admitted: 1)
-        #expect(room.admit(1))
-        #expect(!room.admit(2))
-        room.leave(2)
-        #expect(!room.admit(3))
-        room.leave(1)
-        #expect(room.admit(3))
+        let available = room(waiting: 3, admitted: 1)
+        #expect(available.admit(1))
+        #expect(!available.admit(2))
+        available.leave(2)
+        #expect(!available.admit(3))
+        available.leave(1)
+        #expect(available.admit(3))
     }
 }

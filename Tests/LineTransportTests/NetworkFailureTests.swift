@@ -17,9 +17,9 @@ struct NetworkFailureTests {
         (ECONNREFUSED, "connection refused"), (EHOSTUNREACH, "no route"), (ENETUNREACH, "no route"),
         (ETIMEDOUT, "timed out"), (ECONNRESET, "reset"),
     ])
-    func systemErrorsAreDescribedInWords(number: Int32, words: String) {
+    func systemErrorsAreDescribedInWords(number: Int32, message: String) {
         let text = "\(NetworkFailure(IOError(errnoCode: number, reason: "connect")))"
-        #expect(text.contains(words))
+        #expect(text.contains(message))
         #expect(!text.contains("errno"))
     }
 
@@ -42,7 +42,7 @@ struct NetworkFailureTests {
         }
     }
 
-    @Test func aNameThatDoesNotExistIsToldFromASilentNameServer() {
+    @Test func aNameThatDoesNotExistIsDistinguishedFromASilentNameServer() {
         let unknown = HostResolver.Failure(message: "c1.example.com has no address", isOurs: false)
         #expect("\(NetworkFailure(unknown))" == "c1.example.com has no address; correct the name")
         let silence = HostResolver.Failure(message: "the name server 192.0.2.53 does not answer", isOurs: true)

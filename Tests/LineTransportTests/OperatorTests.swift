@@ -40,7 +40,7 @@ struct OperatorTests {
     @Test func longRequestsAndAnswersComeWhole() async throws {
         let question = Array(String(repeating: "wäs? \"\n", count: 20_000).utf8)
         let text = Array(String(repeating: "dås! \\ ", count: 80_000).utf8)
-        try await TestServer.run(in: cluster, change: { $0.mostUnsentBytes = 65_536 }) { test in
+        try await TestServer.run(in: cluster, change: { $0.maxUnsentBytes = 65_536 }) { test in
             let reply = try await ask(try client(), question, test) { request in
                 #expect(request.from == "ann" && request.body == question && request.time == StandingClock.instant)
                 return text
@@ -53,7 +53,7 @@ struct OperatorTests {
 
     @Test func anAnswerWaitsForAnOperatorThatReadsLate() async throws {
         let text = Array(String(repeating: "x", count: 800_000).utf8)
-        try await TestServer.run(in: cluster, change: { $0.mostUnsentBytes = 65_536 }) { test in
+        try await TestServer.run(in: cluster, change: { $0.maxUnsentBytes = 65_536 }) { test in
             let late = try await test.connect(cluster.issue(.operator), reads: false)
             late.send(Line.chunk("{}"))
             let request = try await eventually("the request") { test.request }
@@ -69,7 +69,7 @@ struct OperatorTests {
     @Test func anOperatorThatNeverReadsItsAnswerIsCutOff() async throws {
         for seconds in [1, 10, 60] {
             let shorten: (inout AgentServer.Configuration) -> Void = {
-                $0.mostUnsentBytes = 65_536
+                $0.maxUnsentBytes = 65_536
                 $0.operatorSilence = .seconds(seconds)
             }
             var reason = ""
@@ -165,7 +165,7 @@ struct OperatorTests {
     }
 
     @Test func operatorsBeyondTheLimitAreRefused() async throws {
-        try await TestServer.run(in: cluster, change: { $0.mostOperators = 1 }) { test in
+        try await TestServer.run(in: cluster, change: { $0.maxOperators = 1 }) { test in
             let first = try await test.connect(cluster.issue(.operator))
             _ = try await test.events.first("connected") { if case .connected = $0 { true } else { false } }
             let error = await #expect(throws: PortError.self) {

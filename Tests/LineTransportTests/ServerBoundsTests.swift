@@ -13,11 +13,11 @@ struct ServerBoundsTests {
     init() throws { cluster = try TestCluster() }
 
     @Test func aPeerThatDoesNotReadIsCutOff() async throws {
-        try await TestServer.run(in: cluster, change: { $0.mostUnsentBytes = 65_536 }) { test in
+        try await TestServer.run(in: cluster, change: { $0.maxUnsentBytes = 65_536 }) { test in
             let agent = try await test.connect(cluster.issue(.agent), reads: false)
             agent.send(Line.hello)
             _ = try await test.events.first("connected") { $0 == .connected(1, .agent) }
-            let order = HookRequest(
+            let request = HookRequest(
                 key: HookKey(execution: "e", step: "s", attempt: 1),
                 purpose: .run,
                 term: 1,
@@ -28,7 +28,7 @@ struct ServerBoundsTests {
                 timeout: .seconds(1)
             )
             let reason = try await eventually("the end") { () -> String? in
-                for _ in 0..<20 { test.server.send(.hookOrder(order), to: "east-1") }
+                for _ in 0..<20 { test.server.send(.hookOrder(request), to: "east-1") }
                 for case .disconnected(_, _, let reason) in test.events.all { return reason }
                 return nil
             }
@@ -60,8 +60,8 @@ struct ServerBoundsTests {
         }
     }
 
-    @Test func connectionsBeyondTheLimitAreRefusedUntilThereIsRoom() async throws {
-        try await TestServer.run(in: cluster, change: { $0.mostConnections = 1 }) { test in
+    @Test func connectionsBeyondTheLimitAreRefusedUntilOneIsFree() async throws {
+        try await TestServer.run(in: cluster, change: { $0.maxConnections = 1 }) { test in
             let configuration = try cluster.issue(.agent)
             let first = try await test.connect(configuration)
             // A client's handshake ends before the server's does: what is known of the first is what the server says.
@@ -85,18 +85,18 @@ struct ServerBoundsTests {
 
     @Test func unknownPeersDoNotUseUpTheAgentsConnections() async throws {
         let limits = { (limits: inout AgentServer.Configuration) in
-            limits.mostConnections = 1
-            limits.mostHandshakes = 3
+            limits.maxConnections = 1
+            limits.maxHandshakes = 3
         }
         try await TestServer.run(in: cluster, change: limits) { test in
-            var strangers: [any NIOCore.Channel] = []
+            var outsiders: [any NIOCore.Channel] = []
             for _ in 0..<5 {
-                let stranger = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                let outsider = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                     .connect(host: "127.0.0.1", port: test.server.port).get()
-                strangers.append(stranger)
+                outsiders.append(outsider)
             }
             // Which of them came first, the server's event loops decide: only their number is certain.
-            func count() -> Int { strangers.count { $0.isActive } }
+            func count() -> Int { outsiders.count { $0.isActive } }
             _ = try await eventually("room for three") { count() == 3 ? true : nil }
             let agent = try await test.connect(cluster.issue(.agent))
             agent.send(Line.hello)
@@ -105,7 +105,7 @@ struct ServerBoundsTests {
             _ = try await eventually("the end of a third") { count() == 2 ? true : nil }
             try await agent.roundTrip(1)
             #expect(count() == 2)
-            for stranger in strangers where stranger.isActive { try await stranger.close() }
+            for outsider in outsiders where outsider.isActive { try await outsider.close() }
         }
     }
 

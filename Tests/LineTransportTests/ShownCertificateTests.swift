@@ -9,10 +9,10 @@ import Testing
 struct ShownCertificateTests {
     private func shown(
         _ test: TestServer,
-        _ trouble: CertificateFault,
+        _ fault: CertificateFault,
         _ peer: PeerIdentity = .agent
     ) async throws {
-        _ = try await test.events.first("\(trouble)") { $0 == .certificateShown(peer, trouble) }
+        _ = try await test.events.first("\(fault)") { $0 == .certificateShown(peer, fault) }
     }
 
     @Test func refusedAgentsAreNamedWithTheReason() async throws {
@@ -44,7 +44,7 @@ struct ShownCertificateTests {
         }
     }
 
-    @Test func aCertificateThatEndsSoonIsToldAfterItsAgentIsIn() async throws {
+    @Test func aCertificateThatEndsSoonIsReportedAfterItsAgentIsIn() async throws {
         let cluster = try TestCluster()
         let configuration = try cluster.issue(.agent)
         let end = try #require(try TLSContext(configuration).certificate?.notAfter)

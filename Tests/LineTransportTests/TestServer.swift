@@ -22,7 +22,7 @@ struct TestServer {
         _ body: (TestServer) async throws -> Void
     ) async throws {
         var configuration = AgentServer.Configuration(cluster: TestCluster.name, host: host, port: port)
-        configuration.bePatient()
+        configuration.extendTimeouts()
         change(&configuration)
         let tls = ReloadableTLS(try TLSContext(cluster.issue(identity)))
         let server = try await AgentServer.listen(configuration, tls: tls, clock: clock, logger: logger)
@@ -65,7 +65,7 @@ struct TestServer {
 
 extension AgentServer.Configuration {
     /// On a busy machine a limit in seconds ends what a test expects to stay: only a test of a limit has a short one.
-    fileprivate mutating func bePatient() {
+    fileprivate mutating func extendTimeouts() {
         handshakeTimeout = .seconds(600)
         helloTimeout = .seconds(600)
         agentSilence = .seconds(600)

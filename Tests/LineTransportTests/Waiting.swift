@@ -30,11 +30,11 @@ struct TooLate: Error, CustomStringConvertible {
 func eventually<Value>(
     _ what: String,
     within limit: Duration = .seconds(60),
-    _ look: () throws -> Value?
+    _ probe: () throws -> Value?
 ) async throws -> Value {
     let deadline = ContinuousClock.now + limit
     while ContinuousClock.now < deadline {
-        if let value = try look() { return value }
+        if let value = try probe() { return value }
         try await Task.sleep(for: .milliseconds(5))
     }
     throw TooLate(description: "\(what) did not come within \(limit)")

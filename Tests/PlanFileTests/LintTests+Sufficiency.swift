@@ -60,7 +60,7 @@ extension LintTests {
         return sample
     }
 
-    static let peopleSamples: [LintSample] = [
+    static let alertingSamples: [LintSample] = [
         people("updates_to: [on-call]", "warning silent-channel communications.updates_to"),
         people("updates: 15m\n  updates_to: [chat]", "error unknown-contact communications.updates_to[0]"),
         people("escalation: [{to: on-call, after: 15m}]", "warning nobody-told communications"),

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct LintTests {
     static let samples =
-        wordSamples + judgementSamples + recoverySamples + sufficiencySamples + peopleSamples + backupSamples
+        wordSamples + judgementSamples + recoverySamples + sufficiencySamples + alertingSamples + backupSamples
 
     @Test func theSampleHasNotesOnly() throws {
         let plan = try #require(PlanFile.read(text: SamplePlan.text, fileName: "x").plan)
@@ -70,7 +70,7 @@ import Testing
     }
 
     @Test(arguments: [("3m", true), ("1h", false)])
-    func peopleAreLeftTimeToAnswer(rto: String, isHasty: Bool) throws {
+    func operatorsAreLeftTimeToAnswer(rto: String, isHasty: Bool) throws {
         let found = try Self.messages([
             "mode: automatic": "mode: approval", "hook: warm}": "hook: warm}, timeout: 10s",
             "regions:": "objectives: {rto: \(rto)}\ndetection: {lease: {handover: 10s}}\nregions:",

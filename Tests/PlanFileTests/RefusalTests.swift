@@ -80,9 +80,9 @@ import Testing
     @Test func keyThatStandsTooFarLeftIsFound() {
         var text = SamplePlan.text
         text.replace("    runbook:\n      - {id: warm", with: "runbook:\n      - {id: warm")
-        let told = PlanFile.read(text: text, fileName: "x").findings.map(\.description)
+        let reported = PlanFile.read(text: text, fileName: "x").findings.map(\.description)
         let advice = "runbook is missing; indent the one in line 18 more, so that it belongs here"
-        #expect(told.contains { $0.contains(advice) }, "\(told)")
+        #expect(reported.contains { $0.contains(advice) }, "\(reported)")
     }
 
     @Test(arguments: ["", "# nothing", "just text", "[1, 2]", "\u{0}", "{", "&a [*a]"])
@@ -119,7 +119,7 @@ import Testing
         ("x:\n  a: 1\n  a: 3\ny:\n  a: 2\n", "2:3: error: a is here more than once, also in line 3; keep one"),
     ])
     func yamlMistakeComesWithAdvice(text: String, advice: String) {
-        let told = PlanFile.read(text: text, fileName: "plan.yaml").findings.map(\.description)
-        #expect(told.first?.contains(advice) == true, "\(told)")
+        let reported = PlanFile.read(text: text, fileName: "plan.yaml").findings.map(\.description)
+        #expect(reported.first?.contains(advice) == true, "\(reported)")
     }
 }

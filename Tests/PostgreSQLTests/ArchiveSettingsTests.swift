@@ -26,25 +26,25 @@ import Testing
         let primary = try PostgresServer(settings: ["synchronous_standby_names": "west", "synchronous_commit": "local"])
         let settings = ["archive_mode": "on", "archive_command": "'/nowhere/archive %p'"]
         let standby = try PostgresServer(following: primary, settings: settings)
-        func look(at server: PostgresServer) async throws -> Observation {
-            let database = DatabaseDefinition(dsnVariable: "DSN", server: try host.order(on: server).definition)
+        func probe(at server: PostgresServer) async throws -> Observation {
+            let database = DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition)
             let runner = LocalCheckRunner(databases: ["main": database], environment: ["DSN": server.place()])
             return await runner.run(
                 .sample("postgres.replication", ["database": "main"], id: "lag", timeout: .seconds(20))
             )
         }
-        let source = try await look(at: primary)
+        let source = try await probe(at: primary)
         #expect(source.archiving == .off && source.figure(.synchronous) == 1)
-        #expect(try await look(at: standby).archiving == .missingProgram)
+        #expect(try await probe(at: standby).archiving == .missingProgram)
         try standby.execute("SELECT pg_promote()")
-        #expect(try await eventually { try await look(at: standby).archiving == .failing })
+        #expect(try await eventually { try await probe(at: standby).archiving == .failing })
         try standby.execute("ALTER SYSTEM SET archive_command = 'test -f %p'", "SELECT pg_reload_conf()")
-        #expect(try await eventually { try await look(at: standby).archiving == .on })
+        #expect(try await eventually { try await probe(at: standby).archiving == .on })
         try standby.execute("ALTER SYSTEM SET archive_command = 'false'", "SELECT pg_reload_conf()")
         #expect(
             try await eventually {
                 try standby.execute("SELECT txid_current()", "SELECT pg_switch_wal()")
-                return try await look(at: standby).archiving == .failing
+                return try await probe(at: standby).archiving == .failing
             }
         )
     }

@@ -76,9 +76,9 @@ import Testing
         return BackupTest(of: definition, named: "main", queries: queries, print: printed.add)
     }
 
-    private func expectFailure(_ words: String, of test: BackupTest) async throws {
+    private func expectFailure(_ message: String, of test: BackupTest) async throws {
         let failure = await #expect(throws: PortError.self) { try await test.run() }
-        #expect(failure?.message.contains(words) == true, "\(failure?.message ?? "")\n\(printed.text)")
+        #expect(failure?.message.contains(message) == true, "\(failure?.message ?? "")\n\(printed.text)")
         try expectNothingLeft()
     }
 

@@ -44,7 +44,7 @@ import Testing
         return BackupDefinition(s3: SideBySide(bucket, service), restore: restore)
     }
 
-    private func look(
+    private func probe(
         _ runner: LocalCheckRunner,
         _ parameters: Parameters = [:],
         within timeout: Duration = .seconds(20)
@@ -53,12 +53,12 @@ import Testing
         return await runner.run(.sample("backup", parameters, id: "backups", timeout: timeout))
     }
 
-    private func look(
+    private func probe(
         _ definition: BackupDefinition,
         _ parameters: Parameters = [:],
         within timeout: Duration = .seconds(20)
     ) async -> Observation {
-        await look(LocalCheckRunner(backups: ["main": definition]), parameters, within: timeout)
+        await probe(LocalCheckRunner(backups: ["main": definition]), parameters, within: timeout)
     }
 
     private func upload(_ key: String, bytes: Int = 1000, minutesAgo: Int) throws {
@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test func objectsAndFoldersAreBackups() async throws {
-        #expect(await look(definition()).summary == "there is no backup")
+        #expect(await probe(definition()).summary == "there is no backup")
         try upload("main/a b+c.dump", minutesAgo: 50)
         try upload("main/two/part", bytes: 600, minutesAgo: 20)
         try upload("main/two/sub/part", bytes: 500, minutesAgo: 20)
@@ -97,7 +97,7 @@ import Testing
         try upload("main/three.part", minutesAgo: 1)
         try upload("main/four/part", minutesAgo: 0)
         try upload("other/five", minutesAgo: 1)
-        let seen = await look(definition(), ["age_above": "30m"])
+        let seen = await probe(definition(), ["age_above": "30m"])
         #expect(seen.outcome == .passed, "\(seen.summary)")
         #expect(seen.figures["backups"] == 2 && seen.figures["newest_bytes"] == 1100, "\(seen.figures)")
         #expect(seen.figures["unfinished_backups"] == 2, "more of them may come for an hour")
@@ -109,15 +109,15 @@ import Testing
     @Test func baseBackupIsCompleteWhenItsManifestCameLast() async throws {
         // The large part is still on its way.
         try upload("main/one/pg_wal.tar.gz", minutesAgo: 90)
-        #expect(await look(definition()).summary == "there is no backup; one is incomplete")
+        #expect(await probe(definition()).summary == "there is no backup; one is incomplete")
         try store.remove("\(bucket)/main/one/pg_wal.tar.gz")
         try uploadBase("one", begun: 30, at: "0/2000028")
-        #expect(await look(definition()).outcome == .passed)
+        #expect(await probe(definition()).outcome == .passed)
         try upload("main/one/pg_wal.tar.gz", minutesAgo: 20)
         let early = "one, whose backup_manifest was not uploaded last, is incomplete"
-        #expect(await look(definition()).summary == "there is no backup; \(early)")
+        #expect(await probe(definition()).summary == "there is no backup; \(early)")
         try store.remove("\(bucket)/main/one/backup_manifest")
-        #expect(await look(definition()).summary == "there is no backup; one is incomplete")
+        #expect(await probe(definition()).summary == "there is no backup; one is incomplete")
     }
 
     /// One agent repeatedly checks an archive whose already checked part changes.
@@ -131,9 +131,9 @@ import Testing
         try uploadBase("two", begun: 300, at: "0/500028")
         for number in 1...6 { try archive(number, minutesAgo: 200 - number) }
         let runner = LocalCheckRunner(backups: ["main": definition(log: "log")])
-        func expect(_ words: String) async {
-            let seen = await look(runner, ["age_above": "3h", "keep": "9h"]).summary
-            #expect(seen.contains(words), "\(seen)")
+        func expect(_ message: String) async {
+            let seen = await probe(runner, ["age_above": "3h", "keep": "9h"]).summary
+            #expect(seen.contains(message), "\(seen)")
         }
         await expect("a restore would lose 3h14m, the limit is 3h")
         try archive(8, minutesAgo: 10)
@@ -151,7 +151,7 @@ import Testing
         try upload("log/000000010000000000000002", bytes: 1 << 20, minutesAgo: 10)
         try upload("log/00000002.history", minutesAgo: 10)
         for name in ["main/one/base.tar.gz", "log/00000002.history"] { try store.archive("\(bucket)/\(name)") }
-        let seen = await look(definition(log: "log"), ["age_above": "15m"])
+        let seen = await probe(definition(log: "log"), ["age_above": "15m"])
         #expect(seen.outcome == .passed && seen.figures["backups"] == 1, "\(seen.summary)")
     }
 
@@ -165,27 +165,27 @@ import Testing
         }
         let runner = LocalCheckRunner(backups: ["main": definition(log: "log")])
         let before = try store.requests(of: bucket)
-        #expect(await look(runner, ["age_above": "2m"]).outcome == .passed)
+        #expect(await probe(runner, ["age_above": "2m"]).outcome == .passed)
         let between = try store.requests(of: bucket)
         #expect(between - before >= 9)
-        #expect(await look(runner, ["age_above": "2m"]).outcome == .passed)
+        #expect(await probe(runner, ["age_above": "2m"]).outcome == .passed)
         let again = try store.requests(of: bucket) - between
         #expect(again == 6, "the backups, one of them with both ends of its manifest, and both ends of the log")
     }
 
     @Test func reasonWhyABucketCannotBeReadIsOneLine() async throws {
         try scratch.write("wrong", "[default]\naws_access_key_id = \(store.accessKey)\naws_secret_access_key = x\n")
-        let wrong = await look(definition(credentials: "wrong"))
+        let wrong = await probe(definition(credentials: "wrong"))
         #expect(
             wrong.outcome == .notRun && wrong.summary.contains("refused (SignatureDoesNotMatch)"),
             "\(wrong.summary)"
         )
-        let none = await look(definition(credentials: "none"))
+        let none = await probe(definition(credentials: "none"))
         #expect(none.outcome == .notRun && none.summary.contains("No such file"), "\(none.summary)")
-        let missing = await look(definition(bucket: "nobody-has-it"))
+        let missing = await probe(definition(bucket: "nobody-has-it"))
         #expect(missing.outcome == .failed, "it is as bad as a directory that is gone")
         #expect(missing.summary == "s3://nobody-has-it/main/: there is no bucket nobody-has-it")
-        let gone = await look(definition(endpoint: "http://127.0.0.1:\(freePort())"), within: .seconds(5))
+        let gone = await probe(definition(endpoint: "http://127.0.0.1:\(freePort())"), within: .seconds(5))
         #expect(gone.outcome == .failed && gone.summary.contains("connection refused"), "\(gone.summary)")
     }
 
@@ -221,7 +221,7 @@ import Testing
 
         let restore = RestoreDefinition(scratch: ConfiguredPath(place), programs: ConfiguredPath(bin))
         let definition = definition(log: "log", restore: restore)
-        #expect(await look(definition, ["age_above": "3m"]).outcome == .passed)
+        #expect(await probe(definition, ["age_above": "3m"]).outcome == .passed)
         let printed = Mutex("")
         let test = BackupTest(of: definition, named: "main", queries: ["SELECT count(*) = 150 FROM orders"]) { line in
             printed.withLock { $0 += line + "\n" }

@@ -162,9 +162,10 @@ import Testing
         let source = try PostgresServer()
         let (server, reader) = try await host.heldUpStandby(of: source)
         let runner = runner(["copy": server.place()])
-        func isDown(with words: String) async -> Bool {
+        func isDown(with message: String) async -> Bool {
             let seen = await run("postgres.replication", ["database": "copy"], on: runner)
-            return seen.outcome == .failed && seen.summary.contains(words) && seen.figures["log_received_bytes"] != nil
+            return seen.outcome == .failed && seen.summary.contains(message)
+                && seen.figures["log_received_bytes"] != nil
         }
         func isWell() async -> Bool {
             await run("postgres.replication", ["database": "copy"], on: runner).outcome == .passed
@@ -183,7 +184,7 @@ import Testing
         try host.control(source, "restart").expectSuccess()
         #expect(await eventually { await isDown(with: "raise max_connections") })
         // The agent of its host would raise them in a promotion.
-        let database = DatabaseDefinition(dsnVariable: "DSN", server: try host.order(on: server).definition)
+        let database = DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition)
         let own = LocalCheckRunner(databases: ["copy": database], environment: ["DSN": server.place()])
         let seen = await run("postgres.replication", ["database": "copy"], on: own)
         #expect(seen.outcome == .passed && seen.summary.hasPrefix("warning: "), "\(seen.summary)")

@@ -57,7 +57,7 @@ import Testing
     }
 
     /// The probe's message fits into the existing WAL, but a row does not fit into its table.
-    @Test func aFullDiskTakesNoOrders() async throws {
+    @Test func aFullDiskTakesNoCommands() async throws {
         let server = try PostgresServer()
         let disk = server.directory + ".disk"
         try FileManager.default.createDirectory(atPath: disk, withIntermediateDirectories: false)

@@ -19,7 +19,7 @@ import Testing
     private func fence(_ server: PostgresServer, by execution: String? = nil, stops: Bool = false) throws
         -> DatabaseFence
     {
-        DatabaseFence(try host.order(on: server, by: execution), stops: stops)
+        DatabaseFence(try host.operation(on: server, by: execution), stops: stops)
     }
 
     /// It may take longer than anybody waits to apply the log of before its crash.
@@ -27,7 +27,7 @@ import Testing
         let server = try primary()
         let recovering = #""$real" "$@" | sed 's/in archive recovery/in crash recovery/'"#
         let programs = try host.programs(with: "pg_controldata", being: recovering)
-        let fence = DatabaseFence(try host.order(on: server, programs: programs), stops: false)
+        let fence = DatabaseFence(try host.operation(on: server, programs: programs), stops: false)
         try await fence.run()
         #expect(await fence.isDone() == false, "a repeated order restarts it")
         try await expectReadOnly(server)
@@ -96,37 +96,37 @@ import Testing
 
     /// In a container the same path is that of another application's data.
     @Test func containersServerWithTheSamePathIsLeftAlone() async throws {
-        let (server, stranger) = (try primary(), try PostgresServer(isStranger: true))
-        try host.control(stranger, "stop").expectSuccess()
+        let (server, outsider) = (try primary(), try PostgresServer(isUnrelated: true))
+        try host.control(outsider, "stop").expectSuccess()
         let container = Process()
         container.executableURL = URL(fileURLWithPath: "/usr/bin/env")
         let inside = #"mount --bind "$1" "$2" && shift 2 && exec "$@""#
         container.arguments =
             ["unshare", "--mount", "--propagation", "private", "sh", "-c", inside, "sh"]
-            + [stranger.directory, server.directory] + ServerHost.asPostgres
+            + [outsider.directory, server.directory] + ServerHost.asPostgres
             + ["\(host.bin)/postgres", "-D", server.directory]
         (container.standardOutput, container.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
         try container.run()
         defer { container.terminate() }
         let since = "SELECT pg_postmaster_start_time()"
-        #expect(await eventually { (try? stranger.execute(since)) != nil })
-        let start = try stranger.execute(since)
+        #expect(await eventually { (try? outsider.execute(since)) != nil })
+        let start = try outsider.execute(since)
         try await fence(server, stops: true).run()
         #expect(ServerProcesses(data: server.directory).isEmpty)
-        #expect(try stranger.execute(since) == start)
-        #expect(!ServerProcesses(data: stranger.directory).isEmpty, "its data are found by any path")
+        #expect(try outsider.execute(since) == start)
+        #expect(!ServerProcesses(data: outsider.directory).isEmpty, "its data are found by any path")
     }
 
     /// After a crash the number of its first process may be another server's.
     @Test func processWithTheIDOfADeadServerIsLeftAlone() async throws {
-        let (server, stranger) = (try primary(), try PostgresServer(isStranger: true))
+        let (server, outsider) = (try primary(), try PostgresServer(isUnrelated: true))
         let own = "\(server.directory)/postmaster.pid"
-        let number = try #require(ServerProcesses(data: stranger.directory).first)
+        let number = try #require(ServerProcesses(data: outsider.directory).first)
         try server.signal(SIGKILL)
         #expect(await eventually { ServerProcesses(data: server.directory).isEmpty })
         try Program("sed", "-i", "1s/.*/\(number)/", own).expectSuccess()
         try await fence(server, stops: true).run()
-        #expect(ServerProcesses(data: stranger.directory).first == number)
+        #expect(ServerProcesses(data: outsider.directory).first == number)
         try await fence(server).run()
         try await expectReadOnly(server)
     }
@@ -135,7 +135,7 @@ import Testing
     @Test(arguments: ["marked", "ended", "started"])
     func interruptedRunIsFinished(stage: String) async throws {
         let server = try primary()
-        try await host.order(on: server).files().fence(because: "an earlier run")
+        try await host.operation(on: server).files().fence(because: "an earlier run")
         #expect(try await fence(server).isDone() == false, "it still takes writes")
         if stage != "marked" {
             try await ServerProcesses(data: server.directory).end()
@@ -164,7 +164,7 @@ import Testing
     }
 
     /// It would take writes as soon as it has applied what it has.
-    @Test func aStandbyThatWasOrderedToTakeWritesIsFencedToo() async throws {
+    @Test func aStandbyThatWasAskedToTakeWritesIsFencedToo() async throws {
         let (server, reader) = try await host.heldUpStandby(of: try primary())
         defer { reader.terminate() }
         try server.execute("SELECT pg_promote(wait => false)")
@@ -172,10 +172,10 @@ import Testing
         try await fence(server).run()
         try await expectReadOnly(server)
         #expect(try await fence(server).isDone() == true)
-        #expect(try host.order(on: server).files().fence != nil, "for good")
+        #expect(try host.operation(on: server).files().fence != nil, "for good")
     }
 
-    @Test func orderOfAnOldEpochFencesNothing() async throws {
+    @Test func requestOfAnOldEpochFencesNothing() async throws {
         let server = try primary()
         try host.see(epoch: 3)
         await #expect(throws: PortError.self) { try await fence(server, by: "app-7").run() }
@@ -195,12 +195,12 @@ import Testing
 
         let database = DatabaseDefinition(dsnVariable: "DSN")
         let runner = LocalCheckRunner(databases: ["main": database], environment: ["DSN": server.place()])
-        func look(_ uses: String) async -> Observation {
+        func probe(_ uses: String) async -> Observation {
             await runner.run(.sample(uses, ["database": "main"], id: "db", timeout: .seconds(20)))
         }
-        let state = await look("postgres")
+        let state = await probe("postgres")
         #expect(state.outcome == .failed && state.summary.contains("by app-7) and takes no writes"), "\(state.summary)")
-        let replication = await look("postgres.replication")
+        let replication = await probe("postgres.replication")
         #expect(replication.summary.hasPrefix("warning: fenced (") && replication.summary.contains("follows no server"))
         #expect(replication.figures["log_end_bytes"] != nil && replication.figures["log_received_bytes"] == nil)
     }
@@ -208,11 +208,11 @@ import Testing
     /// As after an upgrade, when the agent's file still names the directory of before.
     @Test func fencingTheWrongDataDirectoryFails() async throws {
         let (server, other) = (try PostgresServer(), try PostgresServer())
-        let order = try host.order(on: server, data: other.directory)
-        let warning = #expect(throws: PortError.self) { try order.requireOwnData() }
+        let operation = try host.operation(on: server, data: other.directory)
+        let warning = #expect(throws: PortError.self) { try operation.requireOwnData() }
         #expect(warning?.message.contains("data are in \(server.directory)") == true, "\(warning?.message ?? "")")
-        try host.order(on: server, data: "\(server.directory)/.").requireOwnData()
-        let fence = DatabaseFence(order, stops: false)
+        try host.operation(on: server, data: "\(server.directory)/.").requireOwnData()
+        let fence = DatabaseFence(operation, stops: false)
         let refusal = await #expect(throws: PortError.self) { try await fence.run() }
         #expect(refusal?.message.contains("still takes writes") == true, "\(refusal?.message ?? "")")
         #expect(await fence.isDone() == false)

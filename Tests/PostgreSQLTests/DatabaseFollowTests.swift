@@ -29,7 +29,7 @@ import Testing
         let (old, new, further) = try await servers()
         old.remove()
         try new.execute("SELECT pg_promote()")
-        let follow = try DatabaseFollow(try host.order(on: further, source: new))
+        let follow = try DatabaseFollow(try host.operation(on: further, source: new))
         #expect(await follow.isDone() == false)
         let start = try further.execute("SELECT pg_postmaster_start_time()")
         try await follow.run()
@@ -44,14 +44,14 @@ import Testing
         try new.execute("SELECT pg_promote()", "CHECKPOINT")
         try old.execute("INSERT INTO orders VALUES (1000)")
         #expect(try await eventually { try further.execute("SELECT count(*) FROM orders") == "2" })
-        let order = try host.order(on: further, source: new)
-        let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(order).run() }
+        let operation = try host.operation(on: further, source: new)
+        let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(operation).run() }
         #expect(
             refusal?.message.contains("use postgres.rejoin, which first says how many") == true,
             "\(refusal?.message ?? "")"
         )
         #expect(try further.execute("SELECT status FROM pg_stat_wal_receiver") == "streaming", "it is as it was")
-        try await DatabaseRejoin(order, keeping: "1").mustRun()
+        try await DatabaseRejoin(operation, keeping: "1").mustRun()
         try await host.requireEqual(further, new)
     }
 
@@ -60,16 +60,16 @@ import Testing
         let (old, lost, further) = try await servers()
         old.remove()
         try lost.execute("SELECT pg_promote()")
-        try await DatabaseFollow(try host.order(on: further, source: lost)).run()
+        try await DatabaseFollow(try host.operation(on: further, source: lost)).run()
         let new = try PostgresServer(following: lost)
         try new.execute("SELECT pg_promote()")
         for number in 0..<5 { try lost.execute("INSERT INTO orders VALUES (\(1000 + number))") }
         #expect(try await eventually { try further.execute("SELECT count(*) FROM orders") == "6" })
         lost.remove()
-        let order = try host.order(on: further, source: new)
-        #expect(try await DatabaseRejoin(order).isDone() == false)
+        let operation = try host.operation(on: further, source: new)
+        #expect(try await DatabaseRejoin(operation).isDone() == false)
         #expect(printed.output("lone_commits") == "5", "\(printed.text)")
-        try await DatabaseRejoin(order, keeping: "5").mustRun()
+        try await DatabaseRejoin(operation, keeping: "5").mustRun()
         #expect(printed.output("lone_commits") == "5" && printed.output("kept") != nil, "\(printed.text)")
         try await host.requireEqual(further, new)
     }
@@ -79,30 +79,30 @@ import Testing
         let (_, new, further) = try await servers()
         try new.execute("SELECT pg_promote()")
         try host.dropLog(of: new, behind: further)
-        let order = try host.order(on: further, source: new)
-        let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(order).run() }
+        let operation = try host.operation(on: further, source: new)
+        let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(operation).run() }
         #expect(refusal?.message.contains("no longer has the WAL") == true, "\(refusal?.message ?? "")")
     }
 
     @Test func primaryIsRefusedWithoutWaitingForTheSource() async throws {
         let (old, new, _) = try await servers()
-        let order = try host.order(on: old, source: new)
+        let operation = try host.operation(on: old, source: new)
         new.remove()
-        let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(order).run() }
+        let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(operation).run() }
         #expect(refusal?.message.contains("is not a standby") == true, "\(refusal?.message ?? "")")
     }
 
     @Test func onlyAStandbyOfTheSameClusterFollows() async throws {
         let (old, new, further) = try await servers()
-        let stranger = try PostgresServer(isStranger: true)
-        try stranger.execute(ServerHost.role)
-        for (server, source, words) in [
-            (further, stranger, "another cluster"), (old, old, "is not a standby"),
+        let outsider = try PostgresServer(isUnrelated: true)
+        try outsider.execute(ServerHost.role)
+        for (server, source, message) in [
+            (further, outsider, "another cluster"), (old, old, "is not a standby"),
             (further, new, "it is a standby itself"),
         ] {
-            let order = try host.order(on: server, source: source)
-            let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(order).run() }
-            #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
+            let operation = try host.operation(on: server, source: source)
+            let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(operation).run() }
+            #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
         }
     }
 }

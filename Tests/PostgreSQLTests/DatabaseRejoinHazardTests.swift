@@ -15,13 +15,13 @@ import Testing
 
     init() throws { host = try ServerHost() }
 
-    private func rejoin(_ order: ServerOperation) async throws {
-        try await DatabaseRejoin(order, keeping: "7").mustRun()
+    private func rejoin(_ operation: ServerOperation) async throws {
+        try await DatabaseRejoin(operation, keeping: "7").mustRun()
     }
 
-    private func expectRefusal(_ words: String, _ order: ServerOperation) async throws {
-        let refusal = await #expect(throws: PortError.self) { try await rejoin(order) }
-        #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
+    private func expectRefusal(_ message: String, _ operation: ServerOperation) async throws {
+        let refusal = await #expect(throws: PortError.self) { try await rejoin(operation) }
+        #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
     }
 
     /// A server whose data are half rewound must not start, neither by hand nor when the host boots.
@@ -33,7 +33,7 @@ import Testing
             exec "$real" "$@"
             """
         let programs = try host.programs(with: "pg_rewind", being: script)
-        try await rejoin(try host.order(on: old, source: new, programs: programs))
+        try await rejoin(try host.operation(on: old, source: new, programs: programs))
         #expect(!FileManager.default.fileExists(atPath: "\(old.directory).rejoin/intruded"))
         #expect(printed.output("method") == "rewind", "\(printed.text)")
         try await host.requireEqual(old, new)
@@ -45,7 +45,7 @@ import Testing
         let insert = "\(host.bin)/psql -X -d '\(old.place())' -c 'INSERT INTO orders VALUES (7777)'"
         let script = #""$real" "$@" && \#(start) && ! \#(insert)"#
         let programs = try host.programs(with: "pg_basebackup", being: script)
-        try await rejoin(try host.order(on: old, source: new, programs: programs))
+        try await rejoin(try host.operation(on: old, source: new, programs: programs))
         #expect(printed.output("method") == "copy", "it took no writes either: \(printed.text)")
         try await host.requireEqual(old, new)
     }
@@ -54,7 +54,7 @@ import Testing
     @Test func unreadableLogIsNotTakenForEmpty() async throws {
         let (old, new) = try await host.diverged()
         let programs = try host.programs(with: "pg_waldump", being: "kill -9 $$")
-        try await expectRefusal("pg_waldump", try host.order(on: old, source: new, programs: programs))
+        try await expectRefusal("pg_waldump", try host.operation(on: old, source: new, programs: programs))
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7")
     }
 
@@ -74,7 +74,7 @@ import Testing
         let line = "echo \"work_mem = '7MB'\" >>\(old.directory)/postgresql.conf"
         try Program(ServerHost.asPostgres + ["sh", "-c", line]).expectSuccess()
 
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(printed.output("method") == "rewind", "\(printed.text)")
         #expect(try old.execute("SELECT current_setting('work_mem')") == "7MB")
         #expect(try String(contentsOfFile: "\(old.directory)/server.key", encoding: .utf8) == "old\n")
@@ -85,7 +85,7 @@ import Testing
     @Test func aPrimaryThatCrashedIsRewoundToo() async throws {
         let (old, new) = try await host.diverged()
         try host.control(old, "-m", "immediate", "stop").expectSuccess()
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(printed.output("method") == "rewind" && printed.output("lone_commits") == "7", "\(printed.text)")
         try await host.requireEqual(old, new)
     }
@@ -93,15 +93,15 @@ import Testing
     /// The connection string names a host, and what answers there may be another server in a moment.
     @Test func sourceThatWasReplacedMeanwhileIsNotCopied() async throws {
         let (old, new) = try await host.diverged(settings: ["autovacuum": "off"])
-        let stranger = try PostgresServer(isStranger: true)
-        try stranger.execute(ServerHost.role)
+        let outsider = try PostgresServer(isUnrelated: true)
+        try outsider.execute(ServerHost.role)
         let replacement = """
             \(host.bin)/pg_ctl -s -D \(new.directory) -m immediate stop
-            \(host.bin)/pg_ctl -s -w -D \(stranger.directory) -o '-p \(new.port)' restart >/dev/null 2>&1 </dev/null
+            \(host.bin)/pg_ctl -s -w -D \(outsider.directory) -o '-p \(new.port)' restart >/dev/null 2>&1 </dev/null
             exec "$real" "$@"
             """
         let programs = try host.programs(with: "pg_basebackup", being: replacement)
-        try await expectRefusal("replaced", try host.order(on: old, source: new, programs: programs))
+        try await expectRefusal("replaced", try host.operation(on: old, source: new, programs: programs))
         try host.control(old, "start").expectSuccess()
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7")
     }
@@ -120,10 +120,10 @@ import Testing
         let file = host.scratch.file("passwords")
         try Program("sh", "-c", "umask 077; echo '*:*:*:rejoin:secret' >\(file)").expectSuccess()
         let place = "\(new.place(user: "rejoin")) passfile=\(file)"
-        try await expectRefusal("pg_hba.conf", try host.order(on: old, source: new, place: place))
+        try await expectRefusal("pg_hba.conf", try host.operation(on: old, source: new, place: place))
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7", "it is as it was")
         try admitReplication(by: "scram-sha-256")
-        try await rejoin(try host.order(on: old, source: new, place: place))
+        try await rejoin(try host.operation(on: old, source: new, place: place))
         try await host.requireEqual(old, new)
     }
 
@@ -132,7 +132,7 @@ import Testing
         let authority = host.scratch.file("ca.crt")
         try Program("sh", "-c", "umask 077; echo authority >\(authority)").expectSuccess()
         let place = try ConnectionString("\(source.place()) sslmode=disable sslrootcert=\(authority)")
-        let files = try host.order(on: server, source: source).files()
+        let files = try host.operation(on: server, source: source).files()
         let own = try await files.handOn(try ReplicationSource(at: place, within: .seconds(20)))
         let copy = "\(server.directory)/source.sslrootcert"
         #expect(own.files == ["sslrootcert": copy] && own.password == nil)
@@ -148,7 +148,7 @@ import Testing
             chown :postgres server.key && chmod 640 server.key
             """
         try Program("sh", "-c", line, "sh", old.directory).expectSuccess()
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(printed.output("method") == "rewind", "\(printed.text)")
         try await host.requireEqual(old, new)
         let kept = "\(old.directory).rejoin/unreadable-1/postgresql.conf.bak"
@@ -156,12 +156,12 @@ import Testing
         #expect(try Program("stat", "-c", "%U %a", "\(old.directory)/server.key").output == "postgres 600\n")
     }
 
-    @Test func filesOfPeopleAreKeptThoughTheirNamesBeginLikeTheServers() async throws {
+    @Test func usersFilesAreKeptThoughTheirNamesBeginLikeTheServers() async throws {
         let (old, new) = try await host.diverged()
         let names = ["pg_hba.conf.bak", "postgresql.auto.conf.old", "backup_nightly.sh", "base.tar"]
         let line = #"cd "$1" && for name in \#(names.joined(separator: " ")); do echo mine >$name; done"#
         try Program("sh", "-c", line, "sh", old.directory).expectSuccess()
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(printed.output("method") == "rewind", "\(printed.text)")
         for name in names {
             #expect(try String(contentsOfFile: "\(old.directory)/\(name)", encoding: .utf8) == "mine\n")
@@ -171,7 +171,7 @@ import Testing
     @Test func archiveThatHangsDoesNotHoldUpARejoin() async throws {
         let archive = ["archive_mode": "on", "archive_command": "'sleep 900'"]
         let (old, new) = try await host.diverged(settings: ServerHost.hints.merging(archive) { $1 })
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(
             printed.text.contains("its archive lacks") && printed.output("method") == "rewind",
             "\(printed.text)"
@@ -186,9 +186,9 @@ import Testing
             "recovery_target = 'immediate'\nrecovery_target_action = 'promote'\nrecovery_target_timeline = 'current'\n"
         try Program("sh", "-c", #"printf %s "$1" >>"$2""#, "sh", left, "\(old.directory)/postgresql.conf")
             .expectSuccess()
-        try await DatabaseFence(try host.order(on: old, source: new), stops: false).run()
+        try await DatabaseFence(try host.operation(on: old, source: new), stops: false).run()
         #expect(try old.execute("SELECT pg_is_in_recovery() AND current_setting('recovery_target') = ''") == "t")
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(printed.text.contains("recovery_target is immediate here"), "\(printed.text)")
         try await host.requireEqual(old, new)
     }
@@ -197,7 +197,7 @@ import Testing
         let (old, new) = try await host.diverged()
         try old.execute("ALTER SYSTEM SET cluster_name = 'old'", "ALTER SYSTEM SET work_mem = '2MB'")
         try new.execute("ALTER SYSTEM SET cluster_name = 'new'", "ALTER SYSTEM SET work_mem = '3MB'")
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(
             try old.execute("SELECT current_setting('cluster_name')", "SELECT current_setting('work_mem')")
                 == "old\n3MB"
@@ -214,7 +214,7 @@ import Testing
         let line = #"chmod a+rx "$1" && mkdir -m 755 "$1/srv" && mv "$2" "$3" && ln -s "$3" "$2""#
         try Program("sh", "-c", line, "sh", host.scratch.path, old.directory, data).expectSuccess()
         try host.control(old, "start").expectSuccess()
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         #expect(printed.output("method") == "copy", "\(printed.text)")
         #expect(FileManager.default.fileExists(atPath: "\(data).rejoin/before-1/global/pg_control"))
         try await host.requireEqual(old, new)
@@ -225,7 +225,7 @@ import Testing
         let link = host.scratch.file("main")
         try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: old.directory)
         try Program("chmod", "a+rx", host.scratch.path).expectSuccess()
-        try await rejoin(try host.order(on: old, source: new, data: link))
+        try await rejoin(try host.operation(on: old, source: new, data: link))
         #expect(printed.output("method") == "copy", "\(printed.text)")
         #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == old.directory)
         #expect(FileManager.default.fileExists(atPath: "\(old.directory).rejoin/before-1/global/pg_control"))
@@ -234,20 +234,23 @@ import Testing
 
     @Test func dataThatCannotBeReplacedAreNotTouched() async throws {
         let (old, new) = try await host.diverged()
-        try await expectRefusal("mount point", try host.order(on: old, source: new, data: "/dev/shm"))
+        try await expectRefusal("mount point", try host.operation(on: old, source: new, data: "/dev/shm"))
         // Its disk is not there.
         let missing = "\(old.directory).missing/main"
-        try await expectRefusal("mkdir", try host.order(on: old, source: new, data: missing))
+        try await expectRefusal("mkdir", try host.operation(on: old, source: new, data: missing))
         #expect(!FileManager.default.fileExists(atPath: "\(old.directory).missing"))
         // Root could write to where it is to be mounted.
         let disk = host.scratch.file("disk")
         try Program("mkdir", "-m", "755", disk).expectSuccess()
-        try await expectRefusal("if its disk is mounted", try host.order(on: old, source: new, data: "\(disk)/main"))
+        try await expectRefusal(
+            "if its disk is mounted",
+            try host.operation(on: old, source: new, data: "\(disk)/main")
+        )
         #expect(try FileManager.default.contentsOfDirectory(atPath: disk).isEmpty)
         let link = host.scratch.file("main")
         try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: missing)
         try Program("chmod", "a+rwx", host.scratch.path).expectSuccess()
-        try await expectRefusal("mount its disk", try host.order(on: old, source: new, data: link))
+        try await expectRefusal("mount its disk", try host.operation(on: old, source: new, data: link))
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7", "it is as it was")
     }
 
@@ -261,7 +264,7 @@ import Testing
             "CREATE TABLE parcels (number int) TABLESPACE space",
             "INSERT INTO parcels VALUES (1), (2)"
         )
-        try await rejoin(try host.order(on: old, source: new))
+        try await rejoin(try host.operation(on: old, source: new))
         try await host.requireEqual(old, new)
         #expect(try old.execute("SELECT count(*) FROM parcels") == "2")
         #expect(
@@ -274,9 +277,9 @@ import Testing
 
     @Test func inspectShowsWhatOnlyThisServerHasAndChangesNothing() async throws {
         let (old, new) = try await host.diverged()
-        #expect(try await DatabaseRejoin(host.order(on: old, source: new, by: "app-7")).isDone() == false)
+        #expect(try await DatabaseRejoin(host.operation(on: old, source: new, by: "app-7")).isDone() == false)
         #expect(printed.output("lone_commits") == nil, "no runbook waits for that")
-        #expect(try await DatabaseRejoin(host.order(on: old, source: new)).isDone() == false)
+        #expect(try await DatabaseRejoin(host.operation(on: old, source: new)).isDone() == false)
         #expect(printed.output("lone_commits") == "7", "\(printed.text)")
         #expect(printed.output("lone_bytes").flatMap { Int($0) }.map { (100..<100_000).contains($0) } == true)
         #expect(printed.text.contains("7 transactions exist only here"))

@@ -16,7 +16,7 @@ import Testing
     init() throws { host = try ServerHost() }
 
     private func rejoin(_ old: PostgresServer, to new: PostgresServer, keeping answer: String = "7") async throws {
-        try await DatabaseRejoin(try host.order(on: old, source: new), keeping: answer).mustRun()
+        try await DatabaseRejoin(try host.operation(on: old, source: new), keeping: answer).mustRun()
     }
 
     private func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
@@ -46,10 +46,10 @@ import Testing
         let kept = try #require(printed.output("kept"))
         let rows = "\(kept).sql"
         #expect(try Program("stat", "-c", "%U %a", rows).output == "postgres 600\n")
-        let said = try text(rows)
-        #expect(said.contains("-- public.orders: 7 rows inserted, 1 changed, 1 deleted"), "\(said)")
-        #expect(said.contains("-- Created or changed here: public.\"Parcels\""), "\(said)")
-        #expect(said.contains("-- The sequence public.\"Parcels_id_seq\" has come to 2"), "\(said)")
+        let message = try text(rows)
+        #expect(message.contains("-- public.orders: 7 rows inserted, 1 changed, 1 deleted"), "\(message)")
+        #expect(message.contains("-- Created or changed here: public.\"Parcels\""), "\(message)")
+        #expect(message.contains("-- The sequence public.\"Parcels_id_seq\" has come to 2"), "\(message)")
         try new.execute("CREATE TABLE \"Parcels\" (\(Self.columns))")
         try Program("\(host.bin)/psql", "-Xq", "-v", "ON_ERROR_STOP=1", "-d", new.place(), "-f", rows).expectSuccess()
         let applied = "SELECT number FROM orders WHERE number BETWEEN 1000 AND 2000 ORDER BY number"
@@ -70,16 +70,16 @@ import Testing
     /// Every instant after which nothing but the next run can finish the work.
     @Test func anInterruptedRejoinStillWritesTheRows() async throws {
         let (old, new) = try await host.diverged()
-        let broken = try DatabaseRejoin(try host.order(on: old, source: new, start: ["false"]), keeping: "7")
+        let broken = try DatabaseRejoin(try host.operation(on: old, source: new, start: ["false"]), keeping: "7")
         await #expect(throws: (any Error).self) { try await broken.run() }
         let rows = "\(old.directory).rejoin/before-1.sql"
         #expect(!FileManager.default.fileExists(atPath: rows), "the standby comes first")
         // Nobody has to say again what is already kept.
-        try await DatabaseRejoin(try host.order(on: old, source: new)).mustRun()
+        try await DatabaseRejoin(try host.operation(on: old, source: new)).mustRun()
         #expect(try text(rows).split(separator: "\n").count { $0.hasPrefix("INSERT INTO public.orders") } == 7)
         try await host.requireEqual(old, new)
         try FileManager.default.removeItem(atPath: rows)
-        try await DatabaseRejoin(try host.order(on: old, source: new)).mustRun()
+        try await DatabaseRejoin(try host.operation(on: old, source: new)).mustRun()
         #expect(!FileManager.default.fileExists(atPath: rows), "it is written once")
     }
 
@@ -88,8 +88,8 @@ import Testing
         let (old, new) = try await host.diverged()
         let script = #"case "$*" in *--dry-run*) exec "$real" "$@" ;; esac; rm "\#(old.directory)/PG_VERSION"; exit 1"#
         let programs = try host.programs(with: "pg_rewind", being: script)
-        let order = try host.order(on: old, source: new, programs: programs)
-        try await DatabaseRejoin(order, keeping: "7").mustRun()
+        let operation = try host.operation(on: old, source: new, programs: programs)
+        try await DatabaseRejoin(operation, keeping: "7").mustRun()
         #expect(printed.output("method") == "copy", "\(printed.text)")
         #expect(try text("\(old.directory).rejoin/before-1.sql").contains("VALUES ('1006')"))
         try await host.requireEqual(old, new)
@@ -114,21 +114,21 @@ import Testing
 
     // MARK: What is looked at before
 
-    private func expectRefusal(_ words: String, _ order: ServerOperation, of old: PostgresServer) async throws {
-        let refusal = await #expect(throws: PortError.self) { try await DatabaseRejoin(order, keeping: "7").run() }
-        #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
+    private func expectRefusal(_ message: String, _ operation: ServerOperation, of old: PostgresServer) async throws {
+        let refusal = await #expect(throws: PortError.self) { try await DatabaseRejoin(operation, keeping: "7").run() }
+        #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7")
         #expect(try old.execute("SELECT pg_is_in_recovery()") == "f", "it is as it was")
     }
 
     /// The file is as large as no disk, and has no contents.
     @Test(arguments: [ServerHost.hints, ["autovacuum": "off"]])
-    func withoutRoomNothingIsChanged(settings: [String: String]) async throws {
+    func withoutDiskSpaceNothingIsChanged(settings: [String: String]) async throws {
         let (old, new) = try await host.diverged(settings: settings)
         try Program("truncate", "-s", "90T", "\(new.directory)/base/1/99999").expectSuccess()
         try await expectRefusal(
             "there is not enough space to replace the data",
-            try host.order(on: old, source: new),
+            try host.operation(on: old, source: new),
             of: old
         )
     }
@@ -150,8 +150,9 @@ import Testing
         try new.execute("ALTER SYSTEM SET max_connections = 200")
         try host.control(new, "restart").expectSuccess()
         try host.control(old, "-o", "-N 50", "restart").expectSuccess()
-        let words = "max_connections is 50 here, and 200 at the source: raise it in the command that starts the server"
-        try await expectRefusal(words, try host.order(on: old, source: new), of: old)
+        let message =
+            "max_connections is 50 here, and 200 at the source: raise it in the command that starts the server"
+        try await expectRefusal(message, try host.operation(on: old, source: new), of: old)
     }
 
     @Test func programsOfAnotherVersionAreNamed() async throws {
@@ -160,7 +161,7 @@ import Testing
         let programs = try host.programs(with: "pg_controldata", being: script)
         try await expectRefusal(
             "has the programs of 9",
-            try host.order(on: old, source: new, programs: programs),
+            try host.operation(on: old, source: new, programs: programs),
             of: old
         )
     }

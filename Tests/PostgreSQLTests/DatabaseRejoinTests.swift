@@ -26,7 +26,7 @@ import Testing
         programs: String? = nil
     ) throws -> DatabaseRejoin {
         try DatabaseRejoin(
-            try host.order(on: server, source: source, by: execution, stop: stop, start: start, programs: programs),
+            try host.operation(on: server, source: source, by: execution, stop: stop, start: start, programs: programs),
             keeping: answer
         )
     }
@@ -153,7 +153,7 @@ import Testing
         let source = try await host.diverged().new
         let server = try PostgresServer(following: source)
         try host.control(server, "stop").expectSuccess()
-        try await DatabaseFence(try host.order(on: server), stops: false).run()
+        try await DatabaseFence(try host.operation(on: server), stops: false).run()
         try await rejoin(server, to: source).mustRun()
         #expect(printed.output("method") == "none", "\(printed.text)")
         try await host.requireEqual(server, source)
@@ -187,18 +187,18 @@ import Testing
     }
 
     /// Both were promoted in the same server's place, apart from each other, and have the same timeline.
-    @Test func personMustChooseBetweenTwoPromotedServers() async throws {
+    @Test func operatorMustChooseBetweenTwoPromotedServers() async throws {
         let (old, new) = try await host.diverged()
         let other = try PostgresServer(following: old)
         try other.execute("SELECT pg_promote()")
         let place = "host=127.0.0.1 port=\(new.port),\(other.port) user=rejoin dbname=postgres"
-        let order = try host.order(on: old, place: place)
-        try await expectRefusal("both take writes on timeline 2", of: old, try DatabaseRejoin(order))
+        let operation = try host.operation(on: old, place: place)
+        try await expectRefusal("both take writes on timeline 2", of: old, try DatabaseRejoin(operation))
 
         let standby = try PostgresServer(following: other)
         #expect(try await rejoin(standby, to: new).isDone() == false)
         let refusal = await #expect(throws: PortError.self) {
-            try await DatabaseFollow(try host.order(on: standby, source: new)).run()
+            try await DatabaseFollow(try host.operation(on: standby, source: new)).run()
         }
         #expect(refusal?.message.contains("by another way than the source") == true, "\(refusal?.message ?? "")")
         #expect(try await rejoin(standby, to: new).run()?.answer == "unknown")
@@ -208,7 +208,7 @@ import Testing
     }
 
     /// Their histories say the same.
-    @Test func serversPromotedAtTheSamePositionAreToldApart() async throws {
+    @Test func serversPromotedAtTheSamePositionAreDistinguished() async throws {
         let old = try PostgresServer(settings: ServerHost.hints)
         try old.execute(ServerHost.role, ServerHost.grant, "CREATE TABLE orders (number int)")
         let new = try PostgresServer(following: old)
@@ -217,12 +217,12 @@ import Testing
         let places = try [new, other].map { try $0.execute("SELECT pg_last_wal_replay_lsn()") }
         #expect(places[0] == places[1])
         for server in [new, other] { try server.execute("SELECT pg_promote()") }
-        let order = try host.order(on: standby, source: other)
-        try await DatabaseFollow(order).run()
+        let operation = try host.operation(on: standby, source: other)
+        try await DatabaseFollow(operation).run()
         try other.execute("CHECKPOINT")
         let hasSaved = try await eventually {
             try standby.execute("CHECKPOINT")
-            return try await order.files().control().timeline == 2
+            return try await operation.files().control().timeline == 2
         }
         #expect(hasSaved)
         try new.execute("INSERT INTO orders SELECT generate_series(1, 1000)")
@@ -258,9 +258,9 @@ import Testing
 
     // MARK: Refusals
 
-    private func expectRefusal(_ words: String, of old: PostgresServer, _ rejoin: DatabaseRejoin) async throws {
+    private func expectRefusal(_ message: String, of old: PostgresServer, _ rejoin: DatabaseRejoin) async throws {
         let refusal = await #expect(throws: PortError.self) { try await rejoin.run() }
-        #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
+        #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7", "it is as it was")
     }
 
@@ -276,13 +276,13 @@ import Testing
     @Test func fencedServerRejoinsAlsoUnderTheLease() async throws {
         let (old, new) = try await host.diverged()
         try host.holdLease()
-        try await DatabaseFence(try host.order(on: old), stops: false).run()
+        try await DatabaseFence(try host.operation(on: old), stops: false).run()
         try await rejoin(old, to: new).mustRun()
         #expect(printed.output("lone_commits") == "7", "\(printed.text)")
         try await host.requireEqual(old, new)
     }
 
-    @Test func noOrderIsCarriedOutUnderAnEpochThatIsOver() async throws {
+    @Test func noRequestIsCarriedOutUnderAnEpochThatIsOver() async throws {
         let (old, new) = try await host.diverged()
         try host.see(epoch: 3)
         try await expectRefusal("epoch 3 has begun", of: old, try rejoin(old, to: new, by: "app-7"))
@@ -299,9 +299,9 @@ import Testing
 
     @Test func onlyAServerPromotedInItsPlaceIsFollowed() async throws {
         let (old, new) = try await host.diverged()
-        let stranger = try PostgresServer(isStranger: true)
-        try stranger.execute(ServerHost.role)
-        try await expectRefusal("another cluster", of: old, try rejoin(old, to: stranger))
+        let outsider = try PostgresServer(isUnrelated: true)
+        try outsider.execute(ServerHost.role)
+        try await expectRefusal("another cluster", of: old, try rejoin(old, to: outsider))
         let standby = try PostgresServer(following: new)
         try await expectRefusal("it is a standby itself", of: old, try rejoin(old, to: standby))
         try await expectRefusal("both take writes on timeline 1", of: old, try rejoin(old, to: old))

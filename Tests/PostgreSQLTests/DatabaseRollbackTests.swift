@@ -29,7 +29,7 @@ import Testing
     private func rejoin(_ server: PostgresServer, to source: PostgresServer, keeping answer: String? = nil) async throws
         -> RejoinRefusal?
     {
-        try await DatabaseRejoin(try host.order(on: server, source: source), keeping: answer).run()
+        try await DatabaseRejoin(try host.operation(on: server, source: source), keeping: answer).run()
     }
 
     @Test(arguments: ["untouched", "stopped", "fenced", "fenced and stopped"])
@@ -38,7 +38,7 @@ import Testing
         try host.control(target, "-m", "immediate", "stop").expectSuccess()
         if state == "stopped" { try host.control(old, "stop").expectSuccess() }
         if state.hasPrefix("fenced") {
-            try await DatabaseFence(try host.order(on: old), stops: state.hasSuffix("stopped")).run()
+            try await DatabaseFence(try host.operation(on: old), stops: state.hasSuffix("stopped")).run()
             #expect(try rollback(to: old, from: target).isDone() != true)
         }
         try await rollback(to: old, from: target).run()
@@ -51,7 +51,7 @@ import Testing
     /// Both are on timeline 2 in the end.
     @Test func aPromotedTargetRejoinsAndItsWritesAreKept() async throws {
         let (old, target) = try await pair()
-        try await DatabaseFence(try host.order(on: old), stops: false).run()
+        try await DatabaseFence(try host.operation(on: old), stops: false).run()
         try target.execute("SELECT pg_promote()", "INSERT INTO orders VALUES (7)")
         let refusal = await #expect(throws: PortError.self) { try await rollback(to: old, from: target).run() }
         #expect(refusal?.message.contains("the other server takes writes") == true)

@@ -16,19 +16,19 @@ import Testing
         let server = try PostgresServer(settings: ServerHost.hints)
         try server.execute(ServerHost.role, "CREATE TABLE orders (number int)", "INSERT INTO orders VALUES (1)")
         let standby = try PostgresServer(following: server)
-        try await DatabaseFence(try host.order(on: server), stops: false).run()
+        try await DatabaseFence(try host.operation(on: server), stops: false).run()
         return (server, standby)
     }
 
     private func unfence(_ server: PostgresServer, _ other: PostgresServer?, alone: Bool = false) throws
         -> DatabaseUnfence
     {
-        DatabaseUnfence(try host.order(on: server, source: other), isAlone: alone)
+        DatabaseUnfence(try host.operation(on: server, source: other), isAlone: alone)
     }
 
-    private func expectRefusal(_ words: String, _ unfence: DatabaseUnfence) async throws {
+    private func expectRefusal(_ message: String, _ unfence: DatabaseUnfence) async throws {
         let refusal = await #expect(throws: PortError.self) { try await unfence.run() }
-        #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
+        #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
     }
 
     @Test func fencedPrimaryTakesWritesAgainUnderTheLease() async throws {
@@ -56,7 +56,7 @@ import Testing
         try standby.execute("SELECT pg_promote()")
         try await expectRefusal("the other server takes writes", try unfence(server, standby, alone: true))
         // As it is after a restart of that one, or while it is fenced itself.
-        try await DatabaseFence(try host.order(on: standby), stops: false).run()
+        try await DatabaseFence(try host.operation(on: standby), stops: false).run()
         try await expectRefusal("on timeline 2, and this one on 1", try unfence(server, standby, alone: true))
     }
 
@@ -73,13 +73,13 @@ import Testing
         try server.execute("INSERT INTO orders VALUES (2)")
     }
 
-    @Test func serverWhoseReplacementWasOrderedStaysFenced() async throws {
+    @Test func serverWhoseReplacementWasRequestedStaysFenced() async throws {
         let server = try PostgresServer(settings: ServerHost.hints)
         try server.execute(ServerHost.role)
         let (standby, reader) = try await host.heldUpStandby(of: server)
         defer { reader.terminate() }
         try standby.execute("SELECT pg_promote(wait => false)")
-        try await DatabaseFence(try host.order(on: server), stops: false).run()
+        try await DatabaseFence(try host.operation(on: server), stops: false).run()
         try host.holdLease()
         try await expectRefusal("it may have been instructed to take writes", try unfence(server, standby))
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
@@ -91,11 +91,11 @@ import Testing
         try server.execute(ServerHost.role)
         let (standby, reader) = try await host.heldUpStandby(of: server)
         defer { reader.terminate() }
-        try await DatabaseFence(try host.order(on: server), stops: false).run()
+        try await DatabaseFence(try host.operation(on: server), stops: false).run()
         try host.holdLease()
         async let refusal: Void = expectRefusal("the server was fenced again meanwhile", try unfence(server, standby))
         #expect(await eventually { printed.text.contains("waiting for the other server to follow this one") })
-        try await DatabaseFence(try host.order(on: server, by: "app-9"), stops: false).run()
+        try await DatabaseFence(try host.operation(on: server, by: "app-9"), stops: false).run()
         try standby.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
         try await refusal
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
@@ -108,7 +108,7 @@ import Testing
         try server.execute("SELECT pg_promote()")
         #expect(try unfence(server, standby).isDone() == false)
         try await unfence(server, standby).run()
-        #expect(try host.order(on: server).files().fence == nil)
+        #expect(try host.operation(on: server).files().fence == nil)
         try server.execute("INSERT INTO orders VALUES (2)")
     }
 }

@@ -47,7 +47,7 @@ import Testing
         let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let fence = LayeredFence(NFTablesFence(definition, for: "app", in: FilterThread(thread), log: log), log: log)
         #expect(await fence.open(until: clock.instant + .seconds(300)))
-        let database = DatabaseDefinition(dsnVariable: "DSN", server: try ServerHost().order(on: server).definition)
+        let database = DatabaseDefinition(dsnVariable: "DSN", server: try ServerHost().operation(on: server).definition)
         let environment = ["DSN": server.place(user: role)]
         return (fence, FenceAudit(of: fence, definition, databases: ["main": database], environment: environment))
     }

@@ -37,11 +37,11 @@ import Testing
                 "work_mem = '5MB'\n#".padding(toLength: settingsBytes - 1, withPad: "#", startingAt: 0) + "\n"
             try settings.write(toFile: "\(server.directory)/postgresql.auto.conf", atomically: false, encoding: .utf8)
             try disk.fill()
-            let fence = DatabaseFence(try host.order(on: server), stops: true)
+            let fence = DatabaseFence(try host.operation(on: server), stops: true)
             try await fence.run()
             #expect(await fence.isDone() == true)
 
-            let unfence = DatabaseUnfence(try host.order(on: server), isAlone: true)
+            let unfence = DatabaseUnfence(try host.operation(on: server), isAlone: true)
             let refusal = await #expect(throws: PortError.self) { try await unfence.run() }
             #expect(refusal?.message.contains("is full, and a new timeline needs") == true)
 
@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    @Test func aStandbyWithoutRoomIsNotCrashedByItsPromotion() async throws {
+    @Test func aStandbyWithoutDiskSpaceIsNotCrashedByItsPromotion() async throws {
         let source = try PostgresServer()
         let standby = try PostgresServer(following: source)
         try await onSmallDisk(standby) { disk in

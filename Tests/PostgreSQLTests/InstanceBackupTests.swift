@@ -77,27 +77,27 @@ import Testing
 
     private var copy: String { "holdfast-test-\(instance)" }
 
-    private func look(_ definition: BackupDefinition, _ parameters: Parameters = [:]) async -> Observation {
+    private func probe(_ definition: BackupDefinition, _ parameters: Parameters = [:]) async -> Observation {
         let parameters = parameters.merging(["backup": "main"]) { own, _ in own }
         return await LocalCheckRunner(backups: ["main": definition])
             .run(.sample("backup", parameters, id: "backups", timeout: .seconds(120)))
     }
 
-    @Test(arguments: ["us-east-1", "us-west-2"]) func checkTellsHowFarRestoresReach(region: String) async {
-        let good = await look(definition(in: region), ["age_above": "10m", "keep": "2d"])
+    @Test(arguments: ["us-east-1", "us-west-2"]) func checkReportsHowFarRestoresReach(region: String) async {
+        let good = await probe(definition(in: region), ["age_above": "10m", "keep": "2d"])
         #expect(good.outcome == .passed && good.summary.contains("restores reach back 3d"), "\(good)")
         #expect((good.figures["backup_loss_seconds"] ?? 0) >= 240)
-        let bad = await look(definition(in: region), ["age_above": "1m", "keep": "7d"])
+        let bad = await probe(definition(in: region), ["age_above": "1m", "keep": "7d"])
         #expect(bad.outcome == .failed && bad.summary.contains("the limit is 1m"), "\(bad)")
         #expect(bad.summary.contains("restores reach back only 3d, not 7d"), "\(bad)")
     }
 
     @Test func missingBackupsFailAndASilentServiceDoesNot() async {
-        let missing = await look(definition(in: "eu-west-1"))
+        let missing = await probe(definition(in: "eu-west-1"))
         #expect(missing.outcome == .failed && missing.summary.contains("no backup of \(instance) in eu-west-1"))
         var silent = definition()
         silent.rds?.shared.credentialsFile = ConfiguredPath(scratch.file("none"))
-        #expect(await look(silent).outcome == .notRun)
+        #expect(await probe(silent).outcome == .notRun)
     }
 
     @Test(arguments: ["us-east-1", "us-west-2"])

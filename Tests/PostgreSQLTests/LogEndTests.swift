@@ -14,7 +14,7 @@ import Testing
     init() throws {
         host = try ServerHost()
         server = try PostgresServer(settings: ServerHost.hints)
-        files = try host.order(on: server).files()
+        files = try host.operation(on: server).files()
         try server.execute("CREATE TABLE orders (number int)", "INSERT INTO orders SELECT generate_series(1, 1000)")
     }
 
@@ -31,8 +31,8 @@ import Testing
         #expect(try await files.hasRecord(after: control.start, on: 1, control))
 
         try tearRecord(at: end, control)
-        let told = try dump(control)
-        #expect(told.contains("unexpected pageaddr"), "\(told)")
+        let reported = try dump(control)
+        #expect(reported.contains("unexpected pageaddr"), "\(reported)")
         #expect(await files.walEnd(control) == end)
         #expect(try await !files.hasRecord(after: end, on: 1, control))
     }
@@ -54,7 +54,7 @@ import Testing
         let standby = try PostgresServer(following: server)
         try standby.execute("SELECT pg_promote()")
         try standby.signal(SIGKILL)
-        let files = try host.order(on: standby).files()
+        let files = try host.operation(on: standby).files()
         #expect(try await eventually { try await !files.isRunning() })
         let control = try await files.control()
         #expect(control.timeline == 2)

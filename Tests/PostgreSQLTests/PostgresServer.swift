@@ -30,12 +30,12 @@ final class PostgresServer: Sendable {
     ///
     /// - Parameters:
     ///   - source: the server that it follows; `nil` for one of its own.
-    ///   - isStranger: whether it has nothing in common with other clusters.
+    ///   - isUnrelated: whether it has nothing in common with other clusters.
     ///   - settings: what `postgresql.conf` says besides.
     /// - Throws: what the server says instead of starting.
     init(
         following source: PostgresServer? = nil,
-        isStranger: Bool = false,
+        isUnrelated: Bool = false,
         settings: [String: String] = [:]
     ) throws {
         port = freePort()
@@ -51,7 +51,7 @@ final class PostgresServer: Sendable {
             if let source {
                 "host=127.0.0.1 port=\(source.port) user=postgres"
             } else {
-                isStranger ? "" : try Self.template.get().directory
+                isUnrelated ? "" : try Self.template.get().directory
             }
         (process, input) = try Self.keep(["server", directory, origin, "\(port)", lines])
     }
@@ -59,13 +59,13 @@ final class PostgresServer: Sendable {
     private static func keep(_ arguments: [String]) throws -> (Process, input: FileHandle) {
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/bin/sh")
-        process.arguments = ["-c", keeper, "keeper"] + arguments
-        let (said, pipe) = (Pipe(), Pipe())
+        process.arguments = ["-c", grantor, "keeper"] + arguments
+        let (output, pipe) = (Pipe(), Pipe())
         process.standardInput = pipe
-        process.standardOutput = said
+        process.standardOutput = output
         process.standardError = FileHandle.nullDevice
         try process.run()
-        let word = String(decoding: said.fileHandleForReading.availableData, as: UTF8.self)
+        let word = String(decoding: output.fileHandleForReading.availableData, as: UTF8.self)
         guard word == "ready\n" else {
             let log = (try? String(contentsOfFile: arguments[1] + ".log", encoding: .utf8)) ?? ""
             throw CocoaError(.executableLoad, userInfo: [NSLocalizedDescriptionKey: "no PostgreSQL: \(word) \(log)"])
@@ -82,7 +82,7 @@ final class PostgresServer: Sendable {
     private static let versionsDirectory = "/usr/lib/postgresql"
 
     /// A server refuses to run as root.
-    private static let keeper = """
+    private static let grantor = """
         what=$1 directory=$2 origin=$3 port=$4
         as=; [ "$(id -u)" != 0 ] || as="setpriv --reuid=postgres --regid=postgres --clear-groups"
         bin=$(ls -d /usr/lib/postgresql/*/bin | tail -1)

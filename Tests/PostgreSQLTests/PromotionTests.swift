@@ -123,8 +123,8 @@ import Testing
         let server = try PostgresServer(following: source)
         try server.signal(SIGSTOP)
         let outcome = Outcome(of: promotion(of: server))
-        let isTold = await eventually { lines.text.contains("waiting for the server: it did not answer in time") }
-        #expect(isTold)
+        let isReported = await eventually { lines.text.contains("waiting for the server: it did not answer in time") }
+        #expect(isReported)
         try server.signal(SIGCONT)
         #expect(await eventually { outcome.value != nil })
         #expect(try outcome.value?.get().timeline == 2)

@@ -77,7 +77,7 @@ struct RejoinPartsTests {
         #expect(!control.isStandby && control.system == "7400000000000000001")
     }
 
-    @Test func aHistoryTellsWhereATimelineWasLeft() {
+    @Test func aHistoryReportsWhereATimelineWasLeft() {
         let history = TimelineHistory("1\t0/3000148\tno recovery target specified\n\n2\t0/5000000\tbefore 2026\n")
         #expect(history.end(of: 1) == LogPosition("0/3000148") && history.end(of: 2) == LogPosition("0/5000000"))
         #expect(history.end(of: 3) == nil)

@@ -20,7 +20,7 @@ import Testing
         return primary
     }
 
-    @Test func aStandbyTellsWhatItHasReceivedAndWhereItsSourceIs() async throws {
+    @Test func aStandbyReportsWhatItHasReceivedAndWhereItsSourceIs() async throws {
         let source = try PostgresServer()
         try source.execute("SELECT pg_create_physical_replication_slot('west', true)")
         let server = try PostgresServer(following: source, settings: ["primary_slot_name": "west"])

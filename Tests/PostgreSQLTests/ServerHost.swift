@@ -41,7 +41,7 @@ struct ServerHost {
     }
 
     /// An operation on a server that follows the other, or is followed by it.
-    func order(
+    func operation(
         on server: PostgresServer,
         source: PostgresServer? = nil,
         by execution: String? = nil,
@@ -89,7 +89,7 @@ struct ServerHost {
         ]) { $1 }
         environment["SOURCE"] = other?.place(user: "rejoin")
         return try DatabasePromotion(
-            of: DatabaseDefinition(dsnVariable: "DSN", server: try order(on: server, source: other).definition),
+            of: DatabaseDefinition(dsnVariable: "DSN", server: try operation(on: server, source: other).definition),
             named: "main",
             after: nil,
             for: HookOrigin(environment),

@@ -20,7 +20,7 @@ import Testing
 
     private func makeGuard(_ first: SplitBrainGuard.Standing) throws -> SplitBrainGuard {
         standing.withLock { $0 = first }
-        return SplitBrainGuard(try host.order(on: server)) { self.standing.withLock { $0 } }
+        return SplitBrainGuard(try host.operation(on: server)) { self.standing.withLock { $0 } }
     }
 
     private func review(_ guarding: SplitBrainGuard) async {

@@ -14,7 +14,7 @@ import Testing
     init() throws { host = try ServerHost() }
 
     private func promote(_ standby: PostgresServer) async throws {
-        let server = try host.order(on: standby).definition
+        let server = try host.operation(on: standby).definition
         try await DatabasePromotion(
             of: DatabaseDefinition(dsnVariable: "DSN", server: server),
             named: "main",

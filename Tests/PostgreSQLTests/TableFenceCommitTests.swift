@@ -69,11 +69,11 @@ import Testing
     }
 
     private func permit(_ fence: TableFence, _ holder: Int64 = 5_000) throws -> TableFence.Answer.Result {
-        let clock = try fence.look(within: patience).clock
-        return try fence.permit(holder, until: clock + 600_000, within: patience).result
+        let clock = try fence.inspect(within: timeLimit).clock
+        return try fence.permit(holder, until: clock + 600_000, within: timeLimit).result
     }
 
-    private let patience = Duration.seconds(30)
+    private let timeLimit = Duration.seconds(30)
 
     private func refusal(_ work: () throws -> Void) -> PostgresFailure.Kind? {
         do { try work() } catch { return (error as? PostgresFailure)?.kind }
@@ -123,7 +123,7 @@ import Testing
     @Test func whatAQueryHasPutIntoANewTableIsAWriteToo() throws {
         let (server, fence) = try guarded()
         #expect(try permit(fence) == .done)
-        #expect(try fence.close(5_000, within: patience).result == .done)
+        #expect(try fence.close(5_000, within: timeLimit).result == .done)
         #expect(refusal { try server.execute("CREATE TABLE copied AS SELECT 1 AS number") } == readOnly)
         try server.execute("CREATE TEMP TABLE own AS SELECT 1 AS number")
     }
@@ -135,7 +135,7 @@ import Testing
         #expect(refusal { try send(["BEGIN", Self.row, "PREPARE TRANSACTION 'a'"], to: server) } != nil)
         #expect(try server.execute("SELECT count(*) FROM pg_prepared_xacts") == "0")
         try send(["BEGIN", Self.row, "COMMIT"], to: server)
-        let gaps = try TableFenceSetup(at: server.place()).look().gaps
+        let gaps = try TableFenceSetup(at: server.place()).inspect().gaps
         #expect(gaps.count == 1 && gaps[0].contains("PREPARE TRANSACTION"), "\(gaps)")
     }
 
@@ -148,7 +148,7 @@ import Testing
             try setup.install(for: "shop", operatedBy: "agent") { _ in }
         }
         #expect(failure?.message.contains("end 'a' first") == true, "\(String(describing: failure))")
-        #expect(try !setup.look().isInstalled)
+        #expect(try !setup.inspect().isInstalled)
     }
 
     /// Such databases give nothing to PUBLIC.
@@ -166,7 +166,7 @@ import Testing
         let fence = fence(of: server)
         #expect(try permit(fence) == .done)
         try send([Self.row, "CREATE TABLE parts (number int)", "INSERT INTO parts VALUES (1)"], to: server, as: "shop")
-        #expect(try fence.close(5_000, within: patience).result == .done)
+        #expect(try fence.close(5_000, within: timeLimit).result == .done)
         #expect(refusal { try send(["INSERT INTO parts VALUES (2)"], to: server, as: "shop") } == readOnly)
     }
 
@@ -183,13 +183,13 @@ import Testing
         #expect(try permit(fence, 8_000) == .done)
         let commit = try PostgresConnection(server.place(), until: .now + .seconds(60))
         _ = try commit.ask("BEGIN; SELECT pg_advisory_xact_lock_shared(1752132708, 1)")
-        let orders = [self.fence(of: server), self.fence(of: server)]
-        let clock = try fence.look(within: patience).clock
-        async let closed = DedicatedThread.run { try orders[0].close(8_000, within: .seconds(60)) }
+        let requests = [self.fence(of: server), self.fence(of: server)]
+        let clock = try fence.inspect(within: timeLimit).clock
+        async let closed = DedicatedThread.run { try requests[0].close(8_000, within: .seconds(60)) }
         let waits = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = 2 AND granted ="
         #expect(try await eventually { try server.execute("\(waits) true") == "1" })
         async let late = DedicatedThread.run {
-            try orders[1].permit(8_000, until: clock + 600_000, within: .seconds(60))
+            try requests[1].permit(8_000, until: clock + 600_000, within: .seconds(60))
         }
         #expect(try await eventually { try server.execute("\(waits) false") == "1" })
         _ = try commit.ask("COMMIT")
@@ -207,7 +207,7 @@ import Testing
         DedicatedThread.start { try? send(["SET synchronous_commit = on", Self.row], to: server) }
         let waits = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
         #expect(try await eventually { try server.execute(waits) == "1" })
-        #expect(try fence.close(5_000, within: patience).result == .done)
+        #expect(try fence.close(5_000, within: timeLimit).result == .done)
         server.remove()
     }
 
@@ -242,9 +242,9 @@ import Testing
         let (fence, setup) = (fence(of: server), TableFenceSetup(at: server.place()))
         #expect(try permit(fence) == .done)
         try server.execute(Self.row)
-        #expect(try fence.close(5_000, within: patience).result == .done)
+        #expect(try fence.close(5_000, within: timeLimit).result == .done)
         #expect(refusal { try server.execute(Self.row) } == readOnly)
-        let gaps = try setup.look().gaps
+        let gaps = try setup.inspect().gaps
         #expect(gaps.count == 1 && gaps[0].contains("run holdfast-agent fence install shop"), "\(gaps)")
 
         let writer = try PostgresConnection(server.place(), until: .now + .seconds(60))
@@ -255,10 +255,10 @@ import Testing
         #expect(failure?.message.contains("run this command again later") == true, "\(String(describing: failure))")
         _ = try writer.ask("ROLLBACK")
 
-        var told: [String] = []
-        try setup.install(for: "shop", operatedBy: "agent") { told.append($0) }
-        #expect(told.count == 1 && told[0].contains("each subscriber of everything"), "\(told)")
-        #expect(try setup.look().gaps.isEmpty)
+        var reported: [String] = []
+        try setup.install(for: "shop", operatedBy: "agent") { reported.append($0) }
+        #expect(reported.count == 1 && reported[0].contains("each subscriber of everything"), "\(reported)")
+        #expect(try setup.inspect().gaps.isEmpty)
         #expect(refusal { try server.execute(Self.row) } == readOnly, "it opened the fence")
         #expect(try permit(fence) == .refused)
         #expect(try permit(fence, 5_001) == .done)

@@ -100,7 +100,7 @@ import Testing
             "INSERT INTO parts VALUES (1, 1)",
             "CREATE INDEX ON parts (one)", "COMMIT",
         ] { _ = try connection.ask(statement) }
-        #expect(try TableFenceSetup(at: server.place()).look().tablesWithout.isEmpty)
+        #expect(try TableFenceSetup(at: server.place()).inspect().tablesWithout.isEmpty)
     }
 
     /// What was checked before a savepoint is checked again after a rollback to it.
@@ -141,11 +141,11 @@ import Testing
     }
 
     /// A request may be delayed until the fence has closed.
-    @Test func orderFromBeforeTheFenceClosedPermitsNothing() async throws {
+    @Test func requestFromBeforeTheFenceClosedPermitsNothing() async throws {
         let (server, _) = try guarded()
         let place = server.place(user: "agent")
         let tables = TableFence { place }
-        let later = try tables.look(within: .seconds(10)).clock + 600_000
+        let later = try tables.inspect(within: .seconds(10)).clock + 600_000
         #expect(try tables.permit(7_000, until: later, within: .seconds(10)).result == .done)
         #expect(try tables.close(7_000, within: .seconds(10)).result == .done)
         #expect(try tables.permit(7_000, until: later, within: .seconds(10)).result == .refused)
@@ -178,12 +178,12 @@ import Testing
             "CREATE TABLE orders (number int)",
             "ALTER TABLE orders OWNER TO owner"
         )
-        var told: [String] = []
+        var reported: [String] = []
         let setup = TableFenceSetup(at: server.place(user: "owner"))
-        try setup.install(for: "shop", operatedBy: "agent") { told.append($0) }
-        #expect(told.count == 1 && told[0].contains("event triggers"), "\(told)")
-        let sight = try setup.look()
-        #expect(sight.tablesWithout.isEmpty && !sight.coversNewTables)
+        try setup.install(for: "shop", operatedBy: "agent") { reported.append($0) }
+        #expect(reported.count == 1 && reported[0].contains("event triggers"), "\(reported)")
+        let inspection = try setup.inspect()
+        #expect(inspection.tablesWithout.isEmpty && !inspection.coversNewTables)
         await (try fence(of: server)).close()
         #expect(refusal { try server.execute("INSERT INTO orders VALUES (1)") } == readOnly)
     }
@@ -235,8 +235,8 @@ import Testing
             "CREATE TABLE first PARTITION OF parts FOR VALUES FROM (0) TO (10)",
             "CREATE TABLE copied AS SELECT 1 AS number"
         )
-        let sight = try TableFenceSetup(at: server.place()).look()
-        #expect(sight.tablesWithout.isEmpty && sight.tableCount == 4 && sight.coversNewTables)
+        let inspection = try TableFenceSetup(at: server.place()).inspect()
+        #expect(inspection.tablesWithout.isEmpty && inspection.tableCount == 4 && inspection.coversNewTables)
         await fence.close()
         for table in ["parts", "first", "copied"] {
             #expect(refusal { try server.execute("INSERT INTO \(table) VALUES (1)") } == readOnly, "\(table)")
@@ -248,10 +248,10 @@ import Testing
         let server = try PostgresServer()
         try server.execute("CREATE TABLE orders (number int)", "CREATE ROLE agent LOGIN")
         let fence = try fence(of: server)
-        await fence.look()
+        await fence.inspect()
         #expect(fence.description.defect?.contains("holdfast-agent fence install shop") == true)
         #expect(!(await fence.open(until: clock.instant + .seconds(60))))
-        #expect(try TableFenceSetup(at: server.place()).look().tablesWithout == ["orders"])
+        #expect(try TableFenceSetup(at: server.place()).inspect().tablesWithout == ["orders"])
         try install(on: server)
         _ = await fence.closeAgain()
         #expect(fence.description.defect == nil)
@@ -261,7 +261,7 @@ import Testing
     }
 
     /// What `postgres.fence` tells of an instance of RDS.
-    @Test func theEndOfWritesIsToldOnlyBehindAClosedFence() async throws {
+    @Test func theEndOfWritesIsReportedOnlyBehindAClosedFence() async throws {
         let (server, fence) = try guarded()
         func end() throws -> LogPosition? {
             try TableFence.endOfWrites(at: server.place(user: "agent"), within: .seconds(60))

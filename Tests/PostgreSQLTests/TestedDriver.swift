@@ -94,7 +94,7 @@ final class TestedDriver {
         try server.execute("CREATE TABLE orders (number int)", "INSERT INTO orders VALUES (1)")
         switch kind {
         case .selfHosted:
-            let definition = DatabaseDefinition(dsnVariable: "DSN", server: try host.order(on: server).definition)
+            let definition = DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition)
             return (driver(definition, at: server), server)
         case .rds:
             try await closeTableFence(of: server)

@@ -88,7 +88,7 @@ import Testing
                 details: [],
                 at: Self.time
             )
-            return WorldEvent.told(page, by: "controller1", since: world.scheduler.now)
+            return WorldEvent.notified(page, by: "controller1", since: world.scheduler.now)
         }
         #expect(complaints(of: OnePage(), about: pages).count == 1)
     }
@@ -126,7 +126,7 @@ import Testing
         #expect(world.store.goOn(with: "controller1", by: ["ada"], at: Self.time))
         let held = try #require(world.store.restoration?.heldEpoch)
         let hooks = [held, held.next].map { epoch in
-            let order = HookRequest(
+            let request = HookRequest(
                 key: HookKey(execution: "app1-1", step: "deploy", attempt: 1),
                 purpose: .run,
                 term: 1,
@@ -136,7 +136,7 @@ import Testing
                 parameters: [:],
                 timeout: .seconds(1)
             )
-            return WorldEvent.hookStarted(order, "a1")
+            return WorldEvent.hookStarted(request, "a1")
         }
         #expect(complaints(of: HeldUntilDeclared(), about: hooks).count == 1)
     }

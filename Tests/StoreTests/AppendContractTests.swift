@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test(arguments: StoreKind.allCases)
-    func anAppendOfNothingTellsWhetherTheProcessLeads(kind: StoreKind) async throws {
+    func anAppendOfNothingReportsWhetherTheProcessLeads(kind: StoreKind) async throws {
         try await kind.withScene { scene throws in
             #expect(try await scene.append([]).isEmpty)
             try await scene.store.resign(scene.process, term: scene.term)

@@ -120,10 +120,10 @@ import Testing
             ),
         ]
     )
-    func unreadableRecordsAreRefusedInOneLine(json: String, words: String) throws {
+    func unreadableRecordsAreRefusedInOneLine(json: String, message: String) throws {
         let error = #expect(throws: JournalFormatError.self) { try JournalCodec.decode(Self.entry(json)) }
         #expect(error?.code == .unreadable)
-        #expect(error?.message.contains(words) == true, "\(error?.message ?? "")")
+        #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
         #expect(error?.message.contains("\n") == false)
     }
 

@@ -9,11 +9,11 @@ struct RefusedAppend: Sendable, CustomTestStringConvertible {
     /// Words that the refusal says.
     let words: String
 
-    init(_ name: String, after: [Scene.Step] = [], _ events: [JournalEvent], saying words: String) {
+    init(_ name: String, after: [Scene.Step] = [], _ events: [JournalEvent], saying message: String) {
         self.name = name
         self.after = after
         self.events = events
-        self.words = words
+        self.words = message
     }
 
     var testDescription: String { name }

@@ -56,7 +56,7 @@ import Testing
         #expect(shop.lastProposal.rawValue >= floor)
     }
 
-    @Test func theJournalAloneLeadsToTheBoard() async throws {
+    @Test func theJournalAloneLeadsToTheSnapshot() async throws {
         let store = try await StoreKind.inMemory.withSceneAnswer(Self.history)
         var state = CoordinationState(snapshot: CoordinationSnapshot())
         for record in store.journal { state.replay(record) }
@@ -152,19 +152,19 @@ import Testing
     @Test func anEmptyEtcdGoesOnFromABackupAndTheSecondControllerJoins() async throws {
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
-        let settings = try server.patientSettings()
+        let settings = try server.longTimeoutSettings()
         try await Self.withBackup { path in
             let cluster = "restored-\(UUID().uuidString)"
             let etcd = try EtcdRestore(settings, cluster: cluster)
             var journal = try RestoredJournal(backup: path)
-            guard case .nothing = try await etcd.look(behind: journal.backupEnd) else {
+            guard case .nothing = try await etcd.inspect(behind: journal.backupEnd) else {
                 Issue.record("there is something in an empty etcd")
                 return
             }
             try journal.restore(Self.restoration("c1", "c2", "c3"), at: Self.time, on: "c1")
             try await etcd.write(journal, replacing: false)
             var second = try RestoredJournal(backup: path)
-            guard case .cluster(let following?) = try await etcd.look(behind: second.backupEnd) else {
+            guard case .cluster(let following?) = try await etcd.inspect(behind: second.backupEnd) else {
                 Issue.record("the second controller does not find the first one's restore")
                 return
             }

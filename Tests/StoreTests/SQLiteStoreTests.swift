@@ -34,8 +34,8 @@ import Testing
             try await store.close()
 
             let reopened = try SQLiteCoordinationStore(directory, controller: "c1")
-            var boards = reopened.boards().makeAsyncIterator()
-            #expect(await boards.next() == snapshot)
+            var snapshots = reopened.snapshots().makeAsyncIterator()
+            #expect(await snapshots.next() == snapshot)
             #expect(try await reopened.records(after: 0, limit: 100) == journal)
             let registration = try await reopened.register("c1", at: .somewhere)
             #expect(registration.process.process == 2)
@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test func aSecondOpenerIsRefusedAndToldWhoHoldsTheDirectory() async throws {
+    @Test func aSecondOpenerIsRefusedAndLearnsWhoHoldsTheDirectory() async throws {
         try await withDirectory { directory in
             let store = try SQLiteCoordinationStore(directory, controller: "c1")
             let second = await refusal { _ = try SQLiteCoordinationStore(directory, controller: "c1") }
@@ -108,14 +108,14 @@ import Testing
         }
     }
 
-    @Test func aClosedStoreRefusesAndItsBoardsEnd() async throws {
+    @Test func aClosedStoreRefusesAndItsSnapshotsEnd() async throws {
         try await withDirectory { directory in
             let store = try SQLiteCoordinationStore(directory, controller: "c1")
             let scene = try await Scene(store)
-            var boards = store.boards().makeAsyncIterator()
-            _ = await boards.next()
+            var snapshots = store.snapshots().makeAsyncIterator()
+            _ = await snapshots.next()
             try await store.close()
-            #expect(await boards.next() == nil)
+            #expect(await snapshots.next() == nil)
             let error = await refusal { try await scene.append([.noted("late")]) }
             #expect(error?.code == .unavailable)
         }

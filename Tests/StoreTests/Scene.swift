@@ -64,8 +64,8 @@ struct Scene: Sendable {
 
     var snapshot: CoordinationSnapshot {
         get async throws {
-            var boards = store.boards().makeAsyncIterator()
-            return try #require(await boards.next())
+            var snapshots = store.snapshots().makeAsyncIterator()
+            return try #require(await snapshots.next())
         }
     }
 
@@ -96,7 +96,7 @@ struct Scene: Sendable {
 
     /// Expects that an operation is refused because a condition does not hold, and that snapshot and journal are as before.
     func expectRefused(
-        saying words: String = "",
+        saying message: String = "",
         sourceLocation: SourceLocation = #_sourceLocation,
         _ act: (Scene) async throws -> Void
     ) async throws {
@@ -104,7 +104,7 @@ struct Scene: Sendable {
         let error = await #expect(throws: PortError.self, sourceLocation: sourceLocation) { try await act(self) }
         #expect(error?.code == .conditionFailed, sourceLocation: sourceLocation)
         #expect(
-            words.isEmpty || error?.message.contains(words) == true,
+            message.isEmpty || error?.message.contains(message) == true,
             "\(error?.message ?? "")",
             sourceLocation: sourceLocation
         )

@@ -6,17 +6,17 @@ import Testing
 
 @Suite struct SnapshotFeedTests {
     /// Cancelling a task and waking it take the same lock of the runtime. Holding the feed's lock then would deadlock.
-    @Test(.timeLimit(.minutes(2))) func watchersMayBeCancelledWhileTheyAreTold() async {
+    @Test(.timeLimit(.minutes(2))) func watchersMayBeCancelledDuringDelivery() async {
         for _ in 0..<200 {
             let feed = SnapshotFeed(CoordinationSnapshot())
-            let watchers = (0..<50).map { _ in Task { for await _ in feed.boards() {} } }
+            let watchers = (0..<50).map { _ in Task { for await _ in feed.snapshots() {} } }
             let isOver = Atomic(false)
-            async let told: Void = withCheckedContinuation { done in
+            async let reported: Void = withCheckedContinuation { done in
                 DispatchQueue.global().async {
                     var position: JournalPosition = 0
                     while !isOver.load(ordering: .relaxed) {
                         position = position.next
-                        feed.tell(CoordinationSnapshot(position: position))
+                        feed.broadcast(CoordinationSnapshot(position: position))
                     }
                     done.resume()
                 }
@@ -25,18 +25,18 @@ import Testing
             for watcher in watchers { watcher.cancel() }
             for watcher in watchers { await watcher.value }
             isOver.store(true, ordering: .relaxed)
-            await told
+            await reported
         }
     }
 
     @Test func onlyTheNewestIsKeptForASlowReader() async {
         let feed = SnapshotFeed(CoordinationSnapshot())
-        var boards = feed.boards().makeAsyncIterator()
-        #expect(await boards.next() == CoordinationSnapshot())
-        feed.tell(CoordinationSnapshot(position: 1))
-        feed.tell(CoordinationSnapshot(position: 2))
-        #expect(await boards.next() == CoordinationSnapshot(position: 2))
+        var snapshots = feed.snapshots().makeAsyncIterator()
+        #expect(await snapshots.next() == CoordinationSnapshot())
+        feed.broadcast(CoordinationSnapshot(position: 1))
+        feed.broadcast(CoordinationSnapshot(position: 2))
+        #expect(await snapshots.next() == CoordinationSnapshot(position: 2))
         feed.end()
-        #expect(await boards.next() == nil)
+        #expect(await snapshots.next() == nil)
     }
 }

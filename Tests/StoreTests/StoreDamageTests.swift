@@ -20,8 +20,8 @@ import Testing
     private func expectDamage(_ directory: StoreDirectory, at position: JournalPosition) async throws {
         let error = #expect(throws: PortError.self) { try SQLiteCoordinationStore(directory, controller: "c1") }
         #expect(error?.code == .damaged)
-        let words = "record \(position) is damaged"
-        #expect(error?.message.contains(words) == true, "\(error?.message ?? "")")
+        let message = "record \(position) is damaged"
+        #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
         #expect(error?.message.contains("restore") == true)
 
         let export = directory.path + "/good.jsonl"

@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func aFullDiskRefusesWritesLosesNothingAndIsLeftBehindWhenThereIsRoom() async throws {
+    @Test func aFullDiskRefusesWritesLosesNothingAndIsLeftBehindWhenThereIsDiskSpace() async throws {
         try await withDirectory { mount in
             try run("/bin/mount", "-t", "tmpfs", "-o", "size=1m", "holdfast-test", mount.path)
             defer { try? run("/bin/umount", "--lazy", mount.path) }

@@ -58,9 +58,9 @@ import Testing
 
     @Test func theSchemaRefusesWhatWouldBreakAnInvariant() async throws {
         try await withDatabase { database in
-            for (sql, words) in Self.refused {
+            for (sql, message) in Self.refused {
                 let error = #expect(throws: DatabaseError.self, "\(sql)") { try database.execute(sql: sql) }
-                #expect(error?.message?.contains(words) == true, "\(sql): \(error?.message ?? "")")
+                #expect(error?.message?.contains(message) == true, "\(sql): \(error?.message ?? "")")
             }
         }
     }

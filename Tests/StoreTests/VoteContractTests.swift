@@ -163,7 +163,7 @@ import Testing
     }
 
     @Test(arguments: StoreKind.allCases)
-    func opinionsAreSeenOnTheBoardAndVanishWithTheirProcess(kind: StoreKind) async throws {
+    func opinionsAreSeenOnTheSnapshotAndVanishWithTheirProcess(kind: StoreKind) async throws {
         try await kind.withScene { scene throws in
             let opinion = VerdictOpinion(application: "shop", planVersion: 1, region: "east", verdict: .failed)
             let publication = Publication(number: 1, opinions: [opinion])
@@ -192,14 +192,14 @@ import Testing
     }
 
     @Test(arguments: StoreKind.allCases)
-    func aWatcherSeesThePresentBoardFirstAndThenOnlyTheNewest(kind: StoreKind) async throws {
+    func aWatcherSeesThePresentSnapshotFirstAndThenOnlyTheNewest(kind: StoreKind) async throws {
         try await kind.withScene { scene throws in
-            var boards = scene.store.boards().makeAsyncIterator()
-            let present = await boards.next()
+            var snapshots = scene.store.snapshots().makeAsyncIterator()
+            let present = await snapshots.next()
             #expect(try await present == scene.snapshot)
             try await scene.append([.noted("a")])
             try await scene.append([.noted("b")])
-            let newest = await boards.next()
+            let newest = await snapshots.next()
             #expect(newest?.position == 4)
         }
     }

@@ -22,8 +22,8 @@ struct CertificateProofTests {
 
     @Test func anotherAuthoritysCertificateProvesNothing() throws {
         let other = try TestCluster()
-        let stranger = try TLSContext(other.configuration(try other.identity("ada"), trustFile: cluster.trustFile))
-        expectRefused(stranger, by: try cluster.context("c1"))
+        let outsider = try TLSContext(other.configuration(try other.identity("ada"), trustFile: cluster.trustFile))
+        expectRefused(outsider, by: try cluster.context("c1"))
     }
 
     @Test func expiredCertificateProvesNothing() throws {

@@ -69,7 +69,7 @@ struct HandshakeTests {
     }
 
     @Test(arguments: Refusal.all)
-    func untrustedPeerIsRefusedAndToldWhy(refusal: Refusal) async throws {
+    func untrustedPeerIsRefusedAndLearnsWhy(refusal: Refusal) async throws {
         let (client, server, name) = try refusal.contexts(cluster)
         let connection = try await loopback.connection(client: client, server: server, expecting: name)
         // Bytes that the refusing side will never read must not wipe out its alert.
@@ -80,7 +80,7 @@ struct HandshakeTests {
         #expect(refusing.tlsErrors.map(\.code) == [.peerRefused], "\(refusing.errors)")
         #expect(refusing.tlsErrors.first?.message.contains(refusal.reason) == true, "\(refusing.errors)")
         #expect(refused.tlsErrors.map(\.code) == [.refusedByPeer], "\(refused.errors)")
-        #expect(refused.tlsErrors.first?.message.contains(refusal.told) == true, "\(refused.errors)")
+        #expect(refused.tlsErrors.first?.message.contains(refusal.peerMessage) == true, "\(refused.errors)")
         #expect(refusing.completed.isEmpty && refusing.received.isEmpty)
         #expect(refused.received.isEmpty)
     }

@@ -42,7 +42,7 @@ final class Loopback {
                 channel.eventLoop.makeCompletedFuture {
                     let recorder = Recorder(on: channel.eventLoop, echoes: echoes)
                     try channel.pipeline.syncOperations.addHandlers([
-                        Scissors(), Self.handler(context(), .server), recorder,
+                        ConnectionCutter(), Self.handler(context(), .server), recorder,
                     ])
                     continuation.yield((channel, recorder))
                 }
@@ -61,7 +61,7 @@ final class Loopback {
                 channel.eventLoop.makeCompletedFuture {
                     let recorder = Recorder(on: channel.eventLoop)
                     let handler = try Self.handler(context, .client(expecting: name))
-                    try channel.pipeline.syncOperations.addHandlers([Scissors(), handler, recorder])
+                    try channel.pipeline.syncOperations.addHandlers([ConnectionCutter(), handler, recorder])
                     return (channel, recorder)
                 }
             }
@@ -96,7 +96,7 @@ final class Loopback {
 }
 
 /// Sits between the network and TLS and cuts the connection on demand, so that no close_notify goes out.
-final class Scissors: ChannelOutboundHandler {
+final class ConnectionCutter: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
 
     /// The order to cut, sent down the pipeline.

@@ -60,7 +60,7 @@ struct OpenSSLProgramTests {
         try await listening.channel.close()
     }
 
-    @Test func anOpenSSLClientOfTLS12IsRefusedAndTold() async throws {
+    @Test func anOpenSSLClientOfTLS12IsRefusedWithAnAlert() async throws {
         let context = try cluster.context("c1")
         let listening = try await loopback.listen { context }
         let program = try client("a1", port: listening.port, "-tls1_2")
@@ -73,7 +73,7 @@ struct OpenSSLProgramTests {
         try await listening.channel.close()
     }
 
-    @Test func anOpenSSLClientThatIsRevokedIsTold() async throws {
+    @Test func anOpenSSLClientThatIsRevokedGetsAnAlert() async throws {
         let identity = try cluster.identity("a1")
         let context = try cluster.context("c1", revocationListFile: try cluster.revoke(["a1"]))
         let listening = try await loopback.listen { context }

@@ -10,7 +10,7 @@ struct Refusal: Sendable, CustomTestStringConvertible {
     /// What the side that refuses says.
     let reason: String
     /// What the refused side learns.
-    let told: String
+    let peerMessage: String
     let contexts: @Sendable (TestCluster) throws -> (client: TLSContext, server: TLSContext, expecting: ServerName?)
 
     static let all = clients + servers
@@ -20,7 +20,7 @@ struct Refusal: Sendable, CustomTestStringConvertible {
             testDescription: "client without certificate",
             atServer: true,
             reason: "shows no certificate",
-            told: "wants a certificate"
+            peerMessage: "wants a certificate"
         ) { cluster in
             let web = try TLSContext(.web(trust: .file(cluster.trustFile)))
             return (web, try cluster.context("c1"), ServerName("localhost"))
@@ -29,43 +29,43 @@ struct Refusal: Sendable, CustomTestStringConvertible {
             testDescription: "expired client",
             atServer: true,
             reason: "\(TestCluster.uri("a1")) (serial ",
-            told: "our certificate has expired"
+            peerMessage: "our certificate has expired"
         ) { cluster in (try cluster.context("a1", to: -1), try cluster.context("c1"), nil) },
         Refusal(
             testDescription: "expired client, with the time",
             atServer: true,
             reason: ") expired on 20",
-            told: "our certificate has expired"
+            peerMessage: "our certificate has expired"
         ) { cluster in (try cluster.context("a1", to: -1), try cluster.context("c1"), nil) },
         Refusal(
             testDescription: "client from the future",
             atServer: true,
             reason: "is not valid before 20",
-            told: "does not accept our certificate"
+            peerMessage: "does not accept our certificate"
         ) { cluster in (try cluster.context("a1", from: 1), try cluster.context("c1"), nil) },
         Refusal(
             testDescription: "client of another authority",
             atServer: true,
             reason: "was issued by CN=other, which /",
-            told: "does not trust the authority of our certificate"
+            peerMessage: "does not trust the authority of our certificate"
         ) { cluster in
-            let stranger = try stranger(named: "other", to: cluster)
-            return (stranger, try cluster.context("c1"), nil)
+            let outsider = try stranger(named: "other", to: cluster)
+            return (outsider, try cluster.context("c1"), nil)
         },
         Refusal(
             testDescription: "client of another authority with our name",
             atServer: true,
             reason: "was issued by CN=test authority, which /",
-            told: "does not trust the authority"
+            peerMessage: "does not trust the authority"
         ) { cluster in
-            let stranger = try stranger(named: "test authority", to: cluster)
-            return (stranger, try cluster.context("c1"), nil)
+            let outsider = try stranger(named: "test authority", to: cluster)
+            return (outsider, try cluster.context("c1"), nil)
         },
         Refusal(
             testDescription: "revoked client",
             atServer: true,
             reason: "is revoked by /",
-            told: "our certificate is revoked"
+            peerMessage: "our certificate is revoked"
         ) { cluster in
             let client = try cluster.context("a1")
             let list = try cluster.revoke(["a1"])
@@ -75,7 +75,7 @@ struct Refusal: Sendable, CustomTestStringConvertible {
             testDescription: "client revoked by an overdue list",
             atServer: true,
             reason: "is revoked by /",
-            told: "our certificate is revoked"
+            peerMessage: "our certificate is revoked"
         ) { cluster in
             let client = try cluster.context("a1")
             let list = try cluster.revoke(["a1"], from: .seconds(-3600), to: .seconds(-60))
@@ -88,22 +88,22 @@ struct Refusal: Sendable, CustomTestStringConvertible {
             testDescription: "expired server",
             atServer: false,
             reason: ") expired on 20",
-            told: "our certificate has expired"
+            peerMessage: "our certificate has expired"
         ) { cluster in (try cluster.context("a1"), try cluster.context("c1", to: -1), nil) },
         Refusal(
             testDescription: "server of another authority",
             atServer: false,
             reason: "was issued by CN=other, which /",
-            told: "does not trust the authority of our certificate"
+            peerMessage: "does not trust the authority of our certificate"
         ) { cluster in
-            let stranger = try stranger(named: "other", to: cluster)
-            return (try cluster.context("a1"), stranger, nil)
+            let outsider = try stranger(named: "other", to: cluster)
+            return (try cluster.context("a1"), outsider, nil)
         },
         Refusal(
             testDescription: "revoked server",
             atServer: false,
             reason: "is revoked by /",
-            told: "our certificate is revoked"
+            peerMessage: "our certificate is revoked"
         ) { cluster in
             let server = try cluster.context("c1")
             let list = try cluster.revoke(["c1"])
@@ -113,13 +113,13 @@ struct Refusal: Sendable, CustomTestStringConvertible {
             testDescription: "server of another host name",
             atServer: false,
             reason: "is for localhost, 127.0.0.1, not for example.com",
-            told: "does not accept our certificate"
+            peerMessage: "does not accept our certificate"
         ) { cluster in (try cluster.context("a1"), try cluster.context("c1"), ServerName("example.com")) },
         Refusal(
             testDescription: "server of another address",
             atServer: false,
             reason: "is for localhost, 127.0.0.1, not for 192.0.2.1",
-            told: "does not accept our certificate"
+            peerMessage: "does not accept our certificate"
         ) { cluster in (try cluster.context("a1"), try cluster.context("c1"), ServerName("192.0.2.1")) },
     ]
 

@@ -62,7 +62,7 @@ struct RevocationTests {
         #expect(try await handshake(try cluster.context("a2"), server).warnings.isEmpty)
     }
 
-    @Test func aReloadConcernsNewConnectionsAndTellsWhichOldOnesToClose() async throws {
+    @Test func aReloadConcernsNewConnectionsAndReportsWhichOldOnesToClose() async throws {
         let (first, second) = (try cluster.context("a1"), try cluster.context("a2"))
         let list = try cluster.revoke([])
         let tls = ReloadableTLS(try cluster.context("c1", revocationListFile: list))

@@ -87,7 +87,7 @@ struct StreamTests {
         let connection = try await connection()
         try await connection.server.writeAndFlush(ByteBuffer(string: "half a sen"))
         _ = try await connection.clientSide.received(10, on: connection.client.eventLoop).get()
-        try await connection.server.triggerUserOutboundEvent(Scissors.Cut()).get()
+        try await connection.server.triggerUserOutboundEvent(ConnectionCutter.Cut()).get()
         let (client, _) = try await connection.ended()
         #expect(client.tlsErrors.map(\.code) == [.truncated])
         #expect(client.received == Array("half a sen".utf8))

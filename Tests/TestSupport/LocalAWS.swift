@@ -29,10 +29,10 @@ package final class LocalAWS: Sendable {
         process.arguments = [
             "sh", "-c", #"PATH=$0/.build/python/bin:$PATH exec python3 "$@""#, root, script.path, "\(port)",
         ]
-        let (said, pipe) = (Pipe(), Pipe())
+        let (printed, pipe) = (Pipe(), Pipe())
         process.standardInput = pipe
-        process.standardOutput = said
-        (input, output) = (pipe.fileHandleForWriting, said.fileHandleForReading)
+        process.standardOutput = printed
+        (input, output) = (pipe.fileHandleForWriting, printed.fileHandleForReading)
         try process.run()
         let words = Self.line(from: output).split(separator: " ")
         guard words.count == 2 else {
@@ -58,34 +58,34 @@ package final class LocalAWS: Sendable {
     ///   - minutesAgo: when it was.
     /// - Throws: what the store says.
     package func upload(_ path: String, to place: String, minutesAgo: Int) throws {
-        try order("PUT", place, "\(minutesAgo)", path)
+        try control("PUT", place, "\(minutesAgo)", path)
     }
 
     /// Removes everything that begins with this.
-    package func remove(_ place: String) throws { try order("DELETE", place) }
+    package func remove(_ place: String) throws { try control("DELETE", place) }
 
     /// Takes an object to Glacier, from where it cannot be read at once.
-    package func archive(_ place: String) throws { try order("ARCHIVE", place) }
+    package func archive(_ place: String) throws { try control("ARCHIVE", place) }
 
     /// Makes a parameter in `us-east-1`, or gives it another value.
     package func setParameter(_ name: String, to value: String, isSecret: Bool = false) throws {
-        try order("PARAMETER", name, value, isSecret ? "SecureString" : "String")
+        try control("PARAMETER", name, value, isSecret ? "SecureString" : "String")
     }
 
     /// How many requests have been made of a bucket so far.
-    package func requests(of bucket: String) throws -> Int { try order("COUNT", bucket) }
+    package func requests(of bucket: String) throws -> Int { try control("COUNT", bucket) }
 
     /// Makes an alarm of CloudWatch in `us-east-1`, with a state such as `OK`.
-    package func setAlarm(_ name: String, _ state: String) throws { try order("ALARM", name, state) }
+    package func setAlarm(_ name: String, _ state: String) throws { try control("ALARM", name, state) }
 
     /// Makes a bucket that keeps the versions of its objects.
-    package func makeBucketWithVersions(_ name: String) throws { try order("KEEP", name) }
+    package func makeBucketWithVersions(_ name: String) throws { try control("KEEP", name) }
 
     /// Lets all that is in a bucket be so much older.
-    package func age(_ bucket: String, minutes: Int) throws { try order("AGE", bucket, "\(minutes)") }
+    package func age(_ bucket: String, minutes: Int) throws { try control("AGE", bucket, "\(minutes)") }
 
     /// How many uploads in parts a bucket has that are not completed.
-    package func uploads(to bucket: String) throws -> Int { try order("UPLOADS", bucket) }
+    package func uploads(to bucket: String) throws -> Int { try control("UPLOADS", bucket) }
 
     /// What an object contains now; `nothing` where there is none.
     package func text(_ place: String) throws -> String { try ask(["TEXT", place]) }
@@ -126,26 +126,28 @@ package final class LocalAWS: Sendable {
     }
 
     /// Leaves only the rights of this policy, which is JSON in one line.
-    package func allow(_ policy: String) throws { try order("POLICY", "127.0.0.1", policy) }
+    package func allow(_ policy: String) throws { try control("POLICY", "127.0.0.1", policy) }
 
     /// What another writer does just before the next change: `DELETE` or `CREATE` with record sets.
     package func race(_ action: String, _ sets: String...) throws { _ = try ask(["RACE", action] + sets) }
 
     /// Has a database on RDS in `us-east-1` be in a state such as `storage-full`.
-    package func put(_ instance: String, into state: String) throws { try order("STATE", instance, "us-east-1", state) }
+    package func put(_ instance: String, into state: String) throws {
+        try control("STATE", instance, "us-east-1", state)
+    }
 
     /// Has a version of a Lambda function in `us-east-1` be in a state such as `Inactive`.
     package func put(version: Int, of function: String, into state: String) throws {
-        try order("VERSION", function, "\(version)", state)
+        try control("VERSION", function, "\(version)", state)
     }
 
     /// Lets the next requests to Route 53 go wrong: by a refusal with that code, `lost` (the change is made, the answer lost), `stranded` (the reverse), or
     /// `PENDING` (a change that is on its way). `SlowDown BUCKET` refuses changes of a bucket's objects, and
     /// `InvalidObjectState BUCKET` parts of them. `busy` throttles any request, and `lost OPERATION` loses the answer of one.
-    package func disturb(_ fault: String, _ count: Int) throws { try order("FAULT", fault, "\(count)") }
+    package func disturb(_ fault: String, _ count: Int) throws { try control("FAULT", fault, "\(count)") }
 
     @discardableResult
-    private func order(_ words: String...) throws -> Int {
+    private func control(_ words: String...) throws -> Int {
         guard let answer = Int(try ask(words)) else {
             throw CocoaError(.fileWriteUnknown, userInfo: [NSLocalizedDescriptionKey: "moto has no number"])
         }

@@ -27,8 +27,8 @@ extension Controller {
         case .inspect(let request):
             let work = StepWork(ports: ports, part: part(of: request))
             begin { $0.handle(.stepInspected(request.key, await work.inspect(request))) }
-        case .lookAtDNS(let task):
-            begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).sight(), isAfterRepair: false)) }
+        case .observeDNS(let task):
+            begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).observe(), isAfterRepair: false)) }
         case .repairDNS(let task):
             begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).repair(), isAfterRepair: true)) }
         case .adoptDNS(let number, let name, let adoption): begin { await $0.adopt(adoption, by: name, for: number) }
@@ -46,7 +46,7 @@ extension Controller {
 
     func begin(_ work: @escaping @Sendable (isolated Controller) async -> Void) { jobs.add(Job(run: work)) }
 
-    func carryOutJobs() async {
+    func runJobs() async {
         await withDiscardingTaskGroup { group in
             for await job in jobs.items {
                 group.addTask { await job.run(self) }

@@ -5,12 +5,12 @@ import Ports
 
 // Follows the snapshot and the journal, and acquires, renews and resigns leadership.
 extension Controller {
-    func watchBoard() async throws {
-        for await snapshot in ports.store.boards() {
+    func watchSnapshots() async throws {
+        for await snapshot in ports.store.snapshots() {
             if let term, !isLed(snapshot, since: term) {
                 await stepDown(after: PortError(.conditionFailed, "the store says that this controller does not lead"))
             }
-            handle(.boardChanged(snapshot))
+            handle(.snapshotChanged(snapshot))
             news.continuation.yield()
         }
     }
@@ -104,7 +104,7 @@ extension Controller {
             return
         }
         term = won
-        toldUpkeep = nil
+        reportedUpkeep = nil
         tally.elections += 1
         logger.notice("leads", metadata: ["term": "\(won)"])
         handle(.electionWon(won))
@@ -131,8 +131,8 @@ extension Controller {
             )
         }
         confirmedAt = max(confirmedAt ?? requestedAt, requestedAt)
-        if let upkeep = ports.store.upkeep, upkeep != toldUpkeep {
-            toldUpkeep = upkeep
+        if let upkeep = ports.store.upkeep, upkeep != reportedUpkeep {
+            reportedUpkeep = upkeep
             handle(.storeTidied(failure: upkeep.failure))
         }
     }
@@ -223,9 +223,9 @@ extension Controller {
 extension Controller {
     /// Requests the configured URL while this process leads and the store confirms that; a failed commit ends the
     /// leadership. By design, the heartbeats stop when anything else does.
-    func showSignsOfLife(to deadMan: DeadMan) async throws {
+    func sendHeartbeats(to deadMan: DeadMan) async throws {
         let web = ports.web
-        let request = WebRequest(url: deadMan.url, timeout: Self.longestAnswer)
+        let request = WebRequest(url: deadMan.url, timeout: Self.heartbeatTimeout)
         while true {
             let sign = await whileLeading { () -> Result<Observation, PortError> in
                 .success(await web.probe(request, pinnedAddress: nil))
@@ -237,5 +237,5 @@ extension Controller {
         }
     }
 
-    private static var longestAnswer: Duration { .seconds(5) }
+    private static var heartbeatTimeout: Duration { .seconds(5) }
 }

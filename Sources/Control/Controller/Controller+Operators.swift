@@ -262,8 +262,8 @@ extension Controller: LinkHandler {
 extension OperatorCall {
     fileprivate func idempotencyKey(of name: OperatorName) throws -> IdempotencyKey? {
         guard let key, !command.isQuestion else { return nil }
-        let order = String(decoding: try OperatorJSON.body(of: OperatorCall(command)), as: UTF8.self)
-        return IdempotencyKey(by: name, text: key, order: String(order.fingerprint, radix: 16))
+        let body = String(decoding: try OperatorJSON.body(of: OperatorCall(command)), as: UTF8.self)
+        return IdempotencyKey(by: name, text: key, order: String(body.fingerprint, radix: 16))
     }
 }
 
@@ -290,7 +290,7 @@ struct PendingRequests {
         last = last.next
         open[last] = Entry(id: id)
         // Eventually evicts requests whose operator disconnected before the response.
-        if last.rawValue > Self.mostOpen { open[RequestNumber(last.rawValue - Self.mostOpen)] = nil }
+        if last.rawValue > Self.maxOpen { open[RequestNumber(last.rawValue - Self.maxOpen)] = nil }
         return last
     }
 
@@ -303,5 +303,5 @@ struct PendingRequests {
         return open.sorted { $0.key < $1.key }.map(\.value.id)
     }
 
-    private static let mostOpen: UInt64 = 10_000
+    private static let maxOpen: UInt64 = 10_000
 }

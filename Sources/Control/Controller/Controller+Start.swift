@@ -32,7 +32,7 @@ extension Controller {
         )
         for arrival in start.takeArrivals() {
             handle(.agentConnected(arrival.agent, arrival.region))
-            if let hello = arrival.hello { handle(.agentSaid(arrival.agent, arrival.region, .hello(hello))) }
+            if let hello = arrival.hello { handle(.agentMessageReceived(arrival.agent, arrival.region, .hello(hello))) }
         }
     }
 

@@ -13,16 +13,16 @@ extension Controller {
         isStopping = true
         logger.notice("shutting down gracefully")
         await giveUpLeadership()
-        await wait(atMost: Self.longestDrain) { $0.needed.isEmpty }
-        handle(.stopOrdered)
-        await wait(atMost: Self.longestHandOver) { $0.isHandedOver }
+        await wait(atMost: Self.maxDrain) { $0.needed.isEmpty }
+        handle(.stopRequested)
+        await wait(atMost: Self.maxHandOver) { $0.isHandedOver }
     }
 
     /// If the store is unreachable the other controllers cannot be notified, but nothing more is committed under this
     /// term.
     private func giveUpLeadership() async {
         guard term != nil else { return }
-        let (time, end) = (ports.time, ports.time.now.instant + Self.longestResignation)
+        let (time, end) = (ports.time, ports.time.now.instant + Self.maxResignation)
         await withTaskGroup(of: Void.self) { group in
             group.addTask {
                 await self.stepDown(after: PortError(.conditionFailed, "the controller is shutting down gracefully"))
@@ -42,12 +42,12 @@ extension Controller {
         }
     }
 
-    private static var longestResignation: Duration { .seconds(5) }
+    private static var maxResignation: Duration { .seconds(5) }
     private static var pollInterval: Duration { .milliseconds(50) }
     /// Ample time for a controller that was just restarted to grant leases again. Half of the unit's `TimeoutStopSec`.
-    private static var longestDrain: Duration { .seconds(60) }
+    private static var maxDrain: Duration { .seconds(60) }
     /// Enough for a slow store to respond, and for one more report from every agent.
-    private static var longestHandOver: Duration { .seconds(5) }
+    private static var maxHandOver: Duration { .seconds(5) }
 
     // MARK: The store
 

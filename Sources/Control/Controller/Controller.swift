@@ -18,7 +18,7 @@ package actor Controller {
     /// The instant just before the last successful leader-only request to the store.
     var confirmedAt: Instant?
     /// The store's maintenance status, as last reported under this term.
-    var toldUpkeep: StoreUpkeep?
+    var reportedUpkeep: StoreUpkeep?
     /// Incremented whenever uncommitted decisions are discarded; a commit from an earlier generation is void.
     var foldings = 0
     var isRefolding = false
@@ -73,15 +73,15 @@ package actor Controller {
     private func work() async throws {
         try await register()
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await self.watchBoard() }
+            group.addTask { try await self.watchSnapshots() }
             group.addTask { try await self.followJournal() }
             group.addTask { try await self.campaign() }
             group.addTask { try await self.runTicks() }
             group.addTask { try await self.commitInOrder() }
             group.addTask { await self.publishOpinions() }
             group.addTask { await self.answerRequests() }
-            group.addTask { await self.carryOutJobs() }
-            if let deadMan = settings.deadMan { group.addTask { try await self.showSignsOfLife(to: deadMan) } }
+            group.addTask { await self.runJobs() }
+            if let deadMan = settings.deadMan { group.addTask { try await self.sendHeartbeats(to: deadMan) } }
             _ = try await group.next()
             group.cancelAll()
         }
@@ -116,7 +116,7 @@ package actor Controller {
             logger.info("agent disconnected", metadata: ["agent": "\(id)", "reason": "\(reason)"])
             handle(.agentDisconnected(id))
         case .connected, .disconnected: break
-        case .received(let received): handle(.agentSaid(received.agent, received.region, received.message))
+        case .received(let received): handle(.agentMessageReceived(received.agent, received.region, received.message))
         case .requested(let request): asked.add(request)
         case .certificateShown(let peer, let fault): handle(.certificateShown(peer, fault))
         }
@@ -177,7 +177,7 @@ package actor Controller {
         var records = 0
         let rest = decided.dropFirst().firstIndex { commit in
             records += commit.records.count
-            return records > Self.mostRecordsAdded
+            return records > Self.maxRecordsAdded
         }
         let taken = decided.prefix(upTo: rest ?? decided.endIndex)
         decided.removeFirst(taken.count)
@@ -185,7 +185,7 @@ package actor Controller {
     }
 
     /// The maximum number of records batched with a decision: stores limit the size of a transaction.
-    private static var mostRecordsAdded: Int { 100 }
+    private static var maxRecordsAdded: Int { 100 }
 
     private func write(_ commits: [Commit]) async -> PortError? {
         guard let process, let term = commits.first?.term else { return nil }

@@ -35,9 +35,9 @@ struct DNSWork: Sendable {
     // MARK: Drift detection
 
     /// Compares the primary's records with the desired state.
-    func sight() async -> DNSObservation {
+    func observe() async -> DNSObservation {
         do throws(PortError) {
-            if let steering { return try await sight(by: steering) }
+            if let steering { return try await observe(by: steering) }
             switch try await decide(.repair).0 {
             case .alreadyDone: return .asWanted
             case .write(let changes) where changes.allSatisfy(\.isOfTTLOnly): return .otherTTL(changes.map(\.drift))
@@ -51,7 +51,7 @@ struct DNSWork: Sendable {
     }
 
     /// Customer routing is observable even while the provider's API is down, which is what steered records are for.
-    private func sight(by steering: any DNSSteering) async throws(PortError) -> DNSObservation {
+    private func observe(by steering: any DNSSteering) async throws(PortError) -> DNSObservation {
         do throws(PortError) {
             let defects = try await steering.defects()
             guard defects.isEmpty else { return .untouchable(defects, mayBeAdopted: true) }
@@ -66,7 +66,7 @@ struct DNSWork: Sendable {
     func repair() async -> DNSObservation {
         do throws(PortError) {
             if case .write(let changes) = try await decide(.repair).0 { try await provider.get().replace(changes) }
-            return await sight()
+            return await observe()
         } catch {
             return .unseen(error.message)
         }
@@ -192,8 +192,8 @@ struct DNSPropagation: Hashable, Sendable {
 
     /// The missing answers, or the servers that were skipped.
     var summary: String {
-        let said = isDone ? ["every authoritative server that can be reached answers the new values"] : laggards
-        return (said + silent).joined(separator: "; ")
+        let message = isDone ? ["every authoritative server that can be reached answers the new values"] : laggards
+        return (message + silent).joined(separator: "; ")
     }
 
     /// Records the answers of every server for one record. A record without any answer is not done, even if the others

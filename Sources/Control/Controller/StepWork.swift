@@ -8,40 +8,40 @@ struct StepWork: Sendable {
     let ports: ControllerPorts
     let part: NamedInPlan
 
-    func perform(_ order: StepRequest) async -> Execution.TryResult {
-        switch order.action.controllerStep {
-        case .dnsFailover: await failOver(order)
-        case .httpVerify: await verify(order)
-        case .notify: await notify(order)
-        case nil: .refused(reason: "\(order.action.uses) is not a step of a controller")
+    func perform(_ stepRequest: StepRequest) async -> Execution.TryResult {
+        switch stepRequest.action.controllerStep {
+        case .dnsFailover: await failOver(stepRequest)
+        case .httpVerify: await verify(stepRequest)
+        case .notify: await notify(stepRequest)
+        case nil: .refused(reason: "\(stepRequest.action.uses) is not a step of a controller")
         }
     }
 
-    func inspect(_ order: StepRequest) async -> Execution.Inspection {
-        switch order.action.controllerStep {
-        case .dnsFailover: await inspectFailover(order)
+    func inspect(_ stepRequest: StepRequest) async -> Execution.Inspection {
+        switch stepRequest.action.controllerStep {
+        case .dnsFailover: await inspectFailover(stepRequest)
         case .httpVerify: .notDone
         case .notify: .unknown(reason: "whether the message arrived is unknown")
-        case nil: .unknown(reason: "\(order.action.uses) is not a step of a controller")
+        case nil: .unknown(reason: "\(stepRequest.action.uses) is not a step of a controller")
         }
     }
 
     // MARK: dns.failover
 
-    private func work(for order: StepRequest) -> DNSWork? {
-        guard let group = part.group, let region = order.action.with["to"]?.scalarText else { return nil }
-        let token = DNSToken(application: order.application, epoch: order.epoch, region: RegionID(region))
-        return DNSWork(ports.dns, DNSTask(application: order.application, group: group, token: token))
+    private func work(for stepRequest: StepRequest) -> DNSWork? {
+        guard let group = part.group, let region = stepRequest.action.with["to"]?.scalarText else { return nil }
+        let token = DNSToken(application: stepRequest.application, epoch: stepRequest.epoch, region: RegionID(region))
+        return DNSWork(ports.dns, DNSTask(application: stepRequest.application, group: group, token: token))
     }
 
-    private func failOver(_ order: StepRequest) async -> Execution.TryResult {
-        guard let work = work(for: order) else {
+    private func failOver(_ stepRequest: StepRequest) async -> Execution.TryResult {
+        guard let work = work(for: stepRequest) else {
             return .refused(reason: "the step names no DNS group of the plan, or no region")
         }
         do throws(PortError) {
             let refusals = try await work.change()
             guard refusals.isEmpty else { return .refused(reason: refusals.map(\.description).joined(separator: "; ")) }
-            let (isDone, summary) = try await awaitPropagation(work, atMost: order.timeout)
+            let (isDone, summary) = try await awaitPropagation(work, atMost: stepRequest.timeout)
             return isDone ? .succeeded(outputs: [:], summary: summary) : .failed(reason: summary)
         } catch {
             return error.tryResult
@@ -51,9 +51,9 @@ struct StepWork: Sendable {
     /// The change is complete when every reachable authoritative server serves it.
     private func awaitPropagation(
         _ work: DNSWork,
-        atMost patience: Duration
+        atMost timeLimit: Duration
     ) async throws(PortError) -> (isDone: Bool, summary: String) {
-        let deadline = ports.time.now.instant + patience
+        let deadline = ports.time.now.instant + timeLimit
         while true {
             let propagation = try await work.propagation()
             if propagation.isDone || isPlanted(.dnsIsDoneUnasked) { return (true, propagation.summary) }
@@ -69,11 +69,14 @@ struct StepWork: Sendable {
     /// Shorter than an execution's timeout for inspecting a step.
     private static var inspectionTimeout: Duration { .seconds(10) }
 
-    private func inspectFailover(_ order: StepRequest) async -> Execution.Inspection {
-        guard let work = work(for: order) else { return .notDone }
+    private func inspectFailover(_ stepRequest: StepRequest) async -> Execution.Inspection {
+        guard let work = work(for: stepRequest) else { return .notDone }
         do throws(PortError) {
             guard try await work.isDone() else { return .notDone }
-            let (isDone, summary) = try await awaitPropagation(work, atMost: min(order.timeout, Self.inspectionTimeout))
+            let (isDone, summary) = try await awaitPropagation(
+                work,
+                atMost: min(stepRequest.timeout, Self.inspectionTimeout)
+            )
             return isDone ? .done(outputs: [:], summary: summary) : .failed(reason: summary)
         } catch {
             return .unknown(reason: error.message)
@@ -82,14 +85,16 @@ struct StepWork: Sendable {
 
     // MARK: http.verify
 
-    private func verify(_ order: StepRequest) async -> Execution.TryResult {
-        let with = order.action.with
-        let timeout = with["timeout"]?.scalarText.flatMap { Duration(text: $0) } ?? order.timeout
+    private func verify(_ stepRequest: StepRequest) async -> Execution.TryResult {
+        let with = stepRequest.action.with
+        let timeout = with["timeout"]?.scalarText.flatMap { Duration(text: $0) } ?? stepRequest.timeout
         guard let request = WebRequest(with, timeout: timeout) else {
             return .refused(reason: "the step names no URL")
         }
-        guard let addresses = pinnedAddresses(of: order) else {
-            return .refused(reason: "pinned: the plan's records have no address of \(order.target) for \(request.url)")
+        guard let addresses = pinnedAddresses(of: stepRequest) else {
+            return .refused(
+                reason: "pinned: the plan's records have no address of \(stepRequest.target) for \(request.url)"
+            )
         }
         for address in addresses {
             let seen = await ports.web.probe(request, pinnedAddress: address)
@@ -101,8 +106,8 @@ struct StepWork: Sendable {
     }
 
     /// The addresses to connect to: the given ones, those of the target, or one chosen by DNS. `nil` if the plan has none.
-    private func pinnedAddresses(of order: StepRequest) -> [String?]? {
-        switch order.action.with["pinned"] {
+    private func pinnedAddresses(of stepRequest: StepRequest) -> [String?]? {
+        switch stepRequest.action.with["pinned"] {
         case .list(let addresses): addresses.map(\.scalarText)
         case .flag(true): part.targetAddresses.isEmpty ? nil : part.targetAddresses
         case .flag(false), .text, .number, .table, .nothing, nil: [nil]
@@ -111,25 +116,26 @@ struct StepWork: Sendable {
 
     // MARK: notify
 
-    private func notify(_ order: StepRequest) async -> Execution.TryResult {
-        guard let channel = part.channel, let text = order.action.with["text"]?.scalarText else {
+    private func notify(_ stepRequest: StepRequest) async -> Execution.TryResult {
+        guard let channel = part.channel, let text = stepRequest.action.with["text"]?.scalarText else {
             return .refused(reason: "the step names no channel of the plan, or no text")
         }
         // In a drill, customer-facing services are checked without posting a message, which e-mail does not allow.
-        guard order.kind != .drill || !part.isForCustomers || channel.uses.kind?.isPublic == true else {
+        guard stepRequest.kind != .drill || !part.isForCustomers || channel.uses.kind?.isPublic == true else {
             return .succeeded(outputs: [:], summary: "customers read nothing of a drill")
         }
         // On other channels a message opens nothing that could be resolved.
-        let ends = order.action.with["ends"] == .flag(true) && channel.uses.kind?.isPublic == true
+        let ends = stepRequest.action.with["ends"] == .flag(true) && channel.uses.kind?.isPublic == true
         let notification = Notification(
-            deduplicationKey: "holdfast/\(order.application)/step/\(order.key.execution)/\(order.key.step)",
+            deduplicationKey:
+                "holdfast/\(stepRequest.application)/step/\(stepRequest.key.execution)/\(stepRequest.key.step)",
             severity: ends ? .resolved : .note,
-            application: order.application,
+            application: stepRequest.application,
             incident: nil,
-            title: order.isDrill ? "\(Notification.drillMark)\(text)" : text,
+            title: stepRequest.isDrill ? "\(Notification.drillMark)\(text)" : text,
             details: [],
             at: ports.time.now.wall,
-            drill: order.isDrill
+            drill: stepRequest.isDrill
         )
         do throws(PortError) {
             try await ports.notifiers.notifier(for: channel).deliver(notification)
@@ -159,17 +165,20 @@ struct NamedInPlan: Sendable {
     /// The addresses that the plan's records have for the step's target, or the name that has them.
     var targetAddresses: [String] = []
 
-    init(_ order: StepRequest, of plan: Plan?) {
-        let name = order.action.with["record"]?.scalarText
+    init(_ stepRequest: StepRequest, of plan: Plan?) {
+        let name = stepRequest.action.with["record"]?.scalarText
         group = plan?.dns.first { $0.id.rawValue == name }
-        let channelName = order.action.with["channel"]?.scalarText
+        let channelName = stepRequest.action.with["channel"]?.scalarText
         channel = plan?.communications.channels.first { $0.id.rawValue == channelName }
         isForCustomers = channel.map { plan?.communications.isForCustomers($0) ?? false } ?? false
-        guard let host = order.action.with["url"]?.scalarText.flatMap({ WebAddress($0) }).flatMap({ DNSName($0.host) })
+        guard
+            let host = stepRequest.action.with["url"]?.scalarText.flatMap({ WebAddress($0) }).flatMap({
+                DNSName($0.host)
+            })
         else {
             return
         }
         let records = plan?.dns.flatMap(\.records).filter { DNSName($0.name) == host && $0.type != .cname } ?? []
-        targetAddresses = records.flatMap { $0.places(in: order.target) }
+        targetAddresses = records.flatMap { $0.places(in: stepRequest.target) }
     }
 }

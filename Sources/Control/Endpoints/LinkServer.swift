@@ -17,7 +17,7 @@ package struct LinkServer: Sendable {
     ///   - port: 0 for any free one.
     ///   - tls: the server certificate; `nil` if a reverse proxy terminates TLS.
     ///   - links: validates links.
-    ///   - desk: looks up incidents.
+    ///   - handler: looks up incidents.
     /// - Returns: the server, which runs until it is closed.
     /// - Throws: ``PortError`` when the port cannot be used.
     package static func listen(
@@ -25,16 +25,16 @@ package struct LinkServer: Sendable {
         port: Int,
         tls: ReloadableTLS?,
         links: PageLinks,
-        desk: any LinkHandler
+        handler: any LinkHandler
     ) async throws(PortError) -> LinkServer {
         do throws(ListeningFailure) {
             let server = try await WebServer.listen(
                 host: host,
                 port: port,
-                mostConnections: mostConnections,
-                longestBody: longestBody,
+                maxConnections: maxConnections,
+                maxBodySize: maxBodySize,
                 tls: tls
-            ) { request, loop in loop.makeFutureWithTask { await answer(to: request, links, desk) } }
+            ) { request, loop in loop.makeFutureWithTask { await answer(to: request, links, handler) } }
             return LinkServer(server: server, tls: tls)
         } catch {
             throw PortError(.unavailable, "links.listen: cannot listen on \(host):\(port): \(error)")
@@ -48,18 +48,18 @@ package struct LinkServer: Sendable {
     private static func answer(
         to request: WebServer.Request,
         _ links: PageLinks,
-        _ desk: any LinkHandler
+        _ handler: any LinkHandler
     ) async -> WebServer.Reply {
         guard let claim = PageLinks.claim(in: request.target),
-            let incident = await desk.linkedIncident(claim.incident, on: claim.channel),
+            let incident = await handler.linkedIncident(claim.incident, on: claim.channel),
             links.isOwn(claim, since: incident.openedAt)
         else { return page(LinkPage.invalid, status: 404) }
         switch request.method {
         case "GET", "HEAD":
-            let briefing = await desk.briefing(of: claim.incident, on: claim.channel)
+            let briefing = await handler.briefing(of: claim.incident, on: claim.channel)
             return page(LinkPage(incident: incident, briefing: briefing).html)
         case "POST":
-            await desk.acknowledge(claim.incident, on: claim.channel, by: name(in: request.body))
+            await handler.acknowledge(claim.incident, on: claim.channel, by: name(in: request.body))
             // Redirects to the same page, so that a reload does not acknowledge again.
             let place = links.link(to: claim.incident, since: incident.openedAt, on: claim.channel) ?? ""
             return WebServer.Reply(status: 303, headers: ["location": place], body: "")
@@ -84,9 +84,9 @@ package struct LinkServer: Sendable {
         return name?.removingPercentEncoding.flatMap { OperatorName(unverified: $0) }
     }
 
-    private static let mostConnections = 64
+    private static let maxConnections = 64
     /// Enough for a name of 100 characters.
-    private static let longestBody = 4096
+    private static let maxBodySize = 4096
 }
 
 /// The acknowledgement page, designed for a phone: no scripts and no external resources.

@@ -10,23 +10,23 @@ package struct MetricsServer: Sendable {
     /// - Parameters:
     ///   - host: an IP address of this host; loopback, unless other hosts scrape it.
     ///   - port: 0 for any free one.
-    ///   - desk: the controller.
+    ///   - source: the controller.
     ///   - own: adds the executable's own metrics.
     /// - Returns: the server, which runs until it is closed.
     /// - Throws: ``PortError`` when the port cannot be used.
     package static func listen(
         host: String,
         port: Int,
-        desk: any MetricsSource,
+        source: any MetricsSource,
         own: @escaping @Sendable (inout Metrics) -> Void
     ) async throws(PortError) -> MetricsServer {
-        let pages = Pages(desk: desk, own: own)
+        let pages = Pages(source: source, own: own)
         do throws(ListeningFailure) {
             let server = try await WebServer.listen(
                 host: host,
                 port: port,
-                mostConnections: mostConnections,
-                longestBody: longestBody
+                maxConnections: maxConnections,
+                maxBodySize: maxBodySize
             ) { request, loop in loop.makeFutureWithTask { await pages.answer(to: request) } }
             return MetricsServer(server: server)
         } catch {
@@ -39,19 +39,19 @@ package struct MetricsServer: Sendable {
     package func close() async { await server.close() }
 
     /// There are only a few scrapers.
-    private static let mostConnections = 64
+    private static let maxConnections = 64
     /// Requests here need no body.
-    private static let longestBody = 4096
+    private static let maxBodySize = 4096
 }
 
 private actor Pages {
-    private let desk: any MetricsSource
+    private let source: any MetricsSource
     private let own: @Sendable (inout Metrics) -> Void
     /// Concurrent scrapes share one result, so collection uses at most one core.
     private var measuring: Task<Metrics, Never>?
 
-    init(desk: any MetricsSource, own: @escaping @Sendable (inout Metrics) -> Void) {
-        (self.desk, self.own) = (desk, own)
+    init(source: any MetricsSource, own: @escaping @Sendable (inout Metrics) -> Void) {
+        (self.source, self.own) = (source, own)
     }
 
     func answer(to request: WebServer.Request) async -> WebServer.Reply {
@@ -61,16 +61,16 @@ private actor Pages {
         switch request.target.prefix(while: { $0 != "?" }) {
         case "/metrics":
             return WebServer.Reply(status: 200, contentType: Metrics.contentType, body: await measure().text)
-        case "/healthz": return Self.reply(await desk.hasStarted, "ok", else: "the controller is starting")
-        case "/leader": return Self.reply(await desk.leadsForCertain, "leads", else: "does not lead")
+        case "/healthz": return Self.reply(await source.hasStarted, "ok", else: "the controller is starting")
+        case "/leader": return Self.reply(await source.leadsForCertain, "leads", else: "does not lead")
         case _: return WebServer.Reply(status: 404, body: "there are /metrics, /healthz, /leader\n")
         }
     }
 
     private func measure() async -> Metrics {
         if let measuring { return await measuring.value }
-        let task = Task { [desk, own] in
-            var metrics = await desk.metrics()
+        let task = Task { [source, own] in
+            var metrics = await source.metrics()
             own(&metrics)
             return metrics
         }

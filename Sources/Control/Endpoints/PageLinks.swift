@@ -25,7 +25,7 @@ package struct PageLinks: LinkMaker {
             throw PortError(.rejected, "links.secret_file: \(error.message)\(isMissing ? ": \(fix)" : "")")
         }
         let lines = contents.trimmed.split(separator: UInt8(ascii: "\n"))
-        guard lines.count == 1, let line = lines.first, line.count >= Self.shortestSecret else {
+        guard lines.count == 1, let line = lines.first, line.count >= Self.minSecretLength else {
             throw PortError(.rejected, "links.secret_file: \(secretFile) must have one long line: \(fix)")
         }
         secret = Secret(line)
@@ -65,5 +65,5 @@ package struct PageLinks: LinkMaker {
 
     /// Half of the HMAC is secure enough, and keeps the link short enough to copy (RFC 2104, 5).
     private static let codeLength = 16
-    private static let shortestSecret = 32
+    private static let minSecretLength = 32
 }

@@ -45,7 +45,7 @@ package struct ChannelNotifierFactory: NotifierFactory {
     package func acknowledgementReader(
         for channel: Domain.Channel
     ) throws(PortError) -> (any AcknowledgementReader)? {
-        guard channel.tellsAcknowledgements else { return nil }
+        guard channel.reportsAcknowledgements else { return nil }
         return try PagerDutyAcknowledgements(channel.with, of: "channel \(channel.id)", over: web)
     }
 }

@@ -111,7 +111,7 @@ struct EmailMessage {
     private var body: String {
         let incident = notification.incident.map { "holdfast incidents show \($0)" }
         let link = notification.link.map { "Acknowledge: \($0)" }
-        let details = notification.shownDetails(atMost: Self.longestDetails)
+        let details = notification.shownDetails(atMost: Self.maxDetailsLength)
         let parts = [notification.shownTitle, details, incident ?? "", link ?? ""]
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
     }
@@ -124,11 +124,11 @@ struct EmailMessage {
     /// A header's text as it is or, where it is not plain, as encoded words (RFC 2047).
     private static func encoded(_ text: String) -> String {
         let line = String(text.map { $0.isNewline || $0 == "\t" ? " " : $0 })
-        let isPlain = line.utf8.count <= longestLine && line.utf8.allSatisfy { (0x20...0x7E).contains($0) }
+        let isPlain = line.utf8.count <= maxLineLength && line.utf8.allSatisfy { (0x20...0x7E).contains($0) }
         guard !isPlain || line.contains("=?") else { return line }
         var words = [""]
         for scalar in line.unicodeScalars {
-            if words[words.count - 1].utf8.count + scalar.utf8.count > longestWord { words.append("") }
+            if words[words.count - 1].utf8.count + scalar.utf8.count > maxWordLength { words.append("") }
             words[words.count - 1].unicodeScalars.append(scalar)
         }
         return words.map { "=?utf-8?B?\(Data($0.utf8).base64EncodedString())?=" }.joined(separator: "\r\n ")
@@ -142,10 +142,10 @@ struct EmailMessage {
         return format.string(from: Date(timeIntervalSince1970: Double(time.milliseconds) / 1000))
     }
 
-    private static let longestLine = 900
+    private static let maxLineLength = 900
     /// An encoded word has at most 75 characters.
-    private static let longestWord = 42
-    private static let longestDetails = 100_000
+    private static let maxWordLength = 42
+    private static let maxDetailsLength = 100_000
 }
 
 /// E-mails that a server accepted for some recipients and deferred for others, as with greylisting. Each is resent to

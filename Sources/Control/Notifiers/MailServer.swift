@@ -89,8 +89,8 @@ struct MailServer: Sendable {
     private func refusal(_ status: Int32, _ conversation: Conversation, _ matter: String) throws(PortError)
         -> PortError?
     {
-        let words = conversation.refusal?.text ?? conversation.curlError ?? "curl ends with status \(status)"
-        let message = "\(name) does not take \(matter): \(words)"
+        let detail = conversation.refusal?.text ?? conversation.curlError ?? "curl ends with status \(status)"
+        let message = "\(name) does not take \(matter): \(detail)"
         switch (status, conversation.refusal?.code) {
         case (0, _): return nil
         case (126, _), (127, _):

@@ -21,7 +21,7 @@ struct MastodonNotifier: Notifier {
             let own = WebURL("\(origin)/api/v1/accounts/verify_credentials")
         else { throw parameters.wrong("url", "must be the server's URL, such as https://mastodon.social") }
         self.token = token
-        let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+        let timeout = try parameters.timeout(usually: MessagePost.defaultTimeout)
         statuses = MessagePost(url: url, timeout: timeout, web: web)
         account = MessagePost(url: own, timeout: timeout, web: web)
     }
@@ -36,9 +36,9 @@ struct MastodonNotifier: Notifier {
         let text = ([notification.title] + notification.details).joined(separator: "\n")
         // The idempotency key prevents a duplicate post if the first response was lost.
         let key = (name: "idempotency-key", value: notification.deduplicationKey)
-        try await statuses.send(try MessagePost.json(["status": text.shortened(to: Self.longest)]), headers + [key])
+        try await statuses.send(try MessagePost.json(["status": text.shortened(to: Self.maxLength)]), headers + [key])
     }
 
     /// Some servers allow more.
-    private static let longest = 500
+    private static let maxLength = 500
 }

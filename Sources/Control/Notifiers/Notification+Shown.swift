@@ -14,7 +14,7 @@ extension Notification {
         var (lines, length) = ([String](), ending.reduce(0) { $0 + $1.utf16.count + 1 })
         for detail in details.dropLast(ending.count) {
             length += detail.utf16.count + 1
-            guard length <= longest - Self.longestRest else { break }
+            guard length <= longest - Self.omissionNoteLength else { break }
             lines.append(detail)
         }
         let rest = "and \(details.count - lines.count - ending.count) more: holdfast incidents"
@@ -22,5 +22,5 @@ extension Notification {
     }
 
     /// Space for the line that counts the omitted ones.
-    private static let longestRest = 60
+    private static let omissionNoteLength = 60
 }

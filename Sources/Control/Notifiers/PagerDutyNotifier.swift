@@ -18,8 +18,8 @@ struct PagerDutyNotifier: Notifier {
             throw parameters.wrong("key_file", "is missing")
         }
         routingKey = key
-        let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
-        let origin = try parameters.origin("url") ?? Self.usualOrigin
+        let timeout = try parameters.timeout(usually: MessagePost.defaultTimeout)
+        let origin = try parameters.origin("url") ?? Self.defaultOrigin
         func post(_ path: String) throws(PortError) -> MessagePost {
             guard let url = WebURL(origin + path) else {
                 throw parameters.wrong("url", "must be an http or https URL")
@@ -82,12 +82,12 @@ struct PagerDutyNotifier: Notifier {
         let details: Details
 
         init(_ notification: Domain.Notification, severity: String? = nil) {
-            summary = notification.shownTitle.shortened(to: PagerDutyNotifier.longestSummary)
+            summary = notification.shownTitle.shortened(to: PagerDutyNotifier.maxSummaryLength)
             self.severity = severity
             timestamp = notification.at
             component = severity == nil ? nil : notification.application
             details = Details(
-                reasons: notification.shownDetails(atMost: PagerDutyNotifier.longestDetails),
+                reasons: notification.shownDetails(atMost: PagerDutyNotifier.maxDetailsLength),
                 incident: notification.incident,
                 drill: notification.drill
             )
@@ -99,16 +99,16 @@ struct PagerDutyNotifier: Notifier {
         }
     }
 
-    static let usualOrigin = "https://events.pagerduty.com"
+    static let defaultOrigin = "https://events.pagerduty.com"
 
     /// The deduplication key of a page.
-    static func key(of page: String) -> String { String(page.prefix(longestKey)) }
+    static func key(of page: String) -> String { String(page.prefix(maxKeyLength)) }
 
     // PagerDuty's limits.
-    private static let longestKey = 255
-    private static let longestSummary = 1024
+    private static let maxKeyLength = 255
+    private static let maxSummaryLength = 1024
     /// A whole event may have 512 KB.
-    private static let longestDetails = 100_000
+    private static let maxDetailsLength = 100_000
 }
 
 /// Reads from PagerDuty (REST API v2) who has acknowledged a page.
@@ -124,11 +124,11 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
         }
         self.token = token
         // The same region of the service as for its events: events.eu.pagerduty.com and api.eu.pagerduty.com.
-        let events = try parameters.origin("url") ?? PagerDutyNotifier.usualOrigin
+        let events = try parameters.origin("url") ?? PagerDutyNotifier.defaultOrigin
         guard let url = WebURL(events.replacing("://events.", with: "://api.") + "/incidents") else {
             throw parameters.wrong("url", "must be an http or https URL")
         }
-        let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+        let timeout = try parameters.timeout(usually: MessagePost.defaultTimeout)
         incidents = MessagePost(url: url, timeout: timeout, web: web, matter: "the query for acknowledgements")
     }
 
@@ -142,13 +142,13 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
             (name: "accept", value: "application/vnd.pagerduty+json;version=2"),
             (name: "authorization", value: "Token token=\(token.text)"),
         ]
-        let body = try await question.send([], headers, by: .GET, longestAnswer: Self.longestAnswer)
+        let body = try await question.send([], headers, by: .GET, maxResponseSize: Self.maxResponseSize)
         let decoder = JSONDecoder()
         decoder.dateDecodingStrategy = .iso8601
-        guard let answer = try? decoder.decode(Answer.self, from: Data(body)) else {
+        guard let response = try? decoder.decode(Answer.self, from: Data(body)) else {
             throw PortError(.rejected, "\(incidents.url.origin) does not answer as PagerDuty does")
         }
-        return answer.incidents.flatMap(\.acknowledgements).filter(\.acknowledger.isPerson)
+        return response.incidents.flatMap(\.acknowledgements).filter(\.acknowledger.isUser)
             .map { entry in
                 let time = Timestamp(milliseconds: Int64(entry.at.timeIntervalSince1970) * 1000)
                 return Acknowledgement(by: entry.acknowledger.name, at: time)
@@ -172,7 +172,7 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
             let summary: String?
 
             /// Acknowledgements that Holdfast sends after an operator's command are attributed to the service.
-            var isPerson: Bool { type.hasPrefix("user") }
+            var isUser: Bool { type.hasPrefix("user") }
 
             var name: OperatorName { summary.flatMap { OperatorName(unverified: $0) } ?? OperatorName(id) }
         }
@@ -181,5 +181,5 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
     }
 
     /// A page of 25 incidents, each with all that PagerDuty knows of it.
-    private static let longestAnswer = 1 << 20
+    private static let maxResponseSize = 1 << 20
 }

@@ -16,7 +16,7 @@ struct SlackNotifier: Notifier {
         guard let url = WebURL(address.text) else {
             throw parameters.wrong("url_file", "must have the webhook's URL in it: https://hooks.slack.com/services/…")
         }
-        post = MessagePost(url: url, timeout: try parameters.timeout(usually: MessagePost.usualTimeout), web: web)
+        post = MessagePost(url: url, timeout: try parameters.timeout(usually: MessagePost.defaultTimeout), web: web)
     }
 
     func deliver(_ notification: Notification) async throws(PortError) {
@@ -44,11 +44,11 @@ struct SlackText: Encodable {
         let title = "\(notification.severity.sign) \(notification.shownTitle)"
         text = title.escapedForMarkup
         let incident = notification.incident.map { "holdfast incidents show \($0)" }
-        let details = notification.shownDetails(atMost: Self.longestText - 100)
-        let lines = [title.count > Self.longestHeader ? title : "", details, incident ?? ""]
-        let body = lines.filter { !$0.isEmpty }.joined(separator: "\n").shortened(to: Self.longestText)
+        let details = notification.shownDetails(atMost: Self.maxTextLength - 100)
+        let lines = [title.count > Self.maxHeaderLength ? title : "", details, incident ?? ""]
+        let body = lines.filter { !$0.isEmpty }.joined(separator: "\n").shortened(to: Self.maxTextLength)
         blocks =
-            [Block(type: "header", text: .init(text: title.shortened(to: Self.longestHeader)))]
+            [Block(type: "header", text: .init(text: title.shortened(to: Self.maxHeaderLength)))]
             + (body.isEmpty ? [] : [Block(type: "section", text: .init(text: body))])
             + (notification.link.map {
                 [Block(type: "section", text: .init(type: "mrkdwn", text: "<\($0)|Acknowledge>"))]
@@ -56,8 +56,8 @@ struct SlackText: Encodable {
     }
 
     // Slack's limits.
-    private static let longestHeader = 150
-    private static let longestText = 3000
+    private static let maxHeaderLength = 150
+    private static let maxTextLength = 3000
 }
 
 extension Notification.Severity {

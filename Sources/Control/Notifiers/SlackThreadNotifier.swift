@@ -37,7 +37,7 @@ struct SlackThreadNotifier: Notifier {
         self.token = token
         self.channel = channel
         self.receipts = receipts
-        post = MessagePost(url: url, timeout: try parameters.timeout(usually: MessagePost.usualTimeout), web: web)
+        post = MessagePost(url: url, timeout: try parameters.timeout(usually: MessagePost.defaultTimeout), web: web)
     }
 
     func deliver(_ notification: Domain.Notification) async throws(PortError) {
@@ -60,10 +60,10 @@ struct SlackThreadNotifier: Notifier {
         (message.thread, message.metadata) = (first.time, nil)
         // A page must be seen by those who do not follow the thread.
         message.isShownOutside = notification.severity == .page
-        let answer = "\(channel) \(first.time) \(own)"
-        if !receipts.has(answer) {
+        let response = "\(channel) \(first.time) \(own)"
+        if !receipts.has(response) {
             _ = try await call("chat.postMessage", message)
-            receipts.add(answer)
+            receipts.add(response)
         }
         var present = Message(channel: channel, SlackText(notification), subject: subject, last: own)
         present.time = first.time
@@ -78,7 +78,7 @@ struct SlackThreadNotifier: Notifier {
     /// Slack's rate limit for reading does not hold them up.
     private func firstMessage(about subject: String, isUrgent: Bool) async throws(PortError) -> Answer.Message? {
         var query = "limit=\(Self.firstBatch)"
-        for _ in 0...(isUrgent ? 1 : Self.mostLaterBatches) {
+        for _ in 0...(isUrgent ? 1 : Self.maxLaterBatches) {
             let history: Answer
             do throws(PortError) {
                 history = try await call("conversations.history?channel=\(channel)&\(query)&include_all_metadata=true")
@@ -109,19 +109,19 @@ struct SlackThreadNotifier: Notifier {
             try message.map { (message) throws(PortError) in try MessagePost.json(message) } ?? [],
             headers,
             by: message == nil ? .GET : .POST,
-            longestAnswer: Self.longestAnswer
+            maxResponseSize: Self.maxResponseSize
         )
-        guard let answer = try? JSONDecoder().decode(Answer.self, from: Data(body)) else {
+        guard let response = try? JSONDecoder().decode(Answer.self, from: Data(body)) else {
             throw PortError(.rejected, "\(post.url.origin) does not answer as Slack does")
         }
-        guard answer.ok else {
-            let error = answer.error ?? "no reason"
+        guard response.ok else {
+            let error = response.error ?? "no reason"
             throw PortError(
                 Self.passing.contains(error) ? .unavailable : .rejected,
                 Self.remedy(for: error, in: channel)
             )
         }
-        return answer
+        return response
     }
 
     private static let passing = [
@@ -216,9 +216,9 @@ struct SlackThreadNotifier: Notifier {
     /// The most that Slack gives at once.
     private static let laterBatch = 999
     /// Slack allows about 50 such requests a minute.
-    private static let mostLaterBatches = 10
+    private static let maxLaterBatches = 10
     /// A batch of messages with their blocks.
-    private static let longestAnswer = 32 << 20
+    private static let maxResponseSize = 32 << 20
 }
 
 /// The accepted parts of incomplete deliveries, so that a retry does not repeat them.
@@ -230,10 +230,10 @@ final class Receipts: Sendable {
     func add(_ part: String) {
         known.withLock {
             $0.append(part)
-            if $0.count > Self.most { $0.removeFirst() }
+            if $0.count > Self.maxCount { $0.removeFirst() }
         }
     }
 
     /// Deliveries are tried again within minutes.
-    private static let most = 1000
+    private static let maxCount = 1000
 }

@@ -26,7 +26,11 @@ struct StatusPageNotifier: Notifier {
             throw parameters.wrong("url", "must be an http or https URL")
         }
         self.key = key
-        incidents = MessagePost(url: url, timeout: try parameters.timeout(usually: MessagePost.usualTimeout), web: web)
+        incidents = MessagePost(
+            url: url,
+            timeout: try parameters.timeout(usually: MessagePost.defaultTimeout),
+            web: web
+        )
         components = if case .list(let items)? = parameters["components"] { items.compactMap(\.scalarText) } else { [] }
     }
 
@@ -42,7 +46,7 @@ struct StatusPageNotifier: Notifier {
         if notification.severity == .resolved { (change.status, change.states) = ("resolved", states("operational")) }
         guard let open else {
             guard notification.severity != .resolved else { return }
-            (change.name, change.status) = (notification.title.shortened(to: Self.longestName), "investigating")
+            (change.name, change.status) = (notification.title.shortened(to: Self.maxNameLength), "investigating")
             (change.components, change.states) = (components, states("major_outage"))
             change.metadata = Incident.Metadata(holdfast: .init(topic: topic))
             return try await send(change, to: "", by: .POST)
@@ -56,13 +60,13 @@ struct StatusPageNotifier: Notifier {
     }
 
     private func openIncidents() async throws(PortError) -> [Incident] {
-        let answer = try await at("/unresolved").send([], headers, by: .GET, longestAnswer: 1 << 20)
-        do { return try JSONDecoder().decode([Incident].self, from: Data(answer)) } catch {
+        let response = try await at("/unresolved").send([], headers, by: .GET, maxResponseSize: 1 << 20)
+        do { return try JSONDecoder().decode([Incident].self, from: Data(response)) } catch {
             throw PortError(.rejected, "\(incidents.url.origin) does not answer as Statuspage does")
         }
     }
 
-    private func send(_ change: Change, to path: String, by method: WebClient.Question.Method) async throws(PortError) {
+    private func send(_ change: Change, to path: String, by method: WebClient.Request.Method) async throws(PortError) {
         try await at(path).send(try MessagePost.json(["incident": change]), headers, by: method)
     }
 
@@ -114,5 +118,5 @@ struct StatusPageNotifier: Notifier {
     }
 
     /// Statuspage's limit.
-    private static let longestName = 255
+    private static let maxNameLength = 255
 }

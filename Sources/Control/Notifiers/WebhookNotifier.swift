@@ -56,7 +56,7 @@ struct WebhookSettings: Sendable {
         url = try Self.url(in: parameters)
         authorization = try parameters.line(inFile: "credentials_file").map { Authorization.value(in: $0) }
         secret = try parameters.line(inFile: "secret_file").map { Secret($0) }
-        timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+        timeout = try parameters.timeout(usually: MessagePost.defaultTimeout)
     }
 
     private static func url(in parameters: ProviderParameters) throws(PortError) -> WebURL {

@@ -46,13 +46,15 @@ struct CalendarEvents {
     func turn(among contacts: [Contact], at time: Timestamp) throws(PortError) -> Turn {
         let now = time.seconds
         for event in events where !event.isCancelled && event.hasBegun(at: now) {
-            guard let problem = event.problem, !event.people(among: contacts).isEmpty else { continue }
+            guard let problem = event.problem, !event.matchingContacts(among: contacts).isEmpty else { continue }
             throw PortError(.rejected, "\(event.title) cannot be read: \(problem.message)")
         }
         let shifts = shifts(around: now)
         let next = shifts.map(\.start).filter { $0 > now }.min()
         let present = shifts.filter { $0.start <= now && now < $0.end }
-        let doubt = shifts.first { $0.event.isVague && $0.end > now && !$0.event.people(among: contacts).isEmpty }.map {
+        let doubt = shifts.first {
+            $0.event.hasFloatingTime && $0.end > now && !$0.event.matchingContacts(among: contacts).isEmpty
+        }.map {
             "\($0.event.title) does not say in which time zone: write it below on_call, such as zone: Europe/Berlin"
         }
         guard let end = (present.map(\.end) + [next].compactMap { $0 }).min() else {
@@ -60,10 +62,12 @@ struct CalendarEvents {
         }
         let until = Timestamp(seconds: end)
         guard let some = present.first else { return Turn([], until: until, doubt: doubt) }
-        let named = present.map { (shift: $0, people: $0.event.people(among: contacts)) }.filter { !$0.people.isEmpty }
-        let people = named.filter { one in !named.contains { one.shift.contains($0.shift) } }.flatMap(\.people)
-        guard people.isEmpty else {
-            return Turn(contacts.map(\.id).filter(people.contains), until: until, doubt: doubt)
+        let named = present.map { (shift: $0, ids: $0.event.matchingContacts(among: contacts)) }.filter {
+            !$0.ids.isEmpty
+        }
+        let ids = named.filter { one in !named.contains { one.shift.contains($0.shift) } }.flatMap(\.ids)
+        guard ids.isEmpty else {
+            return Turn(contacts.map(\.id).filter(ids.contains), until: until, doubt: doubt)
         }
         if let declined = present.first(where: { $0.event.wasDeclined(among: contacts) }) {
             throw PortError(.rejected, "all guests of \(declined.event.title) have declined: invite another contact")
@@ -127,7 +131,7 @@ struct CalendarEvent {
     }
 
     /// Whether it has a floating time, which depends on the reader's time zone.
-    var isVague: Bool { if case .unsaid? = start?.zone { true } else { false } }
+    var hasFloatingTime: Bool { if case .floating? = start?.zone { true } else { false } }
 
     /// Whether it has begun, as far as it is understood.
     func hasBegun(at now: Int64) -> Bool { start.map { $0.instant <= now + Self.vagueness } ?? true }
@@ -164,9 +168,9 @@ struct CalendarEvent {
     }
 
     private func shift(at clock: Int64) -> CalendarShift {
-        let zone = start?.zone ?? .unsaid
+        let zone = start?.zone ?? .floating
         // Widened to cover every possible time zone.
-        let vagueness = isVague ? Self.vagueness : 0
+        let vagueness = hasFloatingTime ? Self.vagueness : 0
         return CalendarShift(
             event: self,
             start: zone.instant(of: clock) - vagueness,

@@ -28,9 +28,9 @@ struct CalendarGuest {
 extension CalendarEvent {
     /// The contacts that the event puts on call: those in its title, unless they declined, and the attendees who
     /// accepted. If some attendees are also in the title, only they count; the others are merely informed.
-    func people(among contacts: [Contact]) -> [ContactID] {
+    func matchingContacts(among contacts: [Contact]) -> [ContactID] {
         func ids(_ answer: CalendarGuest.Answer) -> Set<ContactID> {
-            Set(guests.filter { $0.answer == answer }.flatMap { $0.people(among: contacts) })
+            Set(guests.filter { $0.answer == answer }.flatMap { $0.matchingContacts(among: contacts) })
         }
         let delegates = contacts.filter { contact in
             guests.contains { $0.delegates.contains { contact.has(address: $0) } }
@@ -46,13 +46,13 @@ extension CalendarEvent {
 
     /// Whether all of them have declined.
     func wasDeclined(among contacts: [Contact]) -> Bool {
-        people(among: contacts).isEmpty && guests.contains { !$0.people(among: contacts).isEmpty }
+        matchingContacts(among: contacts).isEmpty && guests.contains { !$0.matchingContacts(among: contacts).isEmpty }
     }
 }
 
 extension CalendarGuest {
     /// The contacts with this address or, failing that, with this name.
-    fileprivate func people(among contacts: [Contact]) -> [ContactID] {
+    fileprivate func matchingContacts(among contacts: [Contact]) -> [ContactID] {
         let own = contacts.filter { contact in addresses.contains { contact.has(address: $0) } }
         guard own.isEmpty else { return own.map(\.id) }
         return contacts.named(in: "\(name) \(addresses.first ?? "")")

@@ -46,9 +46,9 @@ struct CalendarRepetition {
         weekdays = list("BYDAY") { Weekday($0) }
         (monthDays, months) = (list("BYMONTHDAY") { Int64($0) }, list("BYMONTH") { Int64($0) })
         places = list("BYSETPOS") { Int($0) }
-        interval = list("INTERVAL") { Int64($0) }.first.map { min(max($0, 1), Self.longestInterval) } ?? 1
+        interval = list("INTERVAL") { Int64($0) }.first.map { min(max($0, 1), Self.maxInterval) } ?? 1
         count = list("COUNT") { Int($0) }.first
-        end = list("UNTIL") { CalendarTime($0, in: .unsaid) }.first
+        end = list("UNTIL") { CalendarTime($0, in: .floating) }.first
         firstWeekday = list("WKST") { Weekday($0) }.first?.number ?? 1
         let unit = parts["FREQ"].flatMap { Unit(rawValue: String($0)) }
         let hasPlaces = weekdays.contains { $0.place != nil }
@@ -154,5 +154,5 @@ struct CalendarRepetition {
     }
 
     private static let weekdays = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"]
-    private static let longestInterval: Int64 = 1000
+    private static let maxInterval: Int64 = 1000
 }

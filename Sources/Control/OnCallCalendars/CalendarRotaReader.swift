@@ -24,7 +24,7 @@ package struct CalendarRotaReader: RotaReader {
             return try Self.turn(by: rota, in: .known(zone ?? .gmt), at: time.seconds)
         }
         let calendar =
-            source.hasPrefix("/") ? try SmallFile.contents(source, atMost: Self.longest) : try await page(source)
+            source.hasPrefix("/") ? try SmallFile.contents(source, atMost: Self.maxSize) : try await page(source)
         // Parsing a large calendar is slow, and must not block the shared thread pool.
         return try await DedicatedThread.run { () throws(PortError) in
             try CalendarEvents(calendar, in: zone).turn(among: contacts, at: time)
@@ -46,22 +46,22 @@ package struct CalendarRotaReader: RotaReader {
     }
 
     private func page(_ url: String) async throws(PortError) -> [UInt8] {
-        let question = WebClient.Question(url: url, longestBody: Self.longest, usesProxy: true)
-        let answer: WebAnswer
-        do throws(WebFailure) { answer = try await web.ask(question, within: .seconds(20)) } catch {
+        let request = WebClient.Request(url: url, maxBodySize: Self.maxSize, usesProxy: true)
+        let response: WebResponse
+        do throws(WebFailure) { response = try await web.ask(request, within: .seconds(20)) } catch {
             throw PortError(.unavailable, "the calendar was not reached: \(error.message)")
         }
-        guard answer.status == 200, !answer.isCut else {
+        guard response.status == 200, !response.isCut else {
             // The rest of the address may be a secret.
             let origin = WebURL(url)?.origin ?? "the calendar's server"
-            let isElsewhere = (300..<400).contains(answer.status ?? 0)
+            let isElsewhere = (300..<400).contains(response.status ?? 0)
             let remedy = isElsewhere ? "; redirects are not followed, so put the final URL into the plan" : ""
-            let detail = "\(origin) answers \(answer.status ?? 0) to the request for the calendar\(remedy)"
+            let detail = "\(origin) answers \(response.status ?? 0) to the request for the calendar\(remedy)"
             throw PortError(isElsewhere ? .rejected : .unavailable, detail)
         }
-        return answer.body
+        return response.body
     }
 
     /// Years of a whole company's events.
-    private static let longest = 16 << 20
+    private static let maxSize = 16 << 20
 }

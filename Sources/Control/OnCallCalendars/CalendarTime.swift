@@ -42,7 +42,7 @@ enum CalendarZone: Sendable {
     /// Defined in the calendar: the offset transitions, and the offset before the first.
     case defined([Change], before: Int64)
     /// Floating time: the reader's local time.
-    case unsaid
+    case floating
 
     struct Change {
         let instant: Int64
@@ -53,7 +53,7 @@ enum CalendarZone: Sendable {
         switch self {
         case .known(let zone): Int64(zone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(instant))))
         case .defined(let changes, let before): changes.last { $0.instant <= instant }?.offset ?? before
-        case .unsaid: 0
+        case .floating: 0
         }
     }
 
@@ -78,7 +78,7 @@ extension Timestamp {
 struct CalendarZones {
     private var definitions: [String: CalendarZone] = [:]
     /// The default zone, for all-day events and times without a zone.
-    private(set) var usual = CalendarZone.unsaid
+    private(set) var usual = CalendarZone.floating
 
     /// - Parameters:
     ///   - lines: the whole calendar's.
@@ -96,7 +96,7 @@ struct CalendarZones {
             case _: if !observances.isEmpty { observances[observances.count - 1].lines.append(line) }
             }
         }
-        usual = zone.map { .known($0) } ?? .unsaid
+        usual = zone.map { .known($0) } ?? .floating
         guard zone == nil else { return }
         let own = lines.first { $0.name == "X-WR-TIMEZONE" }?.value
         usual = self.zone(own ?? (definitions.count == 1 ? definitions.keys.first : nil))

@@ -7,7 +7,7 @@ package struct ProviderParameters {
     private let parameters: Parameters
     private let place: String
 
-    private static let longestTimeout = Duration.seconds(60)
+    private static let maxTimeout = Duration.seconds(60)
 
     /// - Parameters:
     ///   - parameters: as the plan has them.
@@ -64,16 +64,16 @@ package struct ProviderParameters {
     package func timeout(usually usual: Duration) throws(PortError) -> Duration {
         guard let parameter = parameters["timeout"] else { return usual }
         guard let timeout = parameter.scalarText.flatMap({ Duration(text: $0) }), timeout > .zero,
-            timeout <= Self.longestTimeout
+            timeout <= Self.maxTimeout
         else {
-            let longest = Self.longestTimeout.text
+            let longest = Self.maxTimeout.text
             throw PortError(.rejected, "\(place): with.timeout must be a duration up to \(longest), such as 5s")
         }
         return timeout
     }
 
     /// - Returns: the error for an invalid parameter.
-    package func wrong(_ name: String, _ complaint: String) -> PortError {
-        PortError(.rejected, "\(place): with.\(name) \(complaint)")
+    package func wrong(_ name: String, _ problem: String) -> PortError {
+        PortError(.rejected, "\(place): with.\(name) \(problem)")
     }
 }

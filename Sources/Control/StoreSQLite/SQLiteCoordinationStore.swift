@@ -154,7 +154,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         try change { state throws(StoreRefusal) in (try state.publish(publication, by: process), []) }
     }
 
-    package nonisolated func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
+    package nonisolated func snapshots() -> AsyncStream<CoordinationSnapshot> { feed.snapshots() }
 
     package func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
         try attempt { connection throws(PortError) in
@@ -170,7 +170,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     ) throws(PortError) -> Answer {
         let (publications, places) = (self.publications, self.places)
         let (answer, snapshot) = try attempt { connection throws(PortError) in
-            try connection.transact(makingRoom: reserve.use) { database in
+            try connection.transact(freeingSpace: reserve.use) { database in
                 var state = try SnapshotTables.load(database)
                 state.snapshot.publications = publications
                 state.snapshot.places = places
@@ -183,7 +183,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         }
         self.publications = snapshot.publications
         self.places = snapshot.places
-        feed.tell(snapshot)
+        feed.broadcast(snapshot)
         return answer
     }
 
@@ -214,7 +214,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
             var snapshot = try opened.read { try SnapshotTables.load($0).snapshot }
             snapshot.publications = publications
             snapshot.places = places
-            feed.tell(snapshot)
+            feed.broadcast(snapshot)
             return opened
         }
     }
@@ -237,7 +237,7 @@ extension SQLiteCoordinationStore: BackupSource {
                 var state = try SnapshotTables.load(database)
                 state.snapshot.places = places
                 let head = BackupHead(state, try JournalTable.end(of: database), of: controller, at: time)
-                let entries = try JournalTable.entries(after: position, limit: BackupPage.mostRecords, in: database)
+                let entries = try JournalTable.entries(after: position, limit: BackupPage.maxRecords, in: database)
                 return BackupPage(head, entries)
             }
         }

@@ -54,12 +54,12 @@ struct StoreConnection {
     /// Runs a transaction: all of it is on the disk when this returns, or nothing is.
     ///
     /// - Parameters:
-    ///   - makeRoom: frees space on a full disk, and returns whether it did; the transaction is then retried.
+    ///   - freeSpace: frees space on a full disk, and returns whether it did; the transaction is then retried.
     ///   - body: reads and writes.
     /// - Returns: what the body returns.
     /// - Throws: why nothing was written, or that this is unknown.
     func transact<Answer>(
-        makingRoom makeRoom: () -> Bool = { false },
+        freeingSpace freeSpace: () -> Bool = { false },
         _ body: (Database) throws -> Answer
     ) throws(PortError) -> Answer {
         var phase = TransactionPhase.work
@@ -74,7 +74,7 @@ struct StoreConnection {
                 guard let answer else { throw PortError(.unavailable, "the store in \(directory) ran no transaction") }
                 return answer
             }
-        } catch let error as DatabaseError where error.resultCode == .SQLITE_FULL && makeRoom() {
+        } catch let error as DatabaseError where error.resultCode == .SQLITE_FULL && freeSpace() {
             return try transact(body)
         } catch {
             throw PortError(error, in: phase, of: directory)

@@ -25,17 +25,19 @@ enum StoreSchema {
     /// Whether etcd has the rest of the state, and this file only the journal.
     private static let copies = """
         ALTER TABLE store ADD COLUMN is_copy INTEGER NOT NULL DEFAULT 0 CHECK (is_copy IN (0, 1));
-        \(staysWhatItIs)
+        \(immutabilityClause)
         """
 
-    private static let staysWhatItIs = """
+    private static let immutabilityClause = """
         CREATE TRIGGER store_stays_what_it_is BEFORE UPDATE ON store WHEN NEW.is_copy <> OLD.is_copy
         BEGIN SELECT RAISE(ABORT, 'a store does not become a copy, nor a copy a store'); END;
         """
 
     /// The one exception to that trigger, for a store that has moved into etcd.
     static func turnIntoCopy(_ database: Database) throws {
-        try database.execute(sql: "DROP TRIGGER store_stays_what_it_is; UPDATE store SET is_copy = 1; \(staysWhatItIs)")
+        try database.execute(
+            sql: "DROP TRIGGER store_stays_what_it_is; UPDATE store SET is_copy = 1; \(immutabilityClause)"
+        )
     }
 
     /// Records are added at the end and never touched again.

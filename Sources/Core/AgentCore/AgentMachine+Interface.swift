@@ -7,7 +7,7 @@ extension AgentMachine {
         case connected(ControllerID)
         case received(ControllerID, ControllerMessage)
         case checkEnded(CheckKey, Observation)
-        case guardianTold(ApplicationID, LeaseHolder.Event)
+        case leaseHolderEvent(ApplicationID, LeaseHolder.Event)
         case hookPrinted(HookOutput)
         case hookEnded(HookStatus)
         /// How late the agent's own timers ran, and how far the wall clock moved against `CLOCK_BOOTTIME`.
@@ -69,7 +69,7 @@ package struct AgentSettings: Sendable {
     package var id: AgentID
     package var region: RegionID
     package var fences: [FenceDescription]
-    package var recollection: SavedLeaseState
+    package var savedState: SavedLeaseState
     /// The interval at which closed fences are re-closed. Fences without an entry are never re-closed.
     package var closingsAgain: [ApplicationID: Duration]
 
@@ -77,13 +77,13 @@ package struct AgentSettings: Sendable {
         id: AgentID,
         region: RegionID,
         fences: [FenceDescription],
-        recollection: SavedLeaseState,
+        savedState: SavedLeaseState,
         closingsAgain: [ApplicationID: Duration] = [:]
     ) {
         self.id = id
         self.region = region
         self.fences = fences
-        self.recollection = recollection
+        self.savedState = savedState
         self.closingsAgain = closingsAgain
     }
 }

@@ -3,7 +3,7 @@ import Domain
 /// Everything one agent decides: when to check and to report, when writes are possible, and which requests are stale.
 package struct AgentMachine: Sendable {
     package let settings: AgentSettings
-    package private(set) var guardians: SortedDictionary<ApplicationID, LeaseHolder> = [:]
+    package private(set) var leaseHolders: SortedDictionary<ApplicationID, LeaseHolder> = [:]
     /// The highest epoch and term seen for each application: a request with a lower one is refused (rule S3).
     private var seen: [ApplicationID: HighestSeen]
     /// When each closed fence is to be closed again.
@@ -24,12 +24,12 @@ package struct AgentMachine: Sendable {
     package init(_ settings: AgentSettings) {
         self.settings = settings
         seen = Dictionary(
-            settings.recollection.seen.map { ($0.application, $0) },
+            settings.savedState.seen.map { ($0.application, $0) },
             uniquingKeysWith: { $0.epoch > $1.epoch ? $0 : $1 }
         )
         for fence in settings.fences {
             let application = fence.application
-            let inherited = settings.recollection.inherited.first { $0.application == application }
+            let inherited = settings.savedState.inherited.first { $0.application == application }
             add(fence, closedAgainEvery: settings.closingsAgain[application], inheriting: inherited)
         }
     }
@@ -40,7 +40,7 @@ package struct AgentMachine: Sendable {
         inheriting lease: InheritedLease? = nil
     ) {
         let application = fence.application
-        guardians[application] = LeaseHolder(
+        leaseHolders[application] = LeaseHolder(
             application: application,
             region: settings.region,
             fenceBound: fence.bound,
@@ -58,7 +58,7 @@ package struct AgentMachine: Sendable {
         case .connected: return report(at: now)
         case .received(let controller, let message): return handle(message, from: controller, at: now)
         case .checkEnded(let key, let observation): return note(observation, of: key, at: now)
-        case .guardianTold(let application, let event): return inform(leaseHolderOf: application, event, at: now)
+        case .leaseHolderEvent(let application, let event): return inform(leaseHolderOf: application, event, at: now)
         case .hookPrinted(let output): return [.send(.hookOutput(output), to: hookOwners[output.key]?.controller)]
         case .hookEnded(let status): return finish(status, at: now)
         case .promotionsChanged(let hooks):
@@ -67,7 +67,7 @@ package struct AgentMachine: Sendable {
         case .hostMeasured(let measured): return note(measured, at: now)
         case .hostResumed: return distrustClock(at: now)
         case .fenceAdded(let fence, let period):
-            guard guardians[fence.application] == nil else { return [] }
+            guard leaseHolders[fence.application] == nil else { return [] }
             add(fence, closedAgainEvery: period)
             return start(fence.application, at: now)
         case .fenceClosedAgain(let application, let found):
@@ -81,18 +81,18 @@ package struct AgentMachine: Sendable {
     private mutating func start(at now: Instant) -> [Effect] {
         reportDue = now
         var effects: [Effect] = []
-        for application in guardians.keys { effects += start(application, at: now) }
+        for application in leaseHolders.keys { effects += start(application, at: now) }
         return effects + tick(at: now)
     }
 
     private mutating func start(_ application: ApplicationID, at now: Instant) -> [Effect] {
-        let holderEffects = guardians[application]?.start(at: now) ?? []
+        let holderEffects = leaseHolders[application]?.start(at: now) ?? []
         return carryOut(holderEffects, of: application)
     }
 
     private mutating func tick(at now: Instant) -> [Effect] {
         var effects: [Effect] = []
-        for application in guardians.keys { effects += inform(leaseHolderOf: application, .woken, at: now) }
+        for application in leaseHolders.keys { effects += inform(leaseHolderOf: application, .woken, at: now) }
         effects += closeAgainWhatIsDue(at: now)
         for key in dueChecks(at: now) { effects += run(key, at: now) }
         if let reportDue, reportDue <= now { effects += report(at: now) }
@@ -104,7 +104,7 @@ package struct AgentMachine: Sendable {
         let checks = checks.values
         var next = reportDue ?? now + reportEvery
         for index in checks.indices where !checks[index].isRunning { next = min(next, checks[index].due) }
-        for leaseHolder in guardians.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
+        for leaseHolder in leaseHolders.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
         return next
     }
@@ -117,16 +117,18 @@ package struct AgentMachine: Sendable {
     // MARK: Reports
 
     private mutating func report(at now: Instant) -> [Effect] {
-        let leases = guardians.values.map { $0.report(at: now) }
+        let leases = leaseHolders.values.map { $0.report(at: now) }
         let report = AgentReport(
-            process: settings.recollection.process,
+            process: settings.savedState.process,
             number: nextReport,
             checks: checks.values.compactMap { $0.report(at: now) },
             leases: leases,
             host: hostReport,
             assignmentVersion: assignmentVersion
         )
-        for application in guardians.keys { guardians.change(application) { _ = $0.handle(.reportSent, at: now) } }
+        for application in leaseHolders.keys {
+            leaseHolders.change(application) { _ = $0.handle(.reportSent, at: now) }
+        }
         nextReport = nextReport.next
         reportDue = now + reportEvery
         host = HostReport()
@@ -143,7 +145,7 @@ package struct AgentMachine: Sendable {
 
     private var hostReport: HostReport {
         var report = host
-        for leaseHolder in guardians.values where leaseHolder.timesFoundOpen > 0 {
+        for leaseHolder in leaseHolders.values where leaseHolder.timesFoundOpen > 0 {
             report.fencesFoundOpen[leaseHolder.application] = UInt64(leaseHolder.timesFoundOpen)
         }
         return report
@@ -155,14 +157,14 @@ package struct AgentMachine: Sendable {
     private mutating func adopt(_ assignment: CheckAssignment, at now: Instant) {
         guard (assignment.version, assignment.checks.count) > (assignmentVersion, checks.count) else { return }
         assignmentVersion = assignment.version
-        reportEvery = max(assignment.reportEvery, Self.shortestReportInterval)
+        reportEvery = max(assignment.reportEvery, Self.minReportInterval)
         let old = checks
         checks = [:]
         for (index, assigned) in assignment.checks.prefix(AgentReport.mostChecks).enumerated() {
             let key = CheckKey(assigned)
             // Staggered starts keep the load even.
             let period = period(of: assigned)
-            let isSlow = period > Self.longestFirstWait
+            let isSlow = period > Self.maxFirstWait
             let wait = isSlow ? firstWait(of: key, period) : period * index / max(1, assignment.checks.count)
             let known = old[key].flatMap { $0.assigned == assigned ? $0 : nil }
             checks[key] = known ?? RunningCheck(assigned, due: now + wait)
@@ -179,7 +181,7 @@ package struct AgentMachine: Sendable {
     private func firstWait(of key: CheckKey, _ period: Duration) -> Duration {
         let share = "\(settings.id) \(key.application) \(key.check) \(key.subject)".fingerprint % 1000
         let isShared = key.subject != settings.region && observerRole.turns > 1
-        return (isShared ? period : Self.longestFirstWait) * Int(share) / 1000
+        return (isShared ? period : Self.maxFirstWait) * Int(share) / 1000
     }
 
     /// From now on this agent probes other regions at the checks' full rate.
@@ -190,10 +192,10 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    private static var longestFirstWait: Duration { .seconds(10) }
+    private static var maxFirstWait: Duration { .seconds(10) }
 
     /// A controller may ask for less load, never for a flood.
-    private static var shortestReportInterval: Duration { .milliseconds(50) }
+    private static var minReportInterval: Duration { .milliseconds(50) }
 
     private mutating func run(_ key: CheckKey, at now: Instant) -> [Effect] {
         guard let period = checks[key].map({ period(of: $0.assigned) }) else { return [] }
@@ -259,10 +261,10 @@ package struct AgentMachine: Sendable {
 
     /// When a new epoch starts in this region, its leases are requested at once, because clients are waiting.
     private mutating func handle(_ ack: ReportAck, from controller: ControllerID, at now: Instant) -> [Effect] {
-        guard ack.process == settings.recollection.process else { return [] }
+        guard ack.process == settings.savedState.process else { return [] }
         if observerRole.take(ack, at: now) { beginToObserve(at: now) }
         let hasBegun = ack.leases.contains { answer in
-            let known = guardians[answer.application]?.highestEpoch
+            let known = leaseHolders[answer.application]?.highestEpoch
             return answer.assignment.region == settings.region && known.map { $0 < answer.assignment.epoch } ?? false
         }
         let effects = ack.leases.flatMap { answer in
@@ -290,7 +292,7 @@ package struct AgentMachine: Sendable {
         }
         hookOwners[request.key] = (controller, request)
         guard request.term > known.term || request.epoch > known.epoch else { return [.carryOut(request)] }
-        let hasBegun = request.epoch > known.epoch && guardians[request.application] != nil
+        let hasBegun = request.epoch > known.epoch && leaseHolders[request.application] != nil
         known.term = request.term
         known.epoch = max(known.epoch, request.epoch)
         seen[request.application] = known
@@ -315,7 +317,7 @@ package struct AgentMachine: Sendable {
         _ event: LeaseHolder.Event,
         at now: Instant
     ) -> [Effect] {
-        let informed = guardians.change(application) { leaseHolder in
+        let informed = leaseHolders.change(application) { leaseHolder in
             let before = leaseHolder.fenceState
             return (before, holderEffects: leaseHolder.handle(event, at: now), after: leaseHolder.fenceState)
         }
@@ -327,7 +329,7 @@ package struct AgentMachine: Sendable {
     }
 
     private mutating func reportFence(of application: ApplicationID, at now: Instant) -> [Effect] {
-        switch guardians[application]?.fenceState {
+        switch leaseHolders[application]?.fenceState {
         case .fenced, .open: report(at: now)
         case .withheld, .opening, .closing, nil: []
         }
@@ -365,7 +367,7 @@ package struct AgentMachine: Sendable {
     private mutating func noteClosedAgain(_ application: ApplicationID, _ found: ClosedAgain, at now: Instant)
         -> [Effect]
     {
-        guard case .fenced = guardians[application]?.fenceState else { return [] }
+        guard case .fenced = leaseHolders[application]?.fenceState else { return [] }
         switch found {
         case .wasClosed:
             watches[application]?.hasClosedAgain(at: now)
@@ -381,7 +383,7 @@ package struct AgentMachine: Sendable {
 
     /// The host was paused: meanwhile no lease timer ran and no fence was monitored.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
-        let fencing = guardians.keys.flatMap { inform(leaseHolderOf: $0, .hostPaused, at: now) }
+        let fencing = leaseHolders.keys.flatMap { inform(leaseHolderOf: $0, .hostPaused, at: now) }
         for application in watches.keys { watches[application]?.bringForward(to: now) }
         return fencing + closeAgainWhatIsDue(at: now)
     }
@@ -442,15 +444,15 @@ struct ObserverRole: Sendable {
     private var isObserverUntil = Instant.boot
 
     /// Longer than a controller needs to restart and rediscover its agents.
-    private static let patience = Duration.seconds(60)
+    private static let gracePeriod = Duration.seconds(60)
 
     /// - Returns: whether the agent has just become an observer, which probes at the full rate.
     mutating func take(_ ack: ReportAck, at now: Instant) -> Bool {
         let before = turns
         if ack.outsideTurns <= 1 {
-            (turns, isObserverUntil) = (1, now + Self.patience)
+            (turns, isObserverUntil) = (1, now + Self.gracePeriod)
         } else if isObserverUntil <= now {
-            turns = min(ack.outsideTurns, ReportAck.mostOutsideTurns)
+            turns = min(ack.outsideTurns, ReportAck.maxOutsideTurns)
         }
         return turns == 1 && before > 1
     }

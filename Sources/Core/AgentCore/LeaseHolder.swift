@@ -217,7 +217,7 @@ package struct LeaseHolder: Sendable {
 
     private mutating func lift(until end: Instant, at now: Instant) -> [Effect] {
         fenceState = promotions.isWaiting(in: highestEpoch) ? .withheld : .opening
-        let promise = min(end, now + LeaseTerms.longestPromise)
+        let promise = min(end, now + LeaseTerms.maxPromise)
         requestedUntil = promise
         guard fenceState == .opening else {
             return [.saveLeaseForSuccessor(inheritableLease(at: now)), .wake(at: promise)]
@@ -228,13 +228,13 @@ package struct LeaseHolder: Sendable {
     /// A long lease is passed to the fence in slices, the next one when a third of the current slice has elapsed.
     private func isDue(until end: Instant, at now: Instant) -> Bool {
         let promised = requestedUntil ?? .boot
-        return end <= now + LeaseTerms.longestPromise
-            ? end > promised : now + LeaseTerms.longestPromise * 2 / 3 >= promised
+        return end <= now + LeaseTerms.maxPromise
+            ? end > promised : now + LeaseTerms.maxPromise * 2 / 3 >= promised
     }
 
     private mutating func stay(open end: Instant, at now: Instant) -> [Effect] {
         guard isDue(until: end, at: now) else { return [.wake(at: min(end, requestedUntil ?? .boot))] }
-        let promise = min(end, now + LeaseTerms.longestPromise)
+        let promise = min(end, now + LeaseTerms.maxPromise)
         requestedUntil = promise
         return [.saveLeaseForSuccessor(inheritableLease(at: now)), .extend(until: promise), .wake(at: promise)]
     }
@@ -375,7 +375,7 @@ extension LeaseHolder {
             application: application,
             epoch: highestEpoch,
             controllerSet: controllerSet,
-            deadlines: held.mapValues { min($0.deadline, now + LeaseTerms.longestPromise) },
+            deadlines: held.mapValues { min($0.deadline, now + LeaseTerms.maxPromise) },
             awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil
         )
     }

@@ -79,10 +79,10 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case removeToken(TokenName, reason: String)
 
     /// Whether it is read-only, and so may be retried at another controller.
-    package var isQuestion: Bool { !nature.changes }
+    package var isQuestion: Bool { !traits.changes }
 
     /// The names in it that must exist, outermost first.
-    package var names: [CommandName] { nature.names.compactMap { $0 } }
+    package var names: [CommandName] { traits.names.compactMap { $0 } }
 
     /// The least role that allows it.
     package var needs: OperatorRole {
@@ -100,7 +100,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         }
     }
 
-    private var nature: (changes: Bool, names: [CommandName?]) {
+    private var traits: (changes: Bool, names: [CommandName?]) {
         switch self {
         case .status, .agents, .ready, .objectives, .incidents, .followUps, .executions, .drills, .journal, .backup,
             .controllers, .someAgents, .census, .tokens:
@@ -114,7 +114,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .execution(let id, _): (changes: false, names: [.execution(id)])
 
         case .applyPlan(_, _, _, let dryRun, _): (changes: !dryRun, names: [])
-        case .move(let order): (changes: !order.dryRun, names: order.names)
+        case .move(let request): (changes: !request.dryRun, names: request.names)
         case .run(let scenario, let application, _, let dryRun):
             (changes: !dryRun, names: [.application(application), .scenario(scenario, of: application)])
 
@@ -316,7 +316,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
     fileprivate var names: [CommandName?] { [.application(application), target.map { .region($0, of: application) }] }
 
     package func cause(by name: OperatorName, for drill: DrillID? = nil) -> FailoverCause {
-        let order = Attribution(
+        let request = Attribution(
             by: name,
             reason: reason,
             drill: drill,
@@ -324,9 +324,9 @@ package struct MoveRequest: Hashable, Codable, Sendable {
             overrides: overrides
         )
         return switch kind {
-        case .failover: .failover(order)
-        case .switchover: .switchover(order)
-        case .failback: .failback(order)
+        case .failover: .failover(request)
+        case .switchover: .switchover(request)
+        case .failback: .failback(request)
         }
     }
 }

@@ -82,12 +82,12 @@ package enum ControllerLinkEvent: Sendable {
 package struct AgentStatus: Hashable, Sendable {
     package var agent: AgentID
     package var region: RegionID
-    package var guardians: [LeaseHolderStatus]
+    package var leaseHolders: [LeaseHolderStatus]
 
-    package init(agent: AgentID, region: RegionID, guardians: [LeaseHolderStatus]) {
+    package init(agent: AgentID, region: RegionID, leaseHolders: [LeaseHolderStatus]) {
         self.agent = agent
         self.region = region
-        self.guardians = guardians
+        self.leaseHolders = leaseHolders
     }
 }
 
@@ -133,6 +133,6 @@ package struct LeaseHolderStatus: Hashable, Sendable {
 }
 
 /// Where an agent publishes its status.
-package protocol StatusBoard: Sendable {
+package protocol StatusPublisher: Sendable {
     func show(_ status: AgentStatus)
 }

@@ -90,7 +90,7 @@ package protocol CoordinationStore: Sendable {
     func publish(_ publication: Publication, by process: ControllerProcess) async throws(PortError)
 
     /// The current snapshot, then every change. Only the newest is kept for a slow reader.
-    func boards() -> AsyncStream<CoordinationSnapshot>
+    func snapshots() -> AsyncStream<CoordinationSnapshot>
 
     /// Records after a position, in order, at most `limit`.
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord]
@@ -152,7 +152,7 @@ package final class SnapshotFeed: Sendable {
     package var snapshot: CoordinationSnapshot { state.withLock { $0.snapshot } }
 
     /// Broadcasts the snapshot if it differs from the last one.
-    package func tell(_ snapshot: CoordinationSnapshot) {
+    package func broadcast(_ snapshot: CoordinationSnapshot) {
         state.withLock { state in
             guard state.snapshot != snapshot else { return }
             state.snapshot = snapshot
@@ -172,7 +172,7 @@ package final class SnapshotFeed: Sendable {
     }
 
     /// The current snapshot and then every change. Only the newest is kept for a slow reader.
-    package func boards() -> AsyncStream<CoordinationSnapshot> {
+    package func snapshots() -> AsyncStream<CoordinationSnapshot> {
         let (stream, watcher) = AsyncStream.makeStream(
             of: CoordinationSnapshot.self,
             bufferingPolicy: .bufferingNewest(1)
@@ -195,6 +195,6 @@ package protocol BackupSource: Sendable {
 
 extension BackupPage {
     /// A page is one answer to an operator, which has at most 16 MiB (handbook, 4.1); the longest record has as much.
-    package static let longestPage = 1 << 20
-    package static let mostRecords = 1000
+    package static let maxPageSize = 1 << 20
+    package static let maxRecords = 1000
 }

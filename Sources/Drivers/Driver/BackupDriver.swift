@@ -49,13 +49,13 @@ package struct BackupLimits: Hashable, Sendable {
 /// The state of backups, measured against the limits of a check.
 package struct BackupJudgement: Hashable, Sendable {
     /// Everything that is wrong with them.
-    package var complaints: [String]
+    package var problems: [String]
     /// Shown to operators if there are no complaints.
     package var summary: String
     package var figures: [String: Double]
 
-    package init(complaints: [String], summary: String, figures: [String: Double]) {
-        self.complaints = complaints
+    package init(problems: [String], summary: String, figures: [String: Double]) {
+        self.problems = problems
         self.summary = summary
         self.figures = figures
     }

@@ -57,12 +57,12 @@ struct ParameterFile: ParameterPlace {
 
     /// The text, if it contains the parameter as configured.
     private func read() throws(PortError) -> String {
-        guard let bytes = TextFile.bytes(path, atMost: Self.longest + 1) else {
+        guard let bytes = TextFile.bytes(path, atMost: Self.maxSize + 1) else {
             let remedy = "create it once, readable by the application"
             throw PortError(.rejected, "\(path) cannot be read: \(errorText(errno)); \(remedy)")
         }
         // A file that cannot be read to its end, or as text, could not be written back.
-        guard bytes.count <= Self.longest, let text = String(validating: bytes, as: UTF8.self) else {
+        guard bytes.count <= Self.maxSize, let text = String(validating: bytes, as: UTF8.self) else {
             throw PortError(.rejected, "\(path) is not a text file of at most 1 MiB")
         }
         if let key {
@@ -85,7 +85,7 @@ struct ParameterFile: ParameterPlace {
         "name the one to change, {file: …, key: \(name)}, or a file for this value alone"
     }
 
-    private static let longest = 1 << 20
+    private static let maxSize = 1 << 20
 }
 
 /// A line `NAME=value` of a shell, of systemd's `EnvironmentFile` or of an `.env` file.

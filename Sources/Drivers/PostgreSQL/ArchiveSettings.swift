@@ -36,7 +36,7 @@ package struct ArchiveSettings: Hashable, Sendable {
 
     /// Columns for a query. A standby archives only with `always`: otherwise its statistics are from an earlier time as a primary.
     /// A command that is not found ends the archiver, and is not counted there (PostgreSQL 15, 26.3.1); since version 14 its absence shows.
-    static let question = """
+    static let query = """
         current_setting('archive_mode') AS archive_mode, current_setting('archive_command') AS archive_command,
         current_setting('archive_library', true) AS archive_library,
         (NOT pg_is_in_recovery() OR current_setting('archive_mode') = 'always') AND (

@@ -172,7 +172,7 @@ final class PostgresConnection {
     ///   - writes: whether they write. A standby refuses the whole transaction then.
     /// - Returns: the rows of all answers.
     /// - Throws: why there are none.
-    func askPlainly(_ statements: String, writes: Bool = false) throws(PostgresFailure) -> [PostgresRow] {
+    func simpleQuery(_ statements: String, writes: Bool = false) throws(PostgresFailure) -> [PostgresRow] {
         // The server must not continue after the agent has stopped waiting.
         let left = max((deadline - .now).wholeMilliseconds, 1)
         return try ask(
@@ -200,9 +200,9 @@ package struct PostgresRow: Hashable, Sendable {
     func position(_ column: String) -> LogPosition? { values[column].flatMap { LogPosition($0) } }
 
     func duration(_ column: String) -> Duration? {
-        number(column).flatMap { $0.isFinite && abs($0) < Self.longest ? .milliseconds(Int64($0 * 1000)) : nil }
+        number(column).flatMap { $0.isFinite && abs($0) < Self.maxSeconds ? .milliseconds(Int64($0 * 1000)) : nil }
     }
 
     /// Thirty years of seconds.
-    private static let longest = 1e9
+    private static let maxSeconds = 1e9
 }

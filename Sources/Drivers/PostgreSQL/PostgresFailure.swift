@@ -65,10 +65,10 @@ package struct PostgresFailure: Error, Hashable, Sendable, CustomStringConvertib
     /// On one line: messages of libpq never contain a password, but may have many lines.
     static func line(_ text: String) -> String {
         let lines = text.split(separator: "\n").map { $0.drop { $0 == " " || $0 == "\t" } }
-        return String(lines.joined(separator: " ").prefix(longest))
+        return String(lines.joined(separator: " ").prefix(maxLength))
     }
 
-    private static let longest = 300
+    private static let maxLength = 300
 }
 
 /// A parsed message of libpq about a connection. For each error of a server it contains `SEVERITY:  SQLSTATE: message`,

@@ -97,8 +97,8 @@ package struct Promotion: Sendable {
                         if requestedAt != nil, standby.isStuck(at: replayed) { _ = try await help?(.heldUp) }
                         replayed = standby.replayed
                         // The request also resumes a paused replay.
-                        let hindrance = requestedAt == nil ? nil : standby.hindrance
-                        status = hindrance ?? standby.progress ?? status
+                        let blocker = requestedAt == nil ? nil : standby.blocker
+                        status = blocker ?? standby.progress ?? status
                         isRequested = true
                         try requestPromotion(againAfter: &requestedAt, Self.introduction(received))
                     }
@@ -142,7 +142,7 @@ package struct Promotion: Sendable {
     }
 
     private func probe() throws(PostgresFailure) -> ReplicationState {
-        try ReplicationState(of: place, within: Self.patience)
+        try ReplicationState(of: place, within: Self.timeLimit)
     }
 
     /// A restarted server has lost the request.
@@ -159,8 +159,8 @@ package struct Promotion: Sendable {
 
     /// The server stops receiving at once, and accepts writes when it has applied everything that it has.
     private func requestPromotion() throws(PostgresFailure) {
-        let connection = try PostgresConnection(place, until: .now + Self.patience)
-        do throws(PostgresFailure) { _ = try connection.askPlainly("SELECT pg_promote(wait => false)") } catch {
+        let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
+        do throws(PostgresFailure) { _ = try connection.simpleQuery("SELECT pg_promote(wait => false)") } catch {
             switch error.kind {
             // It was promoted since the last probe.
             case .refused(state: Self.notInPrerequisiteState): return
@@ -176,7 +176,7 @@ package struct Promotion: Sendable {
     }
 
     private func requireWrites() throws(PostgresFailure) {
-        let state = try ServerState(of: place, writes: true, within: Self.patience)
+        let state = try ServerState(of: place, writes: true, within: Self.timeLimit)
         guard state.writing == nil else { return }
         throw PostgresFailure(
             .unfit,
@@ -204,7 +204,7 @@ package struct Promotion: Sendable {
     }
 
     /// How long one probe may take.
-    private static var patience: Duration { .seconds(10) }
+    private static var timeLimit: Duration { .seconds(10) }
     private static var requestInterval: Duration { .seconds(10) }
     private static var reportInterval: Duration { .seconds(2) }
     private static var probeInterval: Duration { .milliseconds(100) }
@@ -252,10 +252,10 @@ package struct ReplayObstacles: Hashable, Sendable {
     /// - Throws: why they are unknown.
     package init(of place: String, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + limit)
-        sessions = try connection.askPlainly(Self.questionForSessions).compactMap { row in
+        sessions = try connection.simpleQuery(Self.sessionsQuery).compactMap { row in
             row.number("pid").flatMap { Int32(exactly: $0) }
         }
-        let pairs = try connection.askPlainly(Self.questionForSettings).compactMap { row in
+        let pairs = try connection.simpleQuery(Self.settingsQuery).compactMap { row in
             row.text("name").flatMap { name in row.number("setting").flatMap { Int(exactly: $0) }.map { (name, $0) } }
         }
         settings = Dictionary(pairs) { first, _ in first }
@@ -263,7 +263,7 @@ package struct ReplayObstacles: Hashable, Sendable {
 
     /// The replay waits for locks on what it changes, for snapshots that still need what it removes, or for pages that are in use. A
     /// snapshot taken while it waits needs nothing of that, so only older ones count (PostgreSQL 15, 27.4.2).
-    private static let questionForSessions = """
+    private static let sessionsQuery = """
         SELECT session.pid FROM pg_stat_activity AS session, pg_stat_activity AS replay, pg_stat_activity AS own
         WHERE session.backend_type = 'client backend' AND replay.backend_type = 'startup' AND own.pid = pg_backend_pid()
             AND session.pid <> own.pid AND CASE
@@ -275,6 +275,6 @@ package struct ReplayObstacles: Hashable, Sendable {
                     AND (replay.wait_event_type LIKE 'Buffer%' OR replay.wait_event LIKE 'RecoveryConflict%') END
         """
 
-    private static let questionForSettings =
+    private static let settingsQuery =
         "SELECT name, setting FROM pg_settings WHERE context = 'postmaster' AND vartype = 'integer'"
 }

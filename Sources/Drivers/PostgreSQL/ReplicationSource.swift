@@ -26,13 +26,13 @@ package struct ReplicationSource: Sendable {
     /// - Throws: why it cannot be followed.
     package init(at place: ConnectionString, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place.text, until: .now + limit)
-        guard let row = try connection.askPlainly(Self.question).first, let system = row.text("system") else {
+        guard let row = try connection.simpleQuery(Self.query).first, let system = row.text("system") else {
             throw PostgresFailure(.unreachable, "the answer is empty")
         }
         guard !row.flag("standby"), let end = row.position("position"),
             let timeline = row.text("segment").flatMap({ Int($0.prefix(8), radix: 16) })
         else { throw PostgresFailure(.unfit, "it is a standby itself: name the server that takes writes") }
-        tablespaces = try connection.askPlainly(Self.questionForTablespaces).compactMap { $0.text("place") }
+        tablespaces = try connection.simpleQuery(Self.tablespacesQuery).compactMap { $0.text("place") }
         self.place = place
         address = connection.address
         password = connection.password
@@ -100,12 +100,12 @@ package struct ReplicationSource: Sendable {
         at place: ConnectionString,
         within limit: Duration
     ) throws(PostgresFailure) -> [String] {
-        let question = """
+        let query = """
             SELECT name FROM unnest(ARRAY['pg_ls_dir(text,bool,bool)', 'pg_stat_file(text,bool)', 'pg_read_binary_file(text)',
                 'pg_read_binary_file(text,int8,int8,bool)']) AS name WHERE NOT has_function_privilege(name, 'EXECUTE')
             """
         let connection = try PostgresConnection(place.text, until: .now + limit)
-        return try connection.askPlainly(question).compactMap { $0.text("name") }
+        return try connection.simpleQuery(query).compactMap { $0.text("name") }
     }
 
     /// Whether a standby whose WAL ends there can get the rest from it, now or when the source has come so far.
@@ -113,7 +113,7 @@ package struct ReplicationSource: Sendable {
     /// - Throws: why that is unknown.
     package func hasWAL(from end: LogPosition, within limit: Duration) throws(PostgresFailure) -> Bool {
         let connection = try PostgresConnection(place.text, until: .now + limit)
-        return try connection.askPlainly(Self.question(forWALAfter: end)).first?.flag("has") ?? false
+        return try connection.simpleQuery(Self.query(forWALAfter: end)).first?.flag("has") ?? false
     }
 
     /// The contents of its WAL at that position, in hexadecimal; `nil` if the segment is gone.
@@ -125,7 +125,7 @@ package struct ReplicationSource: Sendable {
     ) throws(PostgresFailure) -> String? {
         let connection = try PostgresConnection(place.text, until: .now + limit)
         let read = "pg_read_binary_file('pg_wal/\(segment)', \(offset), \(bytes), true)"
-        return try connection.askPlainly("SELECT encode(\(read), 'hex') AS log").first?.text("log")
+        return try connection.simpleQuery("SELECT encode(\(read), 'hex') AS log").first?.text("log")
     }
 
     /// The history of its timeline.
@@ -152,25 +152,25 @@ package struct ReplicationSource: Sendable {
     }
 
     private static func isSettled(on timeline: Int, _ connection: PostgresConnection) throws(PostgresFailure) -> Bool {
-        let row = try connection.askPlainly("SELECT timeline_id AS timeline FROM pg_control_checkpoint()").first
+        let row = try connection.simpleQuery("SELECT timeline_id AS timeline FROM pg_control_checkpoint()").first
         return row?.number("timeline").flatMap { Int(exactly: $0) } == timeline
     }
 
     /// Tablespaces within the data directory have no path of their own.
-    private static let questionForTablespaces = """
+    private static let tablespacesQuery = """
         SELECT pg_tablespace_location(oid) AS place FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY oid
         """
 
     /// On any timeline, because a standby may be on an earlier one. A position at the very end of a segment has that
     /// segment's name, but the next one is needed.
-    private static func question(forWALAfter end: LogPosition) -> String {
+    private static func query(forWALAfter end: LogPosition) -> String {
         """
         SELECT pg_current_wal_flush_lsn() < '\(end)' OR EXISTS (SELECT FROM pg_ls_dir('pg_wal', true, false) AS name
             WHERE length(name) = 24 AND right(name, 16) = right(pg_walfile_name('\(end)'::pg_lsn + 1), 16)) AS has
         """
     }
 
-    private static let question = """
+    private static let query = """
         SELECT pg_is_in_recovery() AS standby, (SELECT system_identifier FROM pg_control_system()) AS system,
             pg_postmaster_start_time() AS start, current_setting('server_version_num')::int / 10000 AS version,
             CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END AS position,
@@ -194,7 +194,7 @@ extension ReplicationSource {
     package func sizes(within limit: Duration) throws(PostgresFailure) -> Sizes {
         let connection = try PostgresConnection(place.text, until: .now + limit)
         var sizes = Sizes()
-        for row in try connection.askPlainly(questionForSizes) {
+        for row in try connection.simpleQuery(sizesQuery) {
             let bytes = row.number("bytes").flatMap { Int64(exactly: $0) } ?? 0
             switch row.text("place") {
             case "": sizes.data = bytes
@@ -207,21 +207,21 @@ extension ReplicationSource {
     }
 
     /// The settings that a standby's own must not be lower than (PostgreSQL 15, 27.4.3).
-    package func leastSettings(within limit: Duration) throws(PostgresFailure) -> [String: Int] {
+    package func minSettings(within limit: Duration) throws(PostgresFailure) -> [String: Int] {
         let connection = try PostgresConnection(place.text, until: .now + limit)
-        let pairs = try connection.askPlainly(Self.questionForSettings).compactMap { row in
+        let pairs = try connection.simpleQuery(Self.settingsQuery).compactMap { row in
             row.text("name").flatMap { name in row.number("setting").flatMap { Int(exactly: $0) }.map { (name, $0) } }
         }
         return Dictionary(pairs) { first, _ in first }
     }
 
-    private static let questionForSettings = """
+    private static let settingsQuery = """
         SELECT name, setting FROM pg_settings WHERE name IN ('max_connections', 'max_worker_processes', 'max_wal_senders',
             'max_prepared_transactions', 'max_locks_per_transaction')
         """
 
     /// As `pg_rewind` lists them, without temporary files.
-    private var questionForSizes: String {
+    private var sizesQuery: String {
         """
         WITH RECURSIVE file (path, bytes, is_directory) AS (
             SELECT name, (pg_stat_file(name, true)).size, (pg_stat_file(name, true)).isdir

@@ -132,10 +132,10 @@ package enum ReplicationState: Hashable, Sendable {
     /// - Throws: why its state is unknown.
     package init(of place: String, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + limit)
-        guard let row = try connection.askPlainly(Self.question).first else {
+        guard let row = try connection.simpleQuery(Self.query).first else {
             throw PostgresFailure(.unreachable, "the answer is empty")
         }
-        let slots = try connection.askPlainly(Self.questionForSlots).compactMap { Slot($0) }
+        let slots = try connection.simpleQuery(Self.slotsQuery).compactMap { Slot($0) }
         guard !row.flag("standby") else {
             let standby = Standby(row, slots)
             self =
@@ -165,7 +165,7 @@ package enum ReplicationState: Hashable, Sendable {
         )
     }
 
-    private static let question = """
+    private static let query = """
         SELECT pg_is_in_recovery() AS standby,
             CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END AS position,
             CASE WHEN NOT pg_is_in_recovery() THEN pg_walfile_name(pg_current_wal_flush_lsn()) END AS segment,
@@ -174,9 +174,9 @@ package enum ReplicationState: Hashable, Sendable {
             (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming') AS standbys,
             CASE WHEN NOT pg_is_in_recovery() THEN txid_snapshot_xmax(txid_current_snapshot()) END AS transactions,
             greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS received,
-            current_setting('synchronous_standby_names') <> '' AS synchronous, \(ArchiveSettings.question),
+            current_setting('synchronous_standby_names') <> '' AS synchronous, \(ArchiveSettings.query),
             pg_last_wal_receive_lsn() IS NOT NULL AS asked,
-            pg_last_wal_replay_lsn() AS replayed, \(SystemSettings.question),
+            pg_last_wal_replay_lsn() AS replayed, \(SystemSettings.query),
             CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
             current_setting('max_standby_streaming_delay') = '-1' AND EXISTS (SELECT FROM pg_stat_activity
                 WHERE backend_type = 'startup' AND (wait_event_type = 'Lock' OR wait_event LIKE 'RecoveryConflict%')) AS held_up,
@@ -190,7 +190,7 @@ package enum ReplicationState: Hashable, Sendable {
         FROM (SELECT) AS once LEFT JOIN pg_stat_wal_receiver ON true
         """
 
-    private static let questionForSlots = """
+    private static let slotsQuery = """
         SELECT slot_name, slot_type = 'logical' AS logical, active, wal_status = 'lost' AS lost,
             -- Earlier versions have no such columns.
             'true' IN (to_jsonb(slot) ->> 'failover', to_jsonb(slot) ->> 'synced') AS copied, safe_wal_size,
@@ -221,7 +221,7 @@ extension ReplicationState.Standby {
 
 extension ReplicationState.Standby {
     /// Why it cannot take over, and how to fix that; `nil` if no reason is known.
-    package var hindrance: String? {
+    package var blocker: String? {
         if isPaused {
             return """
                 its replay is paused: if its log says "insufficient parameter settings", \

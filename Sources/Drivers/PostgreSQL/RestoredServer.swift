@@ -22,7 +22,7 @@ package struct RestoredServer: Sendable {
     }
 
     package func replay() throws(PostgresFailure) -> Replay {
-        let row = try connect(as: superuser, within: Self.patience).ask(
+        let row = try connect(as: superuser, within: Self.timeLimit).ask(
             """
             SELECT extract(epoch FROM pg_last_xact_replay_timestamp()) AS last, pg_last_wal_replay_lsn() AS position
             """
@@ -35,7 +35,7 @@ package struct RestoredServer: Sendable {
 
     /// Creates the role for the plan's queries: it reads all data, but cannot change the host as a superuser could.
     package func admitReader() throws(PostgresFailure) {
-        let connection = try connect(as: superuser, within: Self.patience)
+        let connection = try connect(as: superuser, within: Self.timeLimit)
         _ = try connection.ask("CREATE ROLE \(Self.reader) LOGIN BYPASSRLS IN ROLE pg_read_all_data")
         _ = try connection.ask(
             """
@@ -55,7 +55,7 @@ package struct RestoredServer: Sendable {
 
     private static let reader = "holdfast_reader"
     /// The disk may still be busy with the restore.
-    private static let patience = Duration.seconds(300)
+    private static let timeLimit = Duration.seconds(300)
 }
 
 extension ConnectionString {
@@ -68,8 +68,8 @@ extension ConnectionString {
 extension PostgresConnection {
     fileprivate func holds(_ query: String) throws(PostgresFailure) -> Bool {
         // As a subquery it can be only one query, and no more than one row is read.
-        let question = "SELECT holds FROM (\n\(query.trimmingSemicolon)\n) AS answer (holds) LIMIT 1"
-        let value = try ask(question).first?.text("holds")
+        let statement = "SELECT holds FROM (\n\(query.trimmingSemicolon)\n) AS answer (holds) LIMIT 1"
+        let value = try ask(statement).first?.text("holds")
         guard let value, !value.isEmpty, value != "f" else { return false }
         return Double(value) != 0
     }

@@ -60,7 +60,7 @@ package final class ActivityProbe: Sendable {
 
     package func sample(within limit: Duration) throws(PostgresFailure) -> ServerActivity {
         let rows = try connection.use(within: limit) { connection throws(PostgresFailure) in
-            try connection.askPlainly(Self.question)
+            try connection.simpleQuery(Self.query)
         }
         guard let server = rows.first else { throw PostgresFailure(.unreachable, "the answer is empty") }
         let addresses = (server.text("addresses") ?? "").split { $0 == "," || $0 == " " }
@@ -84,7 +84,7 @@ package final class ActivityProbe: Sendable {
 
     /// Whether a role has the right to change any table of a database, also by way of `SET ROLE`.
     package func mayWrite(_ role: String, in database: String, within limit: Duration) throws(PostgresFailure) -> Bool {
-        let question = """
+        let query = """
             SELECT EXISTS (SELECT FROM pg_roles r, pg_class c
                 WHERE pg_has_role(\(TableFenceScript.quoted(role)), r.oid, 'MEMBER') AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'v')
                     AND c.relpersistence <> 't' AND has_table_privilege(r.oid, c.oid, 'INSERT, UPDATE, DELETE, TRUNCATE')
@@ -92,15 +92,15 @@ package final class ActivityProbe: Sendable {
             ) AS writes
             """
         let connection = try PostgresConnection(try place(of: database), until: .now + limit)
-        return try connection.askPlainly("SET LOCAL standard_conforming_strings = on; \(question)").first?.flag(
+        return try connection.simpleQuery("SET LOCAL standard_conforming_strings = on; \(query)").first?.flag(
             "writes"
         ) ?? true
     }
 
     /// The server's row comes first. A session that is still logging in has no role or database yet.
-    private static let question = """
+    private static let query = """
         SELECT current_setting('port') AS port, current_setting('listen_addresses') AS addresses,
-            pg_has_role('pg_read_all_stats', 'USAGE') AS sees_others, \(SystemSettings.questionForBlock) AS blocked,
+            pg_has_role('pg_read_all_stats', 'USAGE') AS sees_others, \(SystemSettings.blockQuery) AS blocked,
             CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END AS flushed;
         SELECT d.datname AS fenced, substr(c, length('\(TableFenceScript.marker)=') + 1) AS application
         FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) c
@@ -112,11 +112,11 @@ package final class ActivityProbe: Sendable {
                 WHEN a.query ~* '^\\s*(insert|update|delete|merge)\\M' THEN extract(epoch FROM a.query_start)::text END AS write
         FROM pg_stat_activity a JOIN pg_roles r ON r.oid = a.usesysid
         WHERE a.backend_type = 'client backend' AND a.application_name <> 'holdfast' AND a.client_port IS NOT NULL AND a.state IS NOT NULL
-        LIMIT \(mostSessions)
+        LIMIT \(maxSessions)
         """
 
     /// Far above any `max_connections` that works.
-    private static let mostSessions = 50_000
+    private static let maxSessions = 50_000
 }
 
 extension ClientSession {

@@ -16,7 +16,7 @@ package struct ServerState: Hashable, Sendable {
     package var fence: String?
     package var connections: Int?
     /// The limit of connections, without those that are reserved for superusers and others (PostgreSQL 16, 20.3.1).
-    package var mostConnections: Int
+    package var maxConnections: Int
     /// How long the oldest open transaction has been open; `nil` if there is none.
     package var oldestTransaction: Duration?
     /// From the first packet to a working connection.
@@ -46,7 +46,7 @@ package struct ServerState: Hashable, Sendable {
         let start = ContinuousClock.now
         let connection = try PostgresConnection(place, until: start + limit)
         connecting = .now - start
-        guard let row = try connection.askPlainly(Self.question).first else {
+        guard let row = try connection.simpleQuery(Self.query).first else {
             throw PostgresFailure(.unreachable, "the answer is empty")
         }
         isStandby = row.flag("standby")
@@ -56,7 +56,7 @@ package struct ServerState: Hashable, Sendable {
         isDatabaseReadOnly = readOnlyBy == "database"
         source = row.text("source")
         data = row.text("data")
-        mostConnections = row.number("most").flatMap { Int(exactly: $0) } ?? 0
+        maxConnections = row.number("most").flatMap { Int(exactly: $0) } ?? 0
         connections = row.number("connections").flatMap { Int(exactly: $0) }
         oldestTransaction = row.duration("oldest")
         waitingCommits = row.number("waiting").flatMap { Int(exactly: $0) }
@@ -64,13 +64,13 @@ package struct ServerState: Hashable, Sendable {
         guard writes, !isStandby, !isReadOnly else { return }
         let began = ContinuousClock.now
         let write = "SELECT pg_logical_emit_message(true, 'holdfast', '')"
-        _ = try connection.askPlainly("SET LOCAL synchronous_commit = local; \(write)", writes: true)
+        _ = try connection.simpleQuery("SET LOCAL synchronous_commit = local; \(write)", writes: true)
         writing = .now - began
     }
 
     /// The server's data directory, on its own host; `nil` if the role may not read it (PostgreSQL 15, `pg_read_all_settings`).
     package static func dataDirectory(of place: String, within limit: Duration) throws(PostgresFailure) -> String? {
-        try answer(to: questionForData, by: place, within: limit)
+        try answer(to: dataQuery, by: place, within: limit)
     }
 
     /// The identifier in the server's files, by which a host knows whether they are its own.
@@ -86,7 +86,7 @@ package struct ServerState: Hashable, Sendable {
     package static func growsFiles(at place: String, within limit: Duration) throws(PostgresFailure) -> Bool {
         let connection = try PostgresConnection(place, until: .now + limit)
         do throws(PostgresFailure) {
-            _ = try connection.askPlainly(
+            _ = try connection.simpleQuery(
                 """
                 SET LOCAL work_mem = '64kB'; SET LOCAL temp_tablespaces = '';
                 SELECT count(*) FROM generate_series(1, 4000)
@@ -112,12 +112,12 @@ package struct ServerState: Hashable, Sendable {
     }
 
     static func answer(
-        to question: String,
+        to query: String,
         by place: String,
         within limit: Duration
     ) throws(PostgresFailure) -> String? {
         let connection = try PostgresConnection(place, until: .now + limit)
-        return try connection.askPlainly("SELECT (\(question)) AS answer").first?.text("answer")
+        return try connection.simpleQuery("SELECT (\(query)) AS answer").first?.text("answer")
     }
 
     /// Where a setting comes from that says nothing about the sessions of others (`pg_settings.source`).
@@ -125,13 +125,13 @@ package struct ServerState: Hashable, Sendable {
         "database", "user", "database user", "client", "override", "interactive", "session",
     ]
 
-    private static let questionForData = "SELECT setting FROM pg_settings WHERE name = 'data_directory'"
+    private static let dataQuery = "SELECT setting FROM pg_settings WHERE name = 'data_directory'"
 
     /// Only members of `pg_read_all_stats` see the connections of others.
-    private static let question = """
-        SELECT pg_is_in_recovery() AS standby, \(SystemSettings.question),
+    private static let query = """
+        SELECT pg_is_in_recovery() AS standby, \(SystemSettings.query),
             (SELECT source FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on') AS read_only_by,
-            (SELECT sender_host FROM pg_stat_wal_receiver) AS source, (\(questionForData)) AS data,
+            (SELECT sender_host FROM pg_stat_wal_receiver) AS source, (\(dataQuery)) AS data,
             (SELECT sum(CASE name WHEN 'max_connections' THEN setting::int ELSE -setting::int END) FROM pg_settings
                 WHERE name IN ('max_connections', 'superuser_reserved_connections', 'reserved_connections')) AS most,
             CASE WHEN pg_has_role('pg_read_all_stats', 'USAGE') THEN count(*) END AS connections,

@@ -15,7 +15,7 @@ package struct SocketClients {
         var sessions: Set<ClientSession> = []
         for _ in 0..<Self.samples {
             sessions.formUnion(
-                try probe.sample(within: TableFenceSetup.patience).sessions?.filter { !$0.isAdministration } ?? []
+                try probe.sample(within: TableFenceSetup.timeLimit).sessions?.filter { !$0.isAdministration } ?? []
             )
             usleep(Self.pauseInMicroseconds)
         }
@@ -23,7 +23,7 @@ package struct SocketClients {
         let seen = sessions.filter { $0.endpoint == nil }.map { Login(role: $0.role, database: $0.database) }
         var found: Set<String> = []
         for login in Set(seen + (try owners()).filter { !used.contains($0.database) }) {
-            if try probe.mayWrite(login.role, in: login.database, within: TableFenceSetup.patience) {
+            if try probe.mayWrite(login.role, in: login.database, within: TableFenceSetup.timeLimit) {
                 found.insert(login.database)
             }
         }
@@ -38,7 +38,7 @@ package struct SocketClients {
     /// By the first rule for the socket that names them. `peer` admits a role only where the host has a user of that name. A server
     /// that prepares transactions gets no fence on suspicion: it would refuse them.
     private func owners() throws(PostgresFailure) -> [Login] {
-        let question = """
+        let query = """
             SELECT DISTINCT ON (d.datname) d.datname AS database, r.rolname AS role, h.auth_method AS method
             FROM pg_database d JOIN pg_roles r ON r.oid = d.datdba, pg_hba_file_rules() WITH ORDINALITY h
             WHERE d.datallowconn AND r.rolcanlogin AND NOT r.rolsuper AND h.type = 'local'
@@ -46,7 +46,7 @@ package struct SocketClients {
                 AND current_setting('max_prepared_transactions') = '0'
             ORDER BY d.datname, h.ordinality
             """
-        let rows = try PostgresConnection(place, until: .now + TableFenceSetup.patience).askPlainly(question)
+        let rows = try PostgresConnection(place, until: .now + TableFenceSetup.timeLimit).simpleQuery(query)
         return rows.compactMap { row in
             guard let role = row.text("role"), let database = row.text("database"), row.text("method") != "reject",
                 row.text("method") != "peer" || getpwnam(role) != nil

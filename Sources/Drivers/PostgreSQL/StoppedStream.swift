@@ -15,7 +15,7 @@ package struct StoppedStream: Hashable, Sendable {
         guard case .standby(let standby)? = try? ReplicationState(of: place, within: limit), standby.isQuiet else {
             return nil
         }
-        guard let source = try? ServerState.answer(to: Self.questionForSource, by: place, within: limit),
+        guard let source = try? ServerState.answer(to: Self.sourceQuery, by: place, within: limit),
             !source.isEmpty
         else { return nil }
         cause = Self.cause(at: source, of: standby, within: limit)
@@ -51,7 +51,7 @@ package struct StoppedStream: Hashable, Sendable {
     }
 
     /// Only members of `pg_read_all_settings` get a row.
-    private static let questionForSource = "SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'"
+    private static let sourceQuery = "SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'"
 }
 
 extension ReplicationState.Standby {

@@ -19,7 +19,7 @@ package struct SystemSettings: Hashable, Sendable {
     /// archive to which others have written since. It would lose what only it has.
     package mutating func fence(because reason: String) {
         unfence()
-        lines += Self.loneliness + [Self.line(Self.mark, reason)]
+        lines += Self.isolation + [Self.line(Self.mark, reason)]
     }
 
     /// Stores that a fenced server was a standby before.
@@ -27,7 +27,7 @@ package struct SystemSettings: Hashable, Sendable {
 
     package mutating func unfence() {
         unblockWrites()
-        lines.removeAll { Self.loneliness.contains($0) || Self.name(of: $0) == Self.mark || $0 == Self.standbyMark }
+        lines.removeAll { Self.isolation.contains($0) || Self.name(of: $0) == Self.mark || $0 == Self.standbyMark }
     }
 
     /// Makes transactions read-only from the next reload on, unless their client says otherwise. Fencing or following ends that too.
@@ -44,7 +44,7 @@ package struct SystemSettings: Hashable, Sendable {
     private static let readOnly = "default_transaction_read_only"
     private static let blockMark = "holdfast.blocked_since"
     /// For a query: since when writes are blocked, in milliseconds since 1970; NULL where they are not.
-    static let questionForBlock = "nullif(current_setting('\(blockMark)', true), '')"
+    static let blockQuery = "nullif(current_setting('\(blockMark)', true), '')"
 
     /// Makes the server follow another one when it is a standby.
     package mutating func follow(_ source: ConnectionString) {
@@ -74,7 +74,7 @@ package struct SystemSettings: Hashable, Sendable {
     }
 
     private static let source = "primary_conninfo"
-    private static let loneliness =
+    private static let isolation =
         [
             line(source, ""), line("restore_command", ""), line("recovery_target_timeline", "current"),
         ] + recoveryTargets.map { line($0, "") }
@@ -85,7 +85,7 @@ package struct SystemSettings: Hashable, Sendable {
 
     /// Columns for a query: why the server accepts no writes, NULL where it may or follows another; and whether it was a
     /// standby before, or NULL.
-    static let question = """
+    static let query = """
         CASE WHEN pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)
             THEN nullif(current_setting('\(mark)', true), '') END AS fence,
             nullif(current_setting('\(standbyName)', true), '') AS was_standby

@@ -46,8 +46,8 @@ package final class TableFence: Sendable {
     ///   - limit: how long each of the two requests may take.
     /// - Returns: `nil` unless it has moved; also where no second connection can be made.
     package func followAddress(from server: Int64, closing holder: Int64, within limit: Duration) -> Move? {
-        let question = "SELECT holdfast.server() AS server, pg_is_in_recovery() AS standby"
-        guard let row = try? PostgresConnection(try connection.place(), until: .now + limit).askPlainly(question).first,
+        let query = "SELECT holdfast.server() AS server, pg_is_in_recovery() AS standby"
+        guard let row = try? PostgresConnection(try connection.place(), until: .now + limit).simpleQuery(query).first,
             // One of several addresses may be a standby's.
             !row.flag("standby"), row.text("server") != "\(server)"
         else { return nil }
@@ -62,9 +62,9 @@ package final class TableFence: Sendable {
     /// What time it is at the server, and whether this role may give permissions there.
     ///
     /// - Throws: ``PostgresFailure/missesFence`` is true of the error where the fence is not installed.
-    package func look(within limit: Duration) throws(PostgresFailure) -> Answer {
-        let question = "has_function_privilege('holdfast.permit(bigint, bigint)', 'EXECUTE')"
-        let answer = try answer(to: question, within: limit)
+    package func inspect(within limit: Duration) throws(PostgresFailure) -> Answer {
+        let query = "has_function_privilege('holdfast.permit(bigint, bigint)', 'EXECUTE')"
+        let answer = try answer(to: query, within: limit)
         guard answer.result != .refused else {
             throw PostgresFailure(.refused(state: "42501"), "this role has no right to the fence")
         }
@@ -89,7 +89,7 @@ package final class TableFence: Sendable {
     /// - Throws: ``PostgresFailure/missesFence`` is true of the error where the fence is not installed.
     package static func endOfWrites(at place: String, within limit: Duration) throws(PostgresFailure) -> LogPosition? {
         let connection = try PostgresConnection(place, until: .now + limit)
-        let row = try connection.askPlainly("SELECT holdfast.is_permitted() AS permitted").first
+        let row = try connection.simpleQuery("SELECT holdfast.is_permitted() AS permitted").first
         guard row?.flag("permitted") == false else { return nil }
         // Its test write takes all commits to disk that did not wait for that.
         _ = try ServerState(of: place, writes: true, within: limit)
@@ -105,7 +105,7 @@ package final class TableFence: Sendable {
     }
 
     private func answer(
-        to question: String,
+        to query: String,
         committing mode: String = "local",
         within limit: Duration
     ) throws(PostgresFailure) -> Answer {
@@ -113,7 +113,7 @@ package final class TableFence: Sendable {
         let statements = """
             SET LOCAL synchronous_commit = \(mode); SET LOCAL lock_timeout = 0;
             SET LOCAL statement_timeout = \(max(limit.wholeMilliseconds * 3 / 4, 1));
-            SELECT holdfast.is_permitted() AS was, \(question) AS accepted,
+            SELECT holdfast.is_permitted() AS was, \(query) AS accepted,
                 (date_part('epoch', clock_timestamp()) * 1000)::bigint AS clock, holdfast.server() AS server,
                 EXISTS (SELECT FROM pg_trigger WHERE tgname = 'holdfast_lease') AS guards, pg_is_in_recovery() AS standby
             """

@@ -222,7 +222,7 @@ enum TableFenceScript {
             PERFORM setval('holdfast.lease_holder', asker);
             PERFORM setval('holdfast.lease_end', greatest(until, 1));
             -- Each transaction removes its own rows, but their space is not free while an old snapshot lives.
-            IF pg_relation_size('holdfast.writing') > \(mostBytes) THEN
+            IF pg_relation_size('holdfast.writing') > \(maxBytes) THEN
                 BEGIN
                     SET LOCAL lock_timeout = '10ms';
                     TRUNCATE holdfast.writing;
@@ -265,5 +265,5 @@ enum TableFenceScript {
     /// Has the permission until an agent gives the first one.
     private static let nobody = 1
     /// A million transactions.
-    private static let mostBytes = 1 << 26
+    private static let maxBytes = 1 << 26
 }

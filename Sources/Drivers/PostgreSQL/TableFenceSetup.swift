@@ -9,7 +9,7 @@ package struct TableFenceSetup: Sendable {
 
     /// The role by which a connection string logs in, and where.
     package static func login(of place: String) throws(PostgresFailure) -> (role: String, database: String) {
-        let connection = try PostgresConnection(place, until: .now + patience)
+        let connection = try PostgresConnection(place, until: .now + timeLimit)
         let row = try connection.ask("SELECT current_user AS role, current_database() AS database").first
         return (row?.text("role") ?? "", row?.text("database") ?? "")
     }
@@ -27,7 +27,7 @@ package struct TableFenceSetup: Sendable {
         operatedBy role: String,
         report: (String) -> Void
     ) throws(PostgresFailure) {
-        let connection = try PostgresConnection(place, until: .now + Self.longestInstallation)
+        let connection = try PostgresConnection(place, until: .now + Self.maxInstallation)
         let present = try connection.ask(Self.obstacles).first
         if let other = present?.text("application"), other != application.rawValue {
             throw PostgresFailure(
@@ -89,7 +89,7 @@ package struct TableFenceSetup: Sendable {
 
     /// Removes it with everything that belongs to it. Writes are possible from then on.
     package func remove() throws(PostgresFailure) {
-        let connection = try PostgresConnection(place, until: .now + Self.longestInstallation)
+        let connection = try PostgresConnection(place, until: .now + Self.maxInstallation)
         _ = try connection.ask(
             "\(TableFenceScript.start); SET LOCAL lock_timeout = '10s'; DROP SCHEMA IF EXISTS holdfast CASCADE"
         )
@@ -107,7 +107,7 @@ package struct TableFenceSetup: Sendable {
     ///   - role: the agents' role, which has to connect to it.
     /// - Throws: why it is not marked.
     package func mark(for application: ApplicationID, operatedBy role: String) throws(PostgresFailure) {
-        let connection = try PostgresConnection(place, until: .now + Self.patience)
+        let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
         let (name, role) = (TableFenceScript.quoted(application.rawValue), TableFenceScript.quoted(role))
         try Self.run("'GRANT CONNECT ON DATABASE %I TO %I', current_database(), \(role)", on: connection)
         try Self.run(
@@ -133,11 +133,11 @@ package struct TableFenceSetup: Sendable {
                 AND EXISTS (SELECT FROM pg_class WHERE oid = to_regclass('holdfast.closed') AND relpersistence = 'p')) AS publications
         """
 
-    static let patience = Duration.seconds(10)
-    private static let longestInstallation = Duration.seconds(600)
+    static let timeLimit = Duration.seconds(10)
+    private static let maxInstallation = Duration.seconds(600)
 
     /// What stands in the database.
-    package struct Sight: Hashable, Sendable {
+    package struct Inspection: Hashable, Sendable {
         package var database: String
         /// Whose lease permits writes; `nil` if the fence is not installed.
         package var application: String?
@@ -185,7 +185,7 @@ package struct TableFenceSetup: Sendable {
                 )
             }
             let megabytes = Int(size / 1_048_576)
-            if megabytes >= Self.mostMegabytes {
+            if megabytes >= Self.maxMegabytes {
                 gaps.append(
                     "holdfast.writing has \(megabytes) MB, because an old transaction is open: end it, then run VACUUM holdfast.writing"
                 )
@@ -198,21 +198,21 @@ package struct TableFenceSetup: Sendable {
         }
 
         /// Above what agents leave there.
-        private static let mostMegabytes = 512
+        private static let maxMegabytes = 512
     }
 
-    package func look() throws(PostgresFailure) -> Sight {
-        let connection = try PostgresConnection(place, until: .now + Self.patience)
-        let question = """
+    package func inspect() throws(PostgresFailure) -> Inspection {
+        let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
+        let query = """
             SELECT current_database() AS database, CASE WHEN to_regclass('holdfast.lease_end') IS NOT NULL
                 THEN coalesce(obj_description(to_regnamespace('holdfast')::oid, 'pg_namespace'), '') END AS application
             """
-        let answer = try connection.ask(question).first
+        let answer = try connection.ask(query).first
         let tables = try connection.ask(Self.tables)
         func names(where isMeant: (PostgresRow) -> Bool) -> [String] {
             tables.filter(isMeant).compactMap { $0.text("name") }
         }
-        var status = Sight(
+        var status = Inspection(
             database: answer?.text("database") ?? "",
             application: answer?.text("application"),
             tablesWithout: names { !$0.flag("guarded") },

@@ -25,7 +25,7 @@ extension TextFile {
     /// The single value saved in a file, such as a connection string; `nil` if it cannot be read, and then `errno` says
     /// why.
     package static func value(_ path: String) -> String? {
-        bytes(path, atMost: longest).map { SavedValue.text(of: $0).trimmed }
+        bytes(path, atMost: maxSize).map { SavedValue.text(of: $0).trimmed }
     }
 }
 

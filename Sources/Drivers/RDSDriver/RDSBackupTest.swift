@@ -139,13 +139,13 @@ struct RDSBackupTest: Sendable {
         var pace = Pace()
         let start = clock.instant
         while true {
-            let answer = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
+            let response = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
                 Result { () throws(PostgresFailure) in
                     try ServerState(of: place.text, writes: false, within: .seconds(10))
                 }
             }
-            guard case .failure(let failure) = answer else { return }
-            guard failure.mayPass, clock.instant - start < Self.longestSilence, !Task.isCancelled else {
+            guard case .failure(let failure) = response else { return }
+            guard failure.mayPass, clock.instant - start < Self.maxSilence, !Task.isCancelled else {
                 throw AWSFailure("the restored instance does not let Holdfast in: \(failure.message)")
             }
             if pace.isDue { print("waiting for the restored instance: \(failure.message)") }
@@ -155,17 +155,17 @@ struct RDSBackupTest: Sendable {
 
     private func ask(_ place: ConnectionString) async throws(AWSFailure) {
         for query in queries {
-            let answer = OneShot<Result<Bool, PostgresFailure>>()
+            let response = OneShot<Result<Bool, PostgresFailure>>()
             DedicatedThread.start {
-                answer.fulfil(
+                response.fulfil(
                     Result { () throws(PostgresFailure) in try place.holds(query, within: CommandLimits.day) }
                 )
             }
             // A test that was stopped deletes the instance, and does not wait for the answer.
             let end = await withTaskCancellationHandler {
-                await answer.value
+                await response.value
             } onCancel: {
-                answer.fulfil(.failure(PostgresFailure(.unreachable, "the test was stopped")))
+                response.fulfil(.failure(PostgresFailure(.unreachable, "the test was stopped")))
             }
             switch end {
             case .success(true): continue
@@ -214,5 +214,5 @@ struct RDSBackupTest: Sendable {
     }
 
     /// Its name may not be known yet, or its security groups not in force.
-    private static let longestSilence = Duration.seconds(600)
+    private static let maxSilence = Duration.seconds(600)
 }

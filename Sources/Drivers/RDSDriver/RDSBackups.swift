@@ -88,20 +88,20 @@ struct RDSBackupClient: Sendable {
 
 extension BackupJudgement {
     /// There is nothing to restore.
-    fileprivate init(_ complaint: String) { self.init(complaints: [complaint], summary: complaint, figures: [:]) }
+    fileprivate init(_ problem: String) { self.init(problems: [problem], summary: problem, figures: [:]) }
 
     /// Of backups from which a restore can reach any moment between two times.
     init(from earliest: Timestamp, to latest: Timestamp, by limits: BackupLimits, at now: Timestamp) {
         let (loss, depth) = (max(now - latest, .zero), now - earliest)
-        var complaints: [String] = []
+        var problems: [String] = []
         if let limit = limits.age, loss > limit {
-            complaints.append("a restore would lose \(loss.rough), the limit is \(limit.text)")
+            problems.append("a restore would lose \(loss.rough), the limit is \(limit.text)")
         }
         if let limit = limits.depth, depth < limit {
-            complaints.append("restores reach back only \(depth.rough), not \(limit.text)")
+            problems.append("restores reach back only \(depth.rough), not \(limit.text)")
         }
         self.init(
-            complaints: complaints,
+            problems: problems,
             summary: "a restore would lose \(loss.rough), restores reach back \(depth.rough)",
             figures: ["depth_seconds": depth / .seconds(1), ReplicationFigure.restorable.rawValue: loss / .seconds(1)]
         )

@@ -52,13 +52,13 @@ struct RDSChecks: Sendable {
             let time = (now + Self.minute * -5).floored(to: Self.minute)..<now.floored(to: Self.minute)
             let region = rds.shared.regionCode
             let client = rds.shared.makeClient(of: "monitoring", over: web)
-            let answer = try await client.ask(
+            let response = try await client.ask(
                 metric.reading(time, in: region, endpoint: rds.shared.origin),
                 within: check.timeout / 2
             ) {
                 CloudWatchMetric.refusal(status: $0.status ?? 0, $0.body)
             }
-            guard let newest = try metric.newest(in: answer), newest.value >= 0 else {
+            guard let newest = try metric.newest(in: response), newest.value >= 0 else {
                 return .notRun("\(state.summary), and CloudWatch does not know its lag")
             }
             // It had this lag at some moment of that minute.

@@ -54,7 +54,7 @@ struct RDSClient: Sendable {
         _ read: ([UInt8]) throws(AWSFailure) -> ([Item], next: String?)
     ) async throws(AWSFailure) -> [Item] {
         var (all, next) = ([Item](), String?.none)
-        for _ in 0..<Self.mostPages {
+        for _ in 0..<Self.maxPages {
             let page = try read(try await ask(request(next)))
             (all, next) = (all + page.0, page.next)
             if next == nil { return all }
@@ -70,25 +70,25 @@ struct RDSClient: Sendable {
     func presign(_ request: AWSRequest) async throws(AWSFailure) -> String { try await client.presign(request) }
 
     /// AWS allows 40 instances in a region, and some hundreds on request.
-    private static let mostPages = 40
+    private static let maxPages = 40
 }
 
 /// Waits for Amazon RDS, which takes seconds for some changes and hours for others. It polls less often while nothing changes.
 struct RDSWait {
     let print: @Sendable (String) -> Void
     private var last = ""
-    private var pause = Self.shortest
+    private var pause = Self.minPollInterval
 
     init(print: @escaping @Sendable (String) -> Void) { self.print = print }
 
     /// - Parameter status: what is waited for.
     mutating func pause(_ status: String) async {
-        pause = status == last ? min(pause * 2, Self.longest) : Self.shortest
+        pause = status == last ? min(pause * 2, Self.maxPollInterval) : Self.minPollInterval
         last = status
         print(status)
         try? await Task.sleep(for: pause)
     }
 
-    private static let shortest = Duration.milliseconds(500)
-    private static let longest = Duration.seconds(30)
+    private static let minPollInterval = Duration.milliseconds(500)
+    private static let maxPollInterval = Duration.seconds(30)
 }

@@ -98,10 +98,10 @@ struct RDSPromotion: DatabaseWork {
         guard let end, let place else { return }
         var pace = Pace()
         while true {
-            let answer = await DedicatedThread.run { () -> Result<ReplicationState, PostgresFailure> in
+            let response = await DedicatedThread.run { () -> Result<ReplicationState, PostgresFailure> in
                 Result { () throws(PostgresFailure) in try ReplicationState(of: place, within: .seconds(10)) }
             }
-            switch answer {
+            switch response {
             case .success(.standby(let standby)):
                 if let replayed = standby.replayed, replayed >= end {
                     return print("it has its source's WAL up to \(end)")
@@ -121,7 +121,7 @@ struct RDSPromotion: DatabaseWork {
 
     /// RDS changes nothing during the backup that follows a promotion. Customers wait for this step, so it does not wait long.
     private func addZone() async {
-        let deadline = SystemTime().instant + Self.longestWaitForZone
+        let deadline = SystemTime().instant + Self.maxWaitForZone
         while true {
             do throws(AWSFailure) {
                 _ = try await client.ask(client.instance.makingMultiAZ)
@@ -151,7 +151,7 @@ struct RDSPromotion: DatabaseWork {
                 if !isMarked { await mark(state) }
                 isMarked = true
                 do throws(AWSFailure) {
-                    let days = definition.backupDays ?? Self.usualBackupDays
+                    let days = definition.backupDays ?? Self.defaultBackupDays
                     _ = try await client.ask(client.instance.promoting(keepingBackupsFor: days))
                     isAccepted = true
                 } catch {
@@ -180,10 +180,10 @@ struct RDSPromotion: DatabaseWork {
         guard let place else { return }
         var pace = Pace()
         while true {
-            let answer = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
+            let response = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
                 Result { () throws(PostgresFailure) in try ServerState(of: place, writes: true, within: .seconds(10)) }
             }
-            switch answer {
+            switch response {
             case .success(let state) where state.writing != nil: return
             case .success: if pace.isDue { print("waiting until it takes writes") }
             case .failure(let failure):
@@ -199,8 +199,8 @@ struct RDSPromotion: DatabaseWork {
         print("\(name) takes writes")
     }
 
-    private static let usualBackupDays = 7
-    private static let longestWaitForZone = Duration.seconds(60)
+    private static let defaultBackupDays = 7
+    private static let maxWaitForZone = Duration.seconds(60)
 }
 
 extension RDSInstance.State {

@@ -11,7 +11,7 @@ package struct ContentClient: Sendable {
     package let bucket: S3Bucket
     private let client: AWSClient
     private let deadline: Instant?
-    private let turns = Semaphore(of: ContentClient.mostAtOnce)
+    private let turns = Semaphore(of: ContentClient.maxConcurrent)
 
     /// - Parameters:
     ///   - name: the bucket's.
@@ -32,12 +32,12 @@ package struct ContentClient: Sendable {
     /// - Returns: the answer.
     /// - Throws: why there is none.
     package func ask(_ request: AWSRequest, longest: Int = 1 << 20, within limit: Duration = .seconds(60))
-        async throws(AWSFailure) -> WebAnswer
+        async throws(AWSFailure) -> WebResponse
     {
         await turns.take()
         defer { turns.giveBack() }
         let clock = SystemTime()
-        let end = clock.instant + Self.patience
+        let end = clock.instant + Self.timeLimit
         while true {
             let attempt = clock.instant + limit * 3
             let last = min(deadline ?? attempt, attempt)
@@ -58,14 +58,16 @@ package struct ContentClient: Sendable {
 
     /// Sends a request that S3 begins to answer before it is done: what fails on its way has status 200 all the same, and may succeed
     /// when it is asked for again.
-    func askWithPatience(_ request: AWSRequest, about bytes: Int64) async throws(AWSFailure) -> [UInt8] {
-        let limit = min(.seconds(60 + bytes / Self.leastBytesPerSecond), Self.longestWork)
-        var answer = try await ask(request, within: limit).body
-        for _ in 1..<Self.mostTries where S3VersionPage.isError(answer) {
-            answer = try await ask(request, within: limit).body
+    func askWithRetries(_ request: AWSRequest, about bytes: Int64) async throws(AWSFailure) -> [UInt8] {
+        let limit = min(.seconds(60 + bytes / Self.minBytesPerSecond), Self.maxWorkTime)
+        var response = try await ask(request, within: limit).body
+        for _ in 1..<Self.maxTries where S3VersionPage.isError(response) {
+            response = try await ask(request, within: limit).body
         }
-        guard !S3VersionPage.isError(answer) else { throw AWSFailure(status: 200, answer, region: nil, from: bucket) }
-        return answer
+        guard !S3VersionPage.isError(response) else {
+            throw AWSFailure(status: 200, response, region: nil, from: bucket)
+        }
+        return response
     }
 
     /// Completes a multipart upload. If the first response is lost, S3 no longer knows the upload: then the object
@@ -79,10 +81,10 @@ package struct ContentClient: Sendable {
     /// - Throws: why the object is not there.
     func complete(_ upload: S3Upload, of tags: [String], bytes: Int64, since start: Timestamp) async throws(AWSFailure)
     {
-        do throws(AWSFailure) { _ = try await askWithPatience(upload.completing(tags), about: bytes) } catch {
+        do throws(AWSFailure) { _ = try await askWithRetries(upload.completing(tags), about: bytes) } catch {
             guard error.code == "NoSuchUpload",
                 let newest = try await page(of: upload.key, from: nil).get()?.versions.first, newest.key == upload.key,
-                newest.bytes == bytes, newest.hasParts, start - newest.modified < Self.mostSkew
+                newest.bytes == bytes, newest.hasParts, start - newest.modified < Self.maxSkew
             else { throw error }
         }
     }
@@ -92,8 +94,8 @@ package struct ContentClient: Sendable {
 
     /// Refuses a bucket that keeps no versions.
     func requireVersions() async throws(AWSFailure) {
-        let answer = try await client.ask(bucket.readingVersioning, refusal: refusal)
-        guard S3VersionPage.areKept(answer) else {
+        let response = try await client.ask(bucket.readingVersioning, refusal: refusal)
+        guard S3VersionPage.areKept(response) else {
             throw AWSFailure("the bucket keeps no versions, so that nothing can be restored: enable its versioning")
         }
     }
@@ -139,32 +141,32 @@ package struct ContentClient: Sendable {
         from position: S3VersionPage.Position?
     ) async -> Result<S3VersionPage?, AWSFailure> {
         do throws(AWSFailure) {
-            let answer = try await ask(bucket.versions(of: prefix, from: position), longest: Self.longestPage).body
-            guard let page = S3VersionPage(answer) else { throw AWSFailure("the answer is not a list of versions") }
+            let response = try await ask(bucket.versions(of: prefix, from: position), longest: Self.maxPageSize).body
+            guard let page = S3VersionPage(response) else { throw AWSFailure("the answer is not a list of versions") }
             return .success(page)
         } catch {
             return .failure(error)
         }
     }
 
-    private func refusal(_ answer: WebAnswer) -> AWSFailure {
+    private func refusal(_ response: WebResponse) -> AWSFailure {
         AWSFailure(
-            status: answer.status ?? 0,
-            answer.body,
-            region: answer.header("x-amz-bucket-region"),
+            status: response.status ?? 0,
+            response.body,
+            region: response.header("x-amz-bucket-region"),
             from: bucket,
             needing: "the rights for s3.restore (guide, aws.md)"
         )
     }
 
-    static let mostAtOnce = 64
-    private static let mostTries = 4
+    static let maxConcurrent = 64
+    private static let maxTries = 4
     /// S3 copies many times as much.
-    private static let leastBytesPerSecond: Int64 = 5 << 20
-    private static let longestWork = Duration.seconds(1800)
+    private static let minBytesPerSecond: Int64 = 5 << 20
+    private static let maxWorkTime = Duration.seconds(1800)
     /// S3 refuses requests whose time is farther from its own.
-    private static let mostSkew = Duration.seconds(900)
-    private static let patience = Duration.seconds(120)
+    private static let maxSkew = Duration.seconds(900)
+    private static let timeLimit = Duration.seconds(120)
     /// 1000 keys, each of 1 KiB in the form `%XY`, with their versions.
-    private static let longestPage = 8 << 20
+    private static let maxPageSize = 8 << 20
 }

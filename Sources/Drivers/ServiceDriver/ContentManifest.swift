@@ -22,7 +22,7 @@ package struct ContentManifest: Sendable {
     let key: String
 
     /// Its key, where agent.yaml names none.
-    static let usualKey = ".holdfast/manifest"
+    static let defaultKey = ".holdfast/manifest"
     private static let head = "holdfast manifest 1"
     /// Of each part and range, in bytes.
     private static let piece: Int64 = 8 << 20
@@ -123,13 +123,13 @@ package struct ContentManifest: Sendable {
         private mutating func readMore() async throws(AWSFailure) {
             let range = read..<(read + ContentManifest.piece)
             let request = manifest.client.bucket.read(manifest.key, range, of: tag.isEmpty ? nil : tag)
-            let answer = try await manifest.client.ask(request, longest: Int(ContentManifest.piece))
-            guard let total = answer.header("content-range")?.split(separator: "/").last.flatMap({ Int64($0) }) else {
+            let response = try await manifest.client.ask(request, longest: Int(ContentManifest.piece))
+            guard let total = response.header("content-range")?.split(separator: "/").last.flatMap({ Int64($0) }) else {
                 throw AWSFailure("the answer does not say how long \(manifest.key) is")
             }
-            (bytes, tag) = (total, answer.header("etag") ?? "")
-            read += Int64(answer.body.count)
-            text = Array(text[position...]) + answer.body
+            (bytes, tag) = (total, response.header("etag") ?? "")
+            read += Int64(response.body.count)
+            text = Array(text[position...]) + response.body
             position = 0
         }
     }
@@ -244,8 +244,8 @@ package struct ContentComparison: Sendable {
     }
 
     private mutating func remember(_ entry: ContentManifest.Entry) {
-        if examples.count < Self.mostExamples { examples.append(entry.key) }
+        if examples.count < Self.maxExamples { examples.append(entry.key) }
     }
 
-    private static let mostExamples = 3
+    private static let maxExamples = 3
 }

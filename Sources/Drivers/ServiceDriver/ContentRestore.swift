@@ -139,7 +139,7 @@ struct ContentRestore: ServiceWork {
         }
 
         /// What lacks a right, lacks it for all objects, and a bucket that answers no one will not answer the next.
-        var isHopeless: Bool { first?.reason.isOurs == true || unanswered >= ContentClient.mostAtOnce }
+        var shouldGiveUp: Bool { first?.reason.isOurs == true || unanswered >= ContentClient.maxConcurrent }
     }
 
     /// Restores objects concurrently while the listing continues.
@@ -148,7 +148,7 @@ struct ContentRestore: ServiceWork {
             var (tally, running, pace) = (Tally(), 0, Pace())
             do throws(AWSFailure) {
                 try await forEachLoss { loss in
-                    if running < ContentClient.mostAtOnce {
+                    if running < ContentClient.maxConcurrent {
                         running += 1
                     } else if let end = await group.next() {
                         tally.count(end)
@@ -156,7 +156,7 @@ struct ContentRestore: ServiceWork {
                     if tally.restored > 0, pace.isDue {
                         serviceRequest.print("restored \(tally.restored) objects so far")
                     }
-                    guard !tally.isHopeless else { return false }
+                    guard !tally.shouldGiveUp else { return false }
                     group.addTask { await restore(loss) }
                     return true
                 }

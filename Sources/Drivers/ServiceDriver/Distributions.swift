@@ -49,10 +49,10 @@ struct Invalidation: ServiceWork {
                 if pace.isDue { serviceRequest.print("waiting until every edge location has dropped its copies") }
                 try? await Task.sleep(for: .seconds(2))
                 let reading = distribution.reading(invalidation: state.id)
-                let answer = try await outlasting(serviceRequest.print) { () async throws(AWSFailure) in
+                let response = try await outlasting(serviceRequest.print) { () async throws(AWSFailure) in
                     try await client.ask(reading)
                 }
-                state = try distribution.invalidation(in: answer)
+                state = try distribution.invalidation(in: response)
             }
         } catch {
             throw PortError(error, about: distribution.id)

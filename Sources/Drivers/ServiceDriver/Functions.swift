@@ -62,7 +62,7 @@ struct FunctionRestart: ServiceWork {
                 // Others may have changed it in between, or the answer was lost.
                 tries += 1
                 let isMarked = try await Self.variables(of: self.settings())[Self.variable] == serviceRequest.mark
-                guard isMarked || tries < Self.mostTries else { throw error }
+                guard isMarked || tries < Self.maxTries else { throw error }
             }
         }
     }
@@ -87,12 +87,12 @@ struct FunctionRestart: ServiceWork {
         return variables
     }
 
-    private func refusal(_ answer: WebAnswer) -> AWSFailure {
-        function.refusal(status: answer.status ?? 0, answer.body, type: answer.header("x-amzn-errortype"))
+    private func refusal(_ response: WebResponse) -> AWSFailure {
+        function.refusal(status: response.status ?? 0, response.body, type: response.header("x-amzn-errortype"))
     }
 
     private static let variable = "HOLDFAST_RESTARTED_BY"
-    private static let mostTries = 5
+    private static let maxTries = 5
 }
 
 /// Points the alias of a Lambda function at an earlier version. The alias itself records which step did that last, so
@@ -166,8 +166,8 @@ struct FunctionRollback: ServiceWork {
     /// If Lambda does not answer, the rollback proceeds: it is more urgent.
     private func requireThatItRuns(_ version: String) async throws(AWSFailure) {
         let request = function.readingSettings(ofVersion: version)
-        guard let answer = try? await client.ask(request, within: .seconds(15), refusal: refusal),
-            let settings: LambdaFunction.Settings = try? LambdaFunction.read(answer)
+        guard let response = try? await client.ask(request, within: .seconds(15), refusal: refusal),
+            let settings: LambdaFunction.Settings = try? LambdaFunction.read(response)
         else { return }
         if settings.state == "Failed" {
             let reason = settings.stateReason ?? "no reason given"
@@ -188,8 +188,8 @@ struct FunctionRollback: ServiceWork {
         let bad = rolledBack(alias)
         var (newest, marker) = (Int?.none, String?.none)
         repeat {
-            let answer = try await client.ask(function.versions(from: marker), refusal: refusal)
-            let page: LambdaFunction.Versions = try LambdaFunction.read(answer)
+            let response = try await client.ask(function.versions(from: marker), refusal: refusal)
+            let page: LambdaFunction.Versions = try LambdaFunction.read(response)
             let older = page.versions.filter { !bad.contains($0.version) }.compactMap { Int($0.version) }.filter {
                 $0 < present
             }
@@ -222,7 +222,7 @@ struct FunctionRollback: ServiceWork {
         serviceRequest.print("::output summary=\(function.name):\(self.alias) is version \(alias.version)")
     }
 
-    private func refusal(_ answer: WebAnswer) -> AWSFailure {
-        function.refusal(status: answer.status ?? 0, answer.body, type: answer.header("x-amzn-errortype"))
+    private func refusal(_ response: WebResponse) -> AWSFailure {
+        function.refusal(status: response.status ?? 0, response.body, type: response.header("x-amzn-errortype"))
     }
 }

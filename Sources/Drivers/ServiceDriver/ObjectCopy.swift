@@ -15,7 +15,7 @@ struct ObjectCopy {
         let description = try await client.ask(bucket.describing(version))
         let own = S3Bucket.ownHeaders(in: description) + (try await acls.grants(of: version, by: client))
         guard version.hasParts else {
-            _ = try await client.askWithPatience(bucket.copying(version, with: own), about: version.bytes)
+            _ = try await client.askWithRetries(bucket.copying(version, with: own), about: version.bytes)
             return
         }
         let tags = try await client.ask(bucket.readingTags(of: version)).body
@@ -27,7 +27,7 @@ struct ObjectCopy {
             throw AWSFailure("the answer names no upload")
         }
         do throws(AWSFailure) {
-            let tags = try await copy(to: upload, by: max(first, version.bytes / Self.mostParts + 1))
+            let tags = try await copy(to: upload, by: max(first, version.bytes / Self.maxParts + 1))
             try await client.complete(upload, of: tags, bytes: version.bytes, since: start)
         } catch {
             // What is left of it would cost money.
@@ -51,7 +51,7 @@ struct ObjectCopy {
             }
             do throws(AWSFailure) {
                 for (index, start) in starts.enumerated() {
-                    if index >= ContentClient.mostAtOnce { try take(await group.next()) }
+                    if index >= ContentClient.maxConcurrent { try take(await group.next()) }
                     group.addTask {
                         do throws(AWSFailure) {
                             let range = start..<min(start + size, version.bytes)
@@ -76,16 +76,18 @@ struct ObjectCopy {
         as part: Int,
         of upload: S3Upload
     ) async throws(AWSFailure) -> String {
-        let answer = try await client.askWithPatience(
+        let response = try await client.askWithRetries(
             upload.copying(version, range, as: part),
             about: range.map { Int64($0.count) } ?? version.bytes
         )
-        guard let tag = S3Upload.tag(ofCopy: answer) else { throw AWSFailure("the answer has no tag of part \(part)") }
+        guard let tag = S3Upload.tag(ofCopy: response) else {
+            throw AWSFailure("the answer has no tag of part \(part)")
+        }
         return tag
     }
 
     /// S3 takes no more for one object.
-    private static let mostParts: Int64 = 10_000
+    private static let maxParts: Int64 = 10_000
 }
 
 /// Reads the ACLs of versions, so that a public object is public again. Where that is not allowed, objects are restored all the same.

@@ -46,7 +46,7 @@ struct ObjectHistory {
         guard right == nil else { return }
         if newest == nil { newest = version }
         guard !isWanted(version) else { return right = version }
-        if !version.isDeletion || deletions.count == Self.mostDeletions {
+        if !version.isDeletion || deletions.count == Self.maxDeletions {
             isOverwritten = true
             deletions = []
         } else if !isOverwritten {
@@ -79,7 +79,7 @@ struct ObjectHistory {
     }
 
     /// For more of them, one copy takes less time.
-    private static let mostDeletions = 20
+    private static let maxDeletions = 20
 }
 
 /// Determines which version of an object was the right one, key by key in sorted order.

@@ -69,7 +69,7 @@ extension ServiceDefinition {
         guard let s3 else { return nil }
         let content = ContentClient(s3.own.bucket, at: s3.shared, until: deadline)
         guard let place = s3.own.manifest?.split(separator: "/", maxSplits: 1), place.count == 2 else {
-            return (content, ContentManifest(client: content, key: ContentManifest.usualKey))
+            return (content, ContentManifest(client: content, key: ContentManifest.defaultKey))
         }
         let client = ContentClient(String(place[0]), at: s3.shared, until: deadline)
         return (content, ContentManifest(client: client, key: String(place[1])))
@@ -129,7 +129,7 @@ struct UnitRestart: ServiceWork {
 
     func run() async throws(PortError) {
         let command = Command(["systemctl", "restart", "--", unit])
-        let (end, lastLine) = await command.run(within: CommandLimits.day, tell: serviceRequest.print)
+        let (end, lastLine) = await command.run(within: CommandLimits.day, onOutput: serviceRequest.print)
         guard end != .exited(0) else { return }
         throw PortError(.rejected, "systemctl restart \(unit): \(lastLine.isEmpty ? end.summary : lastLine)")
     }

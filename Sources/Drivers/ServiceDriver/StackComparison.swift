@@ -62,7 +62,7 @@ package struct StackComparison: ServiceWork {
     }
 
     private func ask(_ request: AWSRequest) async throws(AWSFailure) -> [UInt8] {
-        try await client.ask(request, longest: Self.longest) { stack.refusal(status: $0.status ?? 0, $0.body) }
+        try await client.ask(request, longest: Self.maxSize) { stack.refusal(status: $0.status ?? 0, $0.body) }
     }
 
     /// Git trusts only the owner of a repository, and so it runs as that.
@@ -71,13 +71,13 @@ package struct StackComparison: ServiceWork {
         let owner = (try? FileManager.default.attributesOfItem(atPath: path))?[.ownerAccountName] as? String
         let command = Command(["git", "-C", path, "cat-file", "blob", revision], user: owner)
         let output = Mutex<[UInt8]>([])
-        let limits = CommandLimits(timeout: .seconds(30), starting: CommandLimits.patientStart)
+        let limits = CommandLimits(timeout: .seconds(30), starting: CommandLimits.slowStartTimeout)
         let end = await CommandRun(command, limits: limits)
-            .run(output: { piece in output.withLock { if $0.count <= Self.longest { $0 += piece } } })
+            .run(output: { piece in output.withLock { if $0.count <= Self.maxSize { $0 += piece } } })
         let text = String(decoding: output.withLock { $0 }, as: UTF8.self)
         guard end == .exited(0) else {
-            let words = text.split(separator: "\n").first.map(String.init) ?? ""
-            throw PortError(.rejected, "\(path) has no \(revision): git: \(end.summary(with: words))")
+            let message = text.split(separator: "\n").first.map(String.init) ?? ""
+            throw PortError(.rejected, "\(path) has no \(revision): git: \(end.summary(with: message))")
         }
         return text
     }
@@ -89,5 +89,5 @@ package struct StackComparison: ServiceWork {
     }
 
     /// CloudFormation takes no longer template than 1 MB.
-    private static let longest = 4 << 20
+    private static let maxSize = 4 << 20
 }

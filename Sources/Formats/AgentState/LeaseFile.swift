@@ -50,7 +50,7 @@ final class LeaseFile: Sendable {
         guard call > state.lastCall else { return }
         var takeover: FileLock?
         if !state.hasTakenOver {
-            takeover = try FileLock.take(takeoverLock, .exclusive, within: Self.longestTakeover)
+            takeover = try FileLock.take(takeoverLock, .exclusive, within: Self.maxTakeover)
             guard takeover != nil else {
                 throw PortError(
                     .unavailable,
@@ -73,7 +73,7 @@ final class LeaseFile: Sendable {
         state.hasTakenOver = isRecorded
     }
 
-    private static let longestTakeover = Duration.seconds(10)
+    private static let maxTakeover = Duration.seconds(10)
 }
 
 /// What an agent process leaves of one application to its successor on the same boot.

@@ -34,10 +34,10 @@ extension CertificateFiles {
         certificate = section?.certificate ?? ConfiguredPath("\(program).crt", beside: file)
         key = section?.key ?? ConfiguredPath("\(program).key", beside: file)
         trust = section?.trust ?? ConfiguredPath("ca.crt", beside: file)
-        let usualList = ConfiguredPath("ca.crl", beside: file)
+        let defaultRevocationList = ConfiguredPath("ca.crl", beside: file)
         // A configuration that names its CA explicitly has always had to name its revocation list too.
-        let hasUsualList = section?.trust == nil && usualList.exists
-        revocationList = section?.revocationList ?? (hasUsualList ? usualList : nil)
+        let hasDefaultRevocationList = section?.trust == nil && defaultRevocationList.exists
+        revocationList = section?.revocationList ?? (hasDefaultRevocationList ? defaultRevocationList : nil)
     }
 
     /// Both sides show certificates of the cluster's own CA.

@@ -23,7 +23,7 @@ package enum ConfigurationFile {
         do {
             let value = try TreeDecoder(file, userInfo: ConfiguredPath.userInfo(ofFile: path)).decode(type)
             if unknownKeys == .refused, let unknown = try UnknownKey.first(in: file, thatIsNotIn: value) {
-                throw PortError(.rejected, "\(path):\(unknown.line): error: \(unknown.complaint)")
+                throw PortError(.rejected, "\(path):\(unknown.line): error: \(unknown.problem)")
             }
             return value
         } catch let error as PortError {
@@ -66,8 +66,8 @@ package enum ConfigurationFile {
         guard let data = FileManager.default.contents(atPath: path) else {
             throw PortError(.rejected, "\(path) cannot be read: check the path and the permissions")
         }
-        guard data.count <= longestFile else {
-            throw PortError(.rejected, "\(path) is larger than \(longestFile) bytes: is it the right file?")
+        guard data.count <= maxFileSize else {
+            throw PortError(.rejected, "\(path) is larger than \(maxFileSize) bytes: is it the right file?")
         }
         guard let text = YAMLText.decode(data) else {
             throw PortError(.rejected, "\(path) is not UTF-8 text: save it as UTF-8")
@@ -76,7 +76,7 @@ package enum ConfigurationFile {
     }
 
     /// Real configurations are about a page long.
-    private static let longestFile = 1 << 20
+    private static let maxFileSize = 1 << 20
 }
 
 /// Two parts of a file that share one level of keys.
@@ -127,11 +127,11 @@ extension DecodingError {
             line: written.keyPlace.line,
             remedy: written.key.remedy(among: [key.stringValue])
         )
-        return "\(unknown.line): error: \(unknown.complaint)"
+        return "\(unknown.line): error: \(unknown.problem)"
     }
 
-    private static func line(_ context: Context, _ complaint: String, in file: Tree) -> String {
-        "\(place(of: context.codingPath, in: file)): error: \(name(context.codingPath)) \(complaint)"
+    private static func line(_ context: Context, _ problem: String, in file: Tree) -> String {
+        "\(place(of: context.codingPath, in: file)): error: \(name(context.codingPath)) \(problem)"
     }
 
     /// `fences.printapp.ports[0]`.

@@ -25,9 +25,9 @@ package struct ControllerFile: Sendable {
     package let tls: CertificateFiles
     package let etcd: EtcdSection?
 
-    package static let usualPath = "/etc/holdfast/controller.yaml"
+    package static let defaultPath = "/etc/holdfast/controller.yaml"
     /// As the controller's unit creates it.
-    package static let usualDataDirectory = "/var/lib/holdfast/controller"
+    package static let defaultDataDirectory = "/var/lib/holdfast/controller"
 
     /// The certificate is read only if the file does not name cluster and id: a controller that is restored may have none.
     ///
@@ -43,7 +43,7 @@ package struct ControllerFile: Sendable {
             let certified = try tls.controller(section.id, in: section.cluster)
             (cluster, id) = (certified.cluster, certified.id)
         }
-        dataDirectory = section.dataDirectory ?? ConfiguredPath(Self.usualDataDirectory)
+        dataDirectory = section.dataDirectory ?? ConfiguredPath(Self.defaultDataDirectory)
         etcd = section.etcd
     }
 

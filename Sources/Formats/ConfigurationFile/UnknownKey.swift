@@ -11,7 +11,7 @@ struct UnknownKey: Hashable {
     /// What to write instead.
     var remedy: String
 
-    var complaint: String { "unknown key \"\(name)\"\(section.isEmpty ? "" : " in \(section)"); \(remedy)" }
+    var problem: String { "unknown key \"\(name)\"\(section.isEmpty ? "" : " in \(section)"); \(remedy)" }
 
     /// The first key of a file, in its order, that the value that was read from it cannot have.
     static func first(in file: Tree, thatIsNotIn value: some Encodable) throws -> UnknownKey? {

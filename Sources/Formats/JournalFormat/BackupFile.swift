@@ -143,7 +143,7 @@ package enum BackupFile {
 /// A file of lines, read one after the other.
 package enum LineFile {
     /// A record is a line; etcd takes none longer than 1.5 MiB by default, and 16 MiB is the longest plan.
-    private static let longestLine = 32 << 20
+    private static let maxLineLength = 32 << 20
 
     /// Calls back with every line, without its end.
     ///
@@ -163,7 +163,7 @@ package enum LineFile {
                 start = end + 1
             }
             rest.removeSubrange(..<start)
-            guard rest.count <= longestLine else {
+            guard rest.count <= maxLineLength else {
                 throw PortError(.rejected, "\(path) is neither a journal nor a backup")
             }
         }

@@ -31,7 +31,7 @@ extension BackupPage {
         let fitting = entries.prefix { entry in
             let isFirst = length == 0
             length += entry.bytes.count
-            return isFirst || length <= Self.longestPage
+            return isFirst || length <= Self.maxPageSize
         }
         self.init(head: head, records: fitting.map { String(decoding: $0.bytes, as: UTF8.self) })
     }

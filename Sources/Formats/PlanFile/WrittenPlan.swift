@@ -134,8 +134,8 @@ struct TextInsertion {
         if text.hasPrefix("\u{FEFF}") { text.unicodeScalars.removeFirst() }
         text = text.withoutLastBreaks
         guard !text.isEmpty else { throw PortError(.rejected, "\(path) is empty; write the text into it") }
-        guard text.utf8.count <= Self.mostBytes else {
-            throw PortError(.rejected, "\(path) is longer than \(Self.mostBytes >> 10) KiB; shorten it")
+        guard text.utf8.count <= Self.maxBytes else {
+            throw PortError(.rejected, "\(path) is longer than \(Self.maxBytes >> 10) KiB; shorten it")
         }
         files[part.tree.place] = TextBeside(path: path, text: text)
         gaps[part.tree.place] = gap
@@ -157,7 +157,7 @@ struct TextInsertion {
     }
 
     /// Enough for a long customer notice. Chat services accept far less.
-    private static let mostBytes = 16_384
+    private static let maxBytes = 16_384
 }
 
 extension PlanPath {

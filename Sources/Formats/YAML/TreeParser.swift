@@ -22,7 +22,7 @@ struct TreeParser {
 
     /// The only document of a text; `nil` if there is none.
     static func tree(of text: String, ignoresTags: Bool) throws(YAMLSyntaxError) -> Tree? {
-        guard text.utf8.count <= TreeBounds.mostBytes else {
+        guard text.utf8.count <= TreeBounds.maxBytes else {
             throw YAMLSyntaxError(.tooLarge, at: .start, "the text is larger than 1 MiB; shorten it")
         }
         var parser = TreeParser(EventStream(SurrogatePairs.joined(in: text)), ignoresTags: ignoresTags)
@@ -122,7 +122,7 @@ struct TreeParser {
     ) throws(YAMLSyntaxError) {
         parts += more
         bytes += moreBytes
-        guard depth + height <= TreeBounds.deepest, parts <= TreeBounds.mostParts, bytes <= TreeBounds.mostTextBytes
+        guard depth + height <= TreeBounds.deepest, parts <= TreeBounds.maxParts, bytes <= TreeBounds.maxTextBytes
         else {
             throw YAMLSyntaxError(.tooLarge, at: place, "too deep or, with its aliases, too large; flatten it")
         }
@@ -144,10 +144,10 @@ extension Tree {
 
 /// Parser limits. Each is far above real files, and makes hostile ones harmless.
 enum TreeBounds {
-    static let mostBytes = 1 << 20
+    static let maxBytes = 1 << 20
     static let deepest = 32
     /// Values in all, those of aliases counted again wherever they stand.
-    static let mostParts = 50_000
+    static let maxParts = 50_000
     /// The same for the bytes of single values and keys.
-    static let mostTextBytes = 4 << 20
+    static let maxTextBytes = 4 << 20
 }

@@ -33,7 +33,7 @@ package actor Agent {
     package init(
         id: AgentID,
         region: RegionID,
-        recollection: SavedLeaseState,
+        savedState: SavedLeaseState,
         ports: AgentPorts,
         logger: Logger
     ) {
@@ -44,7 +44,7 @@ package actor Agent {
             id: id,
             region: region,
             fences: ports.fences.map(\.description),
-            recollection: recollection,
+            savedState: savedState,
             closingsAgain: Dictionary(
                 ports.fences.map { ($0.description.application, $0.closesAgainEvery) },
                 uniquingKeysWith: { first, _ in first }
@@ -67,7 +67,7 @@ package actor Agent {
             }
             group.addTask { try await self.workUnguarded() }
             group.addTask { await self.receiveControllerEvents() }
-            group.addTask { await self.carryOutWork() }
+            group.addTask { await self.runWork() }
             group.addTask { try await self.runTicks() }
             group.addTask { try await self.workAtNewFences() }
             _ = try await group.next()
@@ -76,8 +76,8 @@ package actor Agent {
     }
 
     /// Announces a planned stop, after which this process comes back.
-    package func sayBye(backWithin bound: Duration) {
-        ports.link.send(.bye(AgentFarewell(process: machine.settings.recollection.process, backWithin: bound)), to: nil)
+    package func sendBye(backWithin bound: Duration) {
+        ports.link.send(.bye(AgentFarewell(process: machine.settings.savedState.process, backWithin: bound)), to: nil)
     }
 
     /// Applies a changed configuration: new checks, and additional fences, which start closed. Existing fences are
@@ -110,7 +110,7 @@ package actor Agent {
         AgentStatus(
             agent: machine.settings.id,
             region: machine.settings.region,
-            guardians: machine.guardians.values.map { LeaseHolderStatus($0, at: now) }
+            leaseHolders: machine.leaseHolders.values.map { LeaseHolderStatus($0, at: now) }
         )
     }
 
@@ -147,7 +147,7 @@ package actor Agent {
             handle(.ticked)
             if !isClosingOverdue(at: now.instant) { ports.supervisor.loopRan() }
             wanted = min(machine.nextWake(after: now.instant), now.instant + Self.longestWait)
-            wanted = max(wanted, now.instant + Self.shortestWait)
+            wanted = max(wanted, now.instant + Self.minWait)
             try await ports.time.sleep(until: wanted)
         }
     }
@@ -165,7 +165,7 @@ package actor Agent {
     /// ends this process and closes the fence in its place.
     private static var recloseTimeout: Duration { .seconds(10) }
 
-    private static var shortestWait: Duration { .milliseconds(5) }
+    private static var minWait: Duration { .milliseconds(5) }
     /// A jump of the wall clock is noticed within this time.
     private static var longestWait: Duration { .milliseconds(250) }
 
@@ -182,11 +182,11 @@ package actor Agent {
         // The value is monotonic: a reading that was delayed is too small, and the next one must not look like a
         // suspension.
         suspendedBefore = max(before, suspended)
-        return suspended - before > Self.shortestSuspension
+        return suspended - before > Self.minSuspension
     }
 
     /// The two clocks are read one after the other, and the agent may be delayed in between.
-    private static var shortestSuspension: Duration { .milliseconds(250) }
+    private static var minSuspension: Duration { .milliseconds(250) }
 
     // MARK: Effects
 
@@ -207,7 +207,7 @@ package actor Agent {
         case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application):
             guarded[application]?.fence.add(effect)
         case .extend(let application, let end):
-            guard guarded[application]?.storedEpoch == machine.guardians[application]?.highestEpoch else {
+            guard guarded[application]?.storedEpoch == machine.leaseHolders[application]?.highestEpoch else {
                 return memoryQueue(of: application).add(effect)
             }
             renew(application, until: end)
@@ -225,7 +225,7 @@ package actor Agent {
         if waiting == nil { guarded[application]?.fence.add(.extend(application, until: end)) }
     }
 
-    private func carryOutWork() async {
+    private func runWork() async {
         await withDiscardingTaskGroup { group in
             for await work in running.items {
                 group.addTask { await self.carryOut(work) }
@@ -288,13 +288,13 @@ package actor Agent {
             guard closingSince[application] == nil else { break }
             let isOpen = await fence.open(until: end)
             logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
-            handle(.guardianTold(application, .fenceOpened(until: isOpen ? end : nil)))
+            handle(.leaseHolderEvent(application, .fenceOpened(until: isOpen ? end : nil)))
         case .extend:
             guard let end = guarded[application]?.renewal, closingSince[application] == nil else { break }
             guarded[application]?.renewal = nil
             let renewal = await fence.extend(until: end)
-            if renewal == .afterLapse { handle(.guardianTold(application, .fenceLapsed)) }
-            handle(.guardianTold(application, .fenceOpened(until: renewal == .failed ? nil : end)))
+            if renewal == .afterLapse { handle(.leaseHolderEvent(application, .fenceLapsed)) }
+            handle(.leaseHolderEvent(application, .fenceOpened(until: renewal == .failed ? nil : end)))
         case .sendAfterFence(_, let message, let controller): ports.link.send(message, to: controller)
         case .remember, .carryOut, .run, .send, .stopHook: break
         }
@@ -302,7 +302,7 @@ package actor Agent {
 
     private func store(_ commands: WorkQueue<AgentMachine.Effect>, for application: ApplicationID) async throws {
         var writes = PendingWrites(memory: ports.memory)
-        var epoch = machine.guardians[application]?.highestEpoch
+        var epoch = machine.leaseHolders[application]?.highestEpoch
         for await command in commands.items {
             switch command {
             case .remember(let seen):
@@ -312,12 +312,14 @@ package actor Agent {
                 await writes.add(command)
                 if lease == nil { try await reportClosed(application, writes: &writes) }
             case .open:
-                guard mayGoOn(application, ifStored: await writes.areDone(), epoch, writes) else { break }
+                guard mayProceed(application, ifStored: await writes.areDone(), epoch, writes) else { break }
                 guarded[application]?.fence.add(command)
             // If the stored lease cannot be renewed, the fence still stays open: a successor of this process then
             // merely finds a lease that expires earlier.
             case .extend(_, let end):
-                guard mayGoOn(application, ifStored: await writes.areEpochsRemembered(), epoch, writes) else { break }
+                guard mayProceed(application, ifStored: await writes.areEpochsRemembered(), epoch, writes) else {
+                    break
+                }
                 renew(application, until: end)
             case .sendAfterFence: guarded[application]?.fence.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
@@ -344,7 +346,7 @@ package actor Agent {
     }
 
     /// Whether an open or renew effect is forwarded to the fence. If it cannot be, the fence closes.
-    private func mayGoOn(
+    private func mayProceed(
         _ application: ApplicationID,
         ifStored isStored: Bool,
         _ epoch: Epoch?,
@@ -356,7 +358,7 @@ package actor Agent {
                 "the fence closes, or stays closed: this agent cannot write its state",
                 metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
             )
-            handle(.guardianTold(application, .fenceOpened(until: nil)))
+            handle(.leaseHolderEvent(application, .fenceOpened(until: nil)))
             return false
         }
         guarded[application]?.storedEpoch = epoch
@@ -380,7 +382,7 @@ package actor Agent {
         }
         closingSince[application] = nil
         logger.notice("fenced", metadata: ["application": "\(application)"])
-        handle(.guardianTold(application, .fenceClosed))
+        handle(.leaseHolderEvent(application, .fenceClosed))
     }
 
     private func workUnguarded() async throws {

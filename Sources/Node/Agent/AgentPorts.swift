@@ -9,7 +9,7 @@ package struct AgentPorts: Sendable {
     package var fences: [any Fence]
     package var hooks: any HookRunner
     package var memory: any LeaseStateStore
-    package var status: any StatusBoard
+    package var status: any StatusPublisher
     package var supervisor: any ServiceManager
     /// For each application, the hooks of promotions that need no port of its fence.
     package var promotions: [ApplicationID: Set<HookName>]
@@ -23,7 +23,7 @@ package struct AgentPorts: Sendable {
         fences: [any Fence],
         hooks: any HookRunner,
         memory: any LeaseStateStore,
-        status: any StatusBoard,
+        status: any StatusPublisher,
         supervisor: any ServiceManager,
         promotions: [ApplicationID: Set<HookName>] = [:],
         workExecutor: (any TaskExecutor)? = nil

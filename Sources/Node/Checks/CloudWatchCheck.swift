@@ -30,7 +30,7 @@ extension LocalCheckRunner {
         return await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in
             // The period that has just ended may not have all of its data yet.
             let end = (SystemTime().wall + (.zero - metric.period)).floored(to: metric.period)
-            let time = (end + metric.period * -Self.mostPeriods)..<end
+            let time = (end + metric.period * -Self.maxPeriods)..<end
             let request = metric.reading(time, in: region, endpoint: check.text("endpoint"))
             let answer = try await ask(request) { CloudWatchMetric.refusal(status: $0, $1) }
             return check.judge(try metric.newest(in: answer)?.value, of: metric)
@@ -56,8 +56,8 @@ extension LocalCheckRunner {
                 token = page.nextToken
             } while token != nil && count <= most
             guard count > most else { return (.passed, "\(count) matches of \(pattern) in \(window.text)") }
-            let words = first.split(whereSeparator: \.isNewline).first?.prefix(200) ?? ""
-            return (.failed, "more than \(most) matches of \(pattern) in \(window.text), such as: \(words)")
+            let message = first.split(whereSeparator: \.isNewline).first?.prefix(200) ?? ""
+            return (.failed, "more than \(most) matches of \(pattern) in \(window.text), such as: \(message)")
         }
     }
 
@@ -122,7 +122,7 @@ extension LocalCheckRunner {
         by service: String,
         in fixed: String? = nil,
         _ check: AssignedCheck,
-        _ look: (_ region: String, _ ask: Ask) async throws(AWSFailure) -> Judgement
+        _ probe: (_ region: String, _ ask: Ask) async throws(AWSFailure) -> Judgement
     ) async -> Observation {
         let region = fixed ?? Self.region(of: check)
         let file = check.text("credentials_file").map {
@@ -132,10 +132,10 @@ extension LocalCheckRunner {
         let (start, deadline) = (ContinuousClock.now, SystemTime().instant + check.timeout)
         let judgement: Judgement
         do throws(AWSFailure) {
-            judgement = try await look(region) { request, refusal throws(AWSFailure) in
+            judgement = try await probe(region) { request, refusal throws(AWSFailure) in
                 try await client.ask(
                     request,
-                    longest: Self.longestAnswer,
+                    longest: Self.maxResponseSize,
                     within: check.timeout / 2,
                     until: deadline
                 ) { refusal($0.status ?? 0, $0.body) }
@@ -151,8 +151,8 @@ extension LocalCheckRunner {
     }
 
     /// An alarm may have the definitions of many metrics with it, and a page of a log has at most 1 MB.
-    private static let longestAnswer = 4 << 20
-    private static let mostPeriods = 5
+    private static let maxResponseSize = 4 << 20
+    private static let maxPeriods = 5
 }
 
 extension AssignedCheck {

@@ -21,20 +21,20 @@ extension LocalCheckRunner {
         let start = ContinuousClock.now
         let output = PluginOutput()
         let limits = CommandLimits(
-            timeout: min(check.timeout, hook.longestRun),
-            starting: CommandLimits.patientStart
+            timeout: min(check.timeout, hook.maxRun),
+            starting: CommandLimits.slowStartTimeout
         )
         let end = await CommandRun(command, limits: limits).run(output: { output.append($0) })
         let took = ContinuousClock.now - start
         let (text, figures) = output.parsed
-        let said = text.isEmpty ? "" : ": \(text)"
+        let detail = text.isEmpty ? "" : ": \(text)"
         let (outcome, summary): (Observation.Outcome, String) =
             switch end {
             case .exited(0): (.passed, text.isEmpty ? "exit code 0" : text)
-            case .exited(1): (.passed, "warning\(said)")
-            case .exited(2): (.failed, "critical\(said)")
-            case .timedOut: (.failed, "the command timed out and was killed\(said)")
-            case .exited, .signalled, .stopped, .notStarted, .leftBehind: (.notRun, "\(end.summary)\(said)")
+            case .exited(1): (.passed, "warning\(detail)")
+            case .exited(2): (.failed, "critical\(detail)")
+            case .timedOut: (.failed, "the command timed out and was killed\(detail)")
+            case .exited, .signalled, .stopped, .notStarted, .leftBehind: (.notRun, "\(end.summary)\(detail)")
             }
         return Observation(outcome: outcome, summary: summary, took: took, figures: figures)
     }
@@ -58,7 +58,7 @@ final class PluginOutput: Sendable {
 
     /// Keeps the beginning of the output, which contains everything that counts.
     func append(_ piece: ArraySlice<UInt8>) {
-        bytes.withLock { $0 += piece.prefix(Self.longest - $0.count) }
+        bytes.withLock { $0 += piece.prefix(Self.maxSize - $0.count) }
     }
 
     /// The first line without its performance data, and the figures of all lines.
@@ -70,13 +70,13 @@ final class PluginOutput: Sendable {
             Self.read(data[...], into: &figures)
         }
         let first = lines.first.map { $0.prefix(before: "|").trimmed } ?? ""
-        return (String(first.prefix(Self.longestText)), figures)
+        return (String(first.prefix(Self.maxTextLength)), figures)
     }
 
     /// Reads `label=value[unit];…` or `'label with blanks'=value…`, separated by blanks. Units are dropped.
     private static func read(_ data: Substring, into figures: inout [String: Double]) {
         var rest = data.drop(while: \.isWhitespace)
-        while !rest.isEmpty, figures.count < mostFigures {
+        while !rest.isEmpty, figures.count < maxFigures {
             let label: Substring
             if rest.first == "'" {
                 label = rest.dropFirst().prefix { $0 != "'" }
@@ -88,16 +88,16 @@ final class PluginOutput: Sendable {
             let value = rest.prefix { !$0.isWhitespace }
             rest = rest[value.endIndex...].drop(while: \.isWhitespace)
             let number = value.dropFirst().prefix { "+-.0123456789eE".contains($0) }
-            guard value.hasPrefix("="), !label.isEmpty, label.count <= longestLabel,
+            guard value.hasPrefix("="), !label.isEmpty, label.count <= maxLabelLength,
                 let figure = Double(number) ?? Double(number.prefix { !"eE".contains($0) }), figure.isFinite
             else { continue }
             figures[String(label)] = figure
         }
     }
 
-    private static let longest = 65_536
-    private static let longestText = 500
-    private static let longestLabel = 64
+    private static let maxSize = 65_536
+    private static let maxTextLength = 500
+    private static let maxLabelLength = 64
     /// A report has 1 KiB for each check.
-    private static let mostFigures = 16
+    private static let maxFigures = 16
 }

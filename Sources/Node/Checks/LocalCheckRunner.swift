@@ -59,9 +59,9 @@ package struct LocalCheckRunner: CheckRunner {
 
     package func run(_ check: AssignedCheck) async -> Observation {
         switch check.uses.kind {
-        case .http: await askWeb(check)
+        case .http: await probeHTTP(check)
         case .tcp: await connect(check)
-        case .dns: await askNameServer(check)
+        case .dns: await probeNameServer(check)
         case .hook: await runHook(check)
         case .postgres: await observeDatabase(of: check) { await $0.observeServer(for: check) }
         case .postgresReplication: await observeDatabase(of: check) { await $0.observeReplication(for: check) }
@@ -102,7 +102,7 @@ package struct LocalCheckRunner: CheckRunner {
 
     func definition(of hook: HookName) -> HookDefinition? { hooks[hook] }
 
-    private func askWeb(_ check: AssignedCheck) async -> Observation {
+    private func probeHTTP(_ check: AssignedCheck) async -> Observation {
         guard let request = WebRequest(check.with, timeout: check.timeout) else {
             return .notRun("the check names no url")
         }

@@ -41,7 +41,7 @@ private final class MySQLLoginHandler: ChannelInboundHandler {
     private var hasLoggedIn = false
 
     /// A greeting has about a hundred bytes.
-    private static let longestPacket = 4096
+    private static let maxPacketSize = 4096
 
     init(_ promise: EventLoopPromise<String?>) { self.promise = promise }
 
@@ -50,7 +50,7 @@ private final class MySQLLoginHandler: ChannelInboundHandler {
         received.writeBuffer(&bytes)
         while let head = received.getInteger(at: received.readerIndex, endianness: .little, as: UInt32.self) {
             let length = Int(head & 0xFF_FFFF)
-            guard length <= Self.longestPacket else { return promise.succeed(nil) }
+            guard length <= Self.maxPacketSize else { return promise.succeed(nil) }
             guard received.readableBytes >= 4 + length else { return }
             received.moveReaderIndex(forwardBy: 4)
             guard let packet = received.readSlice(length: length) else { return }

@@ -8,7 +8,7 @@ import Synchronization
 
 extension LocalCheckRunner {
     /// Asks a name server for a record, and whether it has the primary's version of the zone.
-    func askNameServer(_ check: AssignedCheck) async -> Observation {
+    func probeNameServer(_ check: AssignedCheck) async -> Observation {
         guard let question = NameServerQuestion(check.with) else {
             return .notRun("the check names no server, no name, or a type of records that agents do not know")
         }

@@ -17,13 +17,13 @@ extension LocalCheckRunner {
         }
         let start = ContinuousClock.now
         do throws(AWSFailure) {
-            let complaint = try await Self.complaint(
+            let problem = try await Self.problem(
                 about: client,
                 isReplicated: check.with["replicated"] == .flag(true)
             )
             return Observation(
-                outcome: complaint == nil ? .passed : .failed,
-                summary: complaint ?? "\(client.bucket.name) keeps versions",
+                outcome: problem == nil ? .passed : .failed,
+                summary: problem ?? "\(client.bucket.name) keeps versions",
                 took: .now - start
             )
         } catch {
@@ -31,7 +31,7 @@ extension LocalCheckRunner {
         }
     }
 
-    private static func complaint(about client: ContentClient, isReplicated: Bool) async throws(AWSFailure) -> String? {
+    private static func problem(about client: ContentClient, isReplicated: Bool) async throws(AWSFailure) -> String? {
         let bucket = client.bucket
         guard S3VersionPage.areStillKept(try await client.ask(bucket.readingVersioning).body) else {
             return "\(bucket.name) keeps no versions: enable its versioning"
@@ -100,10 +100,10 @@ extension LocalCheckRunner {
         case .failure(let fault):
             return Observation(outcome: fault.isOurs ? .notRun : .failed, summary: fault.message, took: took)
         case .success(let judgement):
-            let complaints = judgement.complaints
+            let problems = judgement.problems
             return Observation(
-                outcome: complaints.isEmpty ? .passed : .failed,
-                summary: complaints.isEmpty ? judgement.summary : complaints.joined(separator: "; "),
+                outcome: problems.isEmpty ? .passed : .failed,
+                summary: problems.isEmpty ? judgement.summary : problems.joined(separator: "; "),
                 took: took,
                 figures: judgement.figures
             )
@@ -122,10 +122,10 @@ extension LocalCheckRunner {
         do throws(AWSFailure) {
             let found = try await ContentComparison(of: place.content, with: place.manifest)
             let limit = check.with["changed_above"]?.scalarText.flatMap { Int($0) }
-            let complaint = found.complaint(changedAbove: limit)
+            let problem = found.problem(changedAbove: limit)
             return Observation(
-                outcome: complaint == nil ? .passed : .failed,
-                summary: complaint ?? "all \(found.objects) objects of the manifest are there\(found.changes)",
+                outcome: problem == nil ? .passed : .failed,
+                summary: problem ?? "all \(found.objects) objects of the manifest are there\(found.changes)",
                 took: .now - start,
                 figures: [
                     "objects": Double(found.objects), "missing": Double(found.missing),
@@ -142,7 +142,7 @@ extension LocalCheckRunner {
 extension ContentComparison {
     /// - Parameter limit: the percentage of the objects that may have been overwritten; `nil` for all.
     /// - Returns: what operators should know; `nil` if all is well.
-    fileprivate func complaint(changedAbove limit: Int?) -> String? {
+    fileprivate func problem(changedAbove limit: Int?) -> String? {
         if missing + damaged > 0 {
             let names = examples.map { String($0.prefix(60)) }.joined(separator: ", ")
             return "of \(objects) objects \(missing) are missing and \(damaged) damaged, such as \(names)"

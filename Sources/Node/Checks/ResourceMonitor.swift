@@ -61,20 +61,20 @@ private struct ServerResources: Sendable {
         let place = database.hasPlace ? try? database.place.connectionString(of: name, in: environment) : nil
         let disks =
             database.server.map { ServerDisks(in: $0.data.path) }
-            ?? place.flatMap { ServerDisks(of: $0, within: Self.patience) }
+            ?? place.flatMap { ServerDisks(of: $0, within: Self.timeLimit) }
         if let disks { directories = disks.directories.map { ($0, "the database \(name) takes no writes") } }
         guard let place else { return }
         do throws(PostgresFailure) {
-            let state = try ServerState(of: place, writes: false, within: Self.patience)
-            connections = state.connections.map { HostResource(connectionsOf: name, $0, of: state.mostConnections) }
+            let state = try ServerState(of: place, writes: false, within: Self.timeLimit)
+            connections = state.connections.map { HostResource(connectionsOf: name, $0, of: state.maxConnections) }
         } catch {
             if error.hasNoConnectionLeft { connections = HostResource(connectionsOf: name, 1, of: 1) }
         }
-        guard let state = try? ReplicationState(of: place, within: Self.patience) else { return }
+        guard let state = try? ReplicationState(of: place, within: Self.timeLimit) else { return }
         slots = state.slots.compactMap { HostResource(walFor: $0, of: name) }
     }
 
-    private static let patience = Duration.seconds(5)
+    private static let timeLimit = Duration.seconds(5)
 }
 
 extension HostResource {

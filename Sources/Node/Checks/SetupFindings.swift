@@ -21,8 +21,8 @@ extension BackupDefinition {
         switch await driver.judge(by: BackupLimits(), within: .seconds(10)) {
         case .failure(let fault): findings.append(.error("backups.\(name): \(fault.message)"))
         case .success(let judgement):
-            let complaint = judgement.complaints.first.map { SetupFinding.warning("backups.\(name): \($0)") }
-            findings.append(complaint ?? .ok("backups.\(name): \(judgement.summary)"))
+            let problem = judgement.problems.first.map { SetupFinding.warning("backups.\(name): \($0)") }
+            findings.append(problem ?? .ok("backups.\(name): \(judgement.summary)"))
         }
         return findings
     }

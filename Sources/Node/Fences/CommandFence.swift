@@ -74,9 +74,9 @@ package actor CommandFence: Fence {
         defer { closesAtWork -= 1 }
         isOpen = false
         await killOpeningCommand()
-        let (end, lastWords) = await command(commands.close, "close").runQuietly()
+        let (end, lastOutput) = await command(commands.close, "close").runQuietly()
         if end != .exited(0) {
-            report("The command that closes the fence failed", end.summary(with: lastWords))
+            report("The command that closes the fence failed", end.summary(with: lastOutput))
         }
         if end != .exited(0) || !stragglers.isEmpty { await stopHard() }
         while !stragglers.allSatisfy(\.isGone) { await DedicatedThread.pause(Self.pauseBetweenTries) }
@@ -95,7 +95,7 @@ package actor CommandFence: Fence {
         return await runOpeningCommand(extend.words, "extend", until: deadline) ? .inTime : .failed
     }
 
-    package nonisolated var closesAgainEvery: Duration { Self.usualClosesAgainEvery }
+    package nonisolated var closesAgainEvery: Duration { Self.defaultRecloseInterval }
 
     /// Runs the closing command again, which must be harmless. If it fails, the hard stop follows, but without a
     /// restart of the host: a fence that was closed once is no reason to restart the host again and again.
@@ -106,9 +106,9 @@ package actor CommandFence: Fence {
         closesAtWork += 1
         defer { closesAtWork -= 1 }
         isOpen = false
-        let (end, lastWords) = await command(commands.close, "close").runQuietly()
+        let (end, lastOutput) = await command(commands.close, "close").runQuietly()
         guard end != .exited(0) else { return .wasClosed }
-        report("The command that closes the fence failed when it was closed again", end.summary(with: lastWords))
+        report("The command that closes the fence failed when it was closed again", end.summary(with: lastOutput))
         guard hardStop != .reboot else { return .wasClosed }
         return await tryHardStop() ? .wasClosed : .failed
     }
@@ -119,7 +119,7 @@ package actor CommandFence: Fence {
         let closingsBefore = closings
         let run = command(argv, purpose, ["HOLDFAST_LEASE_DEADLINE_MS": String(rest.wholeMilliseconds)])
         openingCommand = run
-        let (end, lastWords) = await run.runQuietly()
+        let (end, lastOutput) = await run.runQuietly()
         openingCommand = nil
         if !run.isGone { stragglers.append(run) }
         guard closings == closingsBefore else { return false }
@@ -127,7 +127,7 @@ package actor CommandFence: Fence {
             isOpen = true
             return true
         }
-        let reason = end == .exited(0) ? "the lease ended meanwhile" : end.summary(with: lastWords)
+        let reason = end == .exited(0) ? "the lease ended meanwhile" : end.summary(with: lastOutput)
         report("The command to \(purpose) the fence failed; the fence is closed again", reason)
         await close()
         return false
@@ -174,7 +174,7 @@ package actor CommandFence: Fence {
     }
 
     /// A command costs more than checking the packet filter.
-    private static let usualClosesAgainEvery = Duration.seconds(30)
+    private static let defaultRecloseInterval = Duration.seconds(30)
     private static let pauseBetweenTries = Duration.milliseconds(100)
     private static let pauseForKill = Duration.milliseconds(2)
 }
@@ -198,8 +198,8 @@ struct HardStopRequest {
         switch stop {
         case .command(let argv):
             let command = Command(argv, environment: environment, user: user)
-            let (end, lastWords) = await CommandRun(command, limits: limits).runQuietly()
-            return end == .exited(0) ? .success(()) : .failure(HardStopFailure(end.summary(with: lastWords)))
+            let (end, lastOutput) = await CommandRun(command, limits: limits).runQuietly()
+            return end == .exited(0) ? .success(()) : .failure(HardStopFailure(end.summary(with: lastOutput)))
         case .kill(let pidFile):
             let deadline = SystemTime().instant.advanced(by: limits.timeout)
             return await DedicatedThread.run {

@@ -111,11 +111,11 @@ extension FenceDefinition {
     package init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: CodingKeys.self)
         let kind = try values.decodeIfPresent(Kind.self, forKey: .kind) ?? .nftables
-        let usualTimeout = kind == .command ? nil : ConfiguredDuration(.seconds(2))
+        let defaultTimeout = kind == .command ? nil : ConfiguredDuration(.seconds(2))
         self.init(
             kind: kind,
             fenceTimeout: try values.decodeIfPresent(ConfiguredDuration.self, forKey: .fenceTimeout)
-                ?? usualTimeout ?? values.decode(ConfiguredDuration.self, forKey: .fenceTimeout),
+                ?? defaultTimeout ?? values.decode(ConfiguredDuration.self, forKey: .fenceTimeout),
             ports: try values.decodeIfPresent([UInt16].self, forKey: .ports),
             addresses: try values.decodeIfPresent([String].self, forKey: .addresses),
             standbys: try values.decodeIfPresent([String].self, forKey: .standbys),

@@ -15,7 +15,7 @@ extension FenceDefinition {
         if let fence = fence as? LayeredFence, let failure = await fence.ports.tryInstallation() {
             defects.append("the kernel would not install it: \(failure)")
         }
-        await (fence as? PostgresFence)?.look()
+        await (fence as? PostgresFence)?.inspect()
         if let defect = fence.description.defect { defects.append(defect) }
         // Some defects already name the faulty setting.
         guard defects.isEmpty else { return defects.map { .error($0.hasPrefix("\(key).") ? $0 : "\(key): \($0)") } }
@@ -32,8 +32,8 @@ extension FenceDefinition {
     /// What a fence in a database does not cover.
     private func gaps(of application: ApplicationID, at key: String) async -> [SetupFinding] {
         guard let text = try? connectionString(for: application) else { return [] }
-        let inspection = await DedicatedThread.run { () -> TableFenceSetup.Sight? in
-            try? TableFenceSetup(at: text).look()
+        let inspection = await DedicatedThread.run { () -> TableFenceSetup.Inspection? in
+            try? TableFenceSetup(at: text).inspect()
         }
         return (inspection?.gaps ?? []).map { .warning("\(key): \($0)") }
     }

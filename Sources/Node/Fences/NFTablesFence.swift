@@ -60,7 +60,7 @@ package actor NFTablesFence: Fence {
             bound: bound.total,
             defect: ruleset.defect ?? bound.defect,
             ports: ruleset.ports,
-            addresses: named.isEmpty ? HostAddresses.all.sorted().prefix(Self.mostAddresses).map(\.self) : named,
+            addresses: named.isEmpty ? HostAddresses.all.sorted().prefix(Self.maxAddresses).map(\.self) : named,
             hasStandbys: !ruleset.standbys.isEmpty
         )
     }
@@ -179,7 +179,7 @@ package actor NFTablesFence: Fence {
     static let kind = "nftables"
 
     /// A few of very many are enough for advice.
-    private static let mostAddresses = 64
+    private static let maxAddresses = 64
     private static let pauseBetweenTries = Duration.milliseconds(100)
     /// A defect withholds grants, which a transient lack of memory should not.
     private static let failuresOfDefect = 10

@@ -176,8 +176,8 @@ package actor PostgresFence: Fence {
     }
 
     /// Finds out whether the fence can be used, so that its description says so.
-    func look() async {
-        _ = await request { (tables, limit) throws(PostgresFailure) in try tables.look(within: limit) }
+    func inspect() async {
+        _ = await request { (tables, limit) throws(PostgresFailure) in try tables.inspect(within: limit) }
     }
 
     // MARK: Coverage
@@ -186,11 +186,11 @@ package actor PostgresFence: Fence {
     func uncoveredWrites() async -> [String] {
         if let uncovered, clock.instant < uncovered.until { return uncovered.writes }
         let place = place
-        let sight = await DedicatedThread.run { () -> TableFenceSetup.Sight? in
-            try? TableFenceSetup(at: try place()).look()
+        let inspection = await DedicatedThread.run { () -> TableFenceSetup.Inspection? in
+            try? TableFenceSetup(at: try place()).inspect()
         }
         let missing = lead == nil ? [] : ["the fence is not installed"]
-        let writes = sight.map { $0.isInstalled ? $0.uncoveredWrites : missing } ?? uncovered?.writes ?? missing
+        let writes = inspection.map { $0.isInstalled ? $0.uncoveredWrites : missing } ?? uncovered?.writes ?? missing
         uncovered = (writes, clock.instant + .seconds(writes.isEmpty ? 30 : 2))
         return writes
     }
@@ -202,7 +202,7 @@ package actor PostgresFence: Fence {
     private func permit(until leaseEnd: Instant) async -> Renewal {
         let (requester, deadline) = (holder, leaseEnd - (lead ?? .zero))
         if reading.map({ clock.instant - $0.at > Self.maximumReadingAge }) ?? false { reading = nil }
-        if reading == nil { await look() }
+        if reading == nil { await inspect() }
         while let sample = reading {
             lastDeadline = max(lastDeadline ?? deadline, deadline)
             let end = sample.server + sample.at.duration(to: deadline).wholeMilliseconds

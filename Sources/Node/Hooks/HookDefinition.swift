@@ -20,7 +20,7 @@ package struct HookDefinition: Hashable, Sendable, Codable {
         case stopGrace = "stop_grace"
     }
 
-    package var longestRun: Duration { timeout?.value ?? .seconds(60) }
+    package var maxRun: Duration { timeout?.value ?? .seconds(60) }
     var grace: Duration { stopGrace?.value ?? .seconds(5) }
 }
 

@@ -34,7 +34,7 @@ struct HookLedger: Sendable {
     /// Whether the key can name a file; one from a controller of ours always can.
     static func canHold(_ key: HookKey) -> Bool {
         [key.execution.rawValue, key.step.rawValue].allSatisfy { name in
-            !name.isEmpty && name.utf8.count <= longestName
+            !name.isEmpty && name.utf8.count <= maxNameLength
                 && name.utf8.allSatisfy { $0.isLetter || $0.isDigit || nameMarks.contains($0) }
         }
     }
@@ -96,7 +96,7 @@ struct HookLedger: Sendable {
     }
 
     private static let suffix = ".json"
-    private static let longestName = 100
+    private static let maxNameLength = 100
     private static let nameMarks = Array("-_.".utf8)
 }
 

@@ -41,9 +41,9 @@ final class HookOutputScanner: Sendable {
         state.reason.read(line)
         state.end.add(line)
         take(outputIn: line, &state)
-        guard state.passedOn <= mostPassedOn else { return nil }
+        guard state.passedOn <= maxForwardedBytes else { return nil }
         state.passedOn += line.utf8.count + 1
-        return state.passedOn <= mostPassedOn ? line + "\n" : "… the rest of the output is not passed on\n"
+        return state.passedOn <= maxForwardedBytes ? line + "\n" : "… the rest of the output is not passed on\n"
     }
 
     private static func take(outputIn line: String, _ state: inout State) {
@@ -53,8 +53,8 @@ final class HookOutputScanner: Sendable {
             maxSplits: 1,
             omittingEmptySubsequences: false
         )
-        guard parts.count == 2, let name = parts.first?.trimmed, (1...longestOutputName).contains(name.utf8.count),
-            state.outputs[name] != nil || state.outputs.count < mostOutputs
+        guard parts.count == 2, let name = parts.first?.trimmed, (1...maxOutputNameLength).contains(name.utf8.count),
+            state.outputs[name] != nil || state.outputs.count < maxOutputs
         else { return }
         state.outputs[name] = parts[1].trimmed
     }
@@ -63,7 +63,7 @@ final class HookOutputScanner: Sendable {
     private func send(_ texts: [String]) {
         var message = ""
         for text in texts {
-            if message.utf8.count + text.utf8.count > Self.longestMessage, !message.isEmpty {
+            if message.utf8.count + text.utf8.count > Self.maxMessageLength, !message.isEmpty {
                 passOn(message)
                 message = ""
             }
@@ -74,9 +74,9 @@ final class HookOutputScanner: Sendable {
 
     private static let outputMark = "::output "
     /// JSON may need six bytes for one, and a frame has at most 64 KiB (handbook, 4.1).
-    private static let longestMessage = 8192
+    private static let maxMessageLength = 8192
     /// The most that one run may send to controllers, so that its output does not fill the journal.
-    private static let mostPassedOn = 262_144
-    private static let mostOutputs = 64
-    private static let longestOutputName = 64
+    private static let maxForwardedBytes = 262_144
+    private static let maxOutputs = 64
+    private static let maxOutputNameLength = 64
 }

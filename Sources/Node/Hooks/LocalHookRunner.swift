@@ -93,7 +93,7 @@ package actor LocalHookRunner: HookRunner {
         case .success(let result): variables = result
         case .failure(let refusal): return .refused(refusal)
         }
-        let timeout = min(request.timeout, definition.longestRun)
+        let timeout = min(request.timeout, definition.maxRun)
         if let entry = entries[request.key] {
             return await state(of: entry, definition, variables, timeout: timeout)
         }
@@ -109,7 +109,7 @@ package actor LocalHookRunner: HookRunner {
         let limits = CommandLimits(
             timeout: timeout,
             grace: definition.grace,
-            starting: CommandLimits.patientStart
+            starting: CommandLimits.slowStartTimeout
         )
         let command = Command(definition.command.words, environment: variables, user: definition.user)
         return await run(CommandRun(command, limits: limits), request.key, output: output)
@@ -130,7 +130,7 @@ package actor LocalHookRunner: HookRunner {
         guard let inspect = definition.inspect else { return .interrupted }
         let scanner = HookOutputScanner { _ in }
         let command = Command(inspect.words, environment: variables, user: definition.user)
-        let limits = CommandLimits(timeout: timeout, starting: CommandLimits.patientStart)
+        let limits = CommandLimits(timeout: timeout, starting: CommandLimits.slowStartTimeout)
         let end = await CommandRun(command, limits: limits).run(output: { scanner.scan($0) })
         scanner.finish()
         switch end {
@@ -227,7 +227,7 @@ package actor LocalHookRunner: HookRunner {
 
     /// Forgets the oldest requests when there are too many. Those without a result stay.
     private func prune() async {
-        guard entries.count > Self.mostEntries else { return }
+        guard entries.count > Self.maxEntries else { return }
         let ended = entries.values.filter { $0.end != nil && active[$0.key] == nil }
         let oldest = ended.sorted { $0.startedAt < $1.startedAt }.prefix(Self.prunedAtOnce).map(\.key)
         for key in oldest { entries[key] = nil }
@@ -239,6 +239,6 @@ package actor LocalHookRunner: HookRunner {
     // As shells do (POSIX.1-2017, 2.8.2).
     private static let signalBase = 128
     private static let commandNotFound = 127
-    private static let mostEntries = 1000
+    private static let maxEntries = 1000
     private static let prunedAtOnce = 100
 }

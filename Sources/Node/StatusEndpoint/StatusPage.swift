@@ -10,7 +10,7 @@ struct StatusPage {
     var status: AgentStatus?
     /// When the status was set; `nil` before the first time.
     var shownAt: Instant?
-    var supplies: [HostResource] = []
+    var resources: [HostResource] = []
     var certificateEnd: Timestamp?
 
     func answer(to target: String, at now: Instant) -> Answer {
@@ -28,10 +28,12 @@ struct StatusPage {
     /// 200 only while the region is active and holds the lease. The clock is read for each request, so that an agent
     /// that hangs does not keep reporting active.
     private func active(_ name: String?, at now: Instant) -> Answer {
-        let guardians = status?.guardians ?? []
-        guard let holder = name == nil ? guardians.first : guardians.first(where: { $0.application.rawValue == name })
+        let leaseHolders = status?.leaseHolders ?? []
+        guard
+            let holder = name == nil
+                ? leaseHolders.first : leaseHolders.first(where: { $0.application.rawValue == name })
         else { return Answer(status: 503, body: "no application of that name is guarded here\n") }
-        guard name != nil || guardians.count == 1 else {
+        guard name != nil || leaseHolders.count == 1 else {
             return Answer(status: 503, body: "several applications are guarded here: ask /active/APPLICATION\n")
         }
         return holder.isActive(at: now)
@@ -56,13 +58,13 @@ struct StatusPage {
 
     private func metrics(at now: Instant) -> Answer {
         var metrics = Metrics()
-        for holder in status?.guardians ?? [] { holder.measure(in: &metrics, at: now) }
+        for holder in status?.leaseHolders ?? [] { holder.measure(in: &metrics, at: now) }
         metrics.gauge(
             "agent_status_age_seconds",
             "How long ago the agent's loop ran.",
             seconds: shownAt.map { now - $0 }
         )
-        metrics.add(supplies)
+        metrics.add(resources)
         metrics.add(certificate: "agent", endingAt: certificateEnd)
         return Answer(status: 200, contentType: Metrics.contentType, body: metrics.text)
     }
@@ -160,7 +162,7 @@ struct LeaseDetails: Encodable {
     init(_ status: AgentStatus, at now: Instant) {
         agent = status.agent
         region = status.region
-        applications = status.guardians.map { holder in
+        applications = status.leaseHolders.map { holder in
             Application(
                 application: holder.application,
                 epoch: holder.epoch.rawValue,

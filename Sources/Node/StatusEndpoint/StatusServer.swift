@@ -8,7 +8,7 @@ import Synchronization
 /// and the application itself (handbook, 4.4).
 ///
 /// A response only reads the last status, on the event loop, so it never disturbs the agent's own work.
-package final class StatusServer: StatusBoard {
+package final class StatusServer: StatusPublisher {
     private let page = Mutex(StatusPage())
     private let certificateEnd: @Sendable () -> Timestamp?
     private let clock = SystemTime()
@@ -23,15 +23,15 @@ package final class StatusServer: StatusBoard {
         page.withLock { ($0.status, $0.shownAt) = (status, now) }
     }
 
-    package func show(_ supplies: [HostResource]) { page.withLock { $0.supplies = supplies } }
+    package func show(_ resources: [HostResource]) { page.withLock { $0.resources = resources } }
 
     /// What `/active` answers now; `nil` if this agent does not guard the application.
     package func isActive(_ application: ApplicationID) -> Bool? {
-        guardian(of: application)?.isActive(at: clock.instant)
+        leaseHolder(of: application)?.isActive(at: clock.instant)
     }
 
-    package func guardian(of application: ApplicationID) -> LeaseHolderStatus? {
-        page.withLock { $0.status?.guardians.first { $0.application == application } }
+    package func leaseHolder(of application: ApplicationID) -> LeaseHolderStatus? {
+        page.withLock { $0.status?.leaseHolders.first { $0.application == application } }
     }
 
     /// Serves until the task is cancelled.
@@ -51,8 +51,8 @@ package final class StatusServer: StatusBoard {
             server = try await WebServer.listen(
                 host: address,
                 port: port,
-                mostConnections: Self.mostConnections,
-                longestBody: Self.longestBody
+                maxConnections: Self.maxConnections,
+                maxBodySize: Self.maxBodySize
             ) { [self] request, loop in loop.makeSucceededFuture(answer(to: request)) }
         } catch {
             throw PortError(.unavailable, "cannot listen on \(address):\(port) (status_listen): \(error)")
@@ -71,7 +71,7 @@ package final class StatusServer: StatusBoard {
     }
 
     /// Health checks come from a few places and need few connections.
-    private static let mostConnections = 256
+    private static let maxConnections = 256
     /// Requests here need no body.
-    private static let longestBody = 65_536
+    private static let maxBodySize = 65_536
 }

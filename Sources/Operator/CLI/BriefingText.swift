@@ -33,7 +33,10 @@ struct BriefingText {
         }
         let troubled = briefings.count { $0.briefing.need != .nothing }
         let rest = troubled == 0 ? "no operator action is needed" : "\(troubled) of \(briefings.count) need attention"
-        let headline = StyledText("\(worst.service.words(about: worst.applications.names)): \(rest)", worst.service.ink)
+        let headline = StyledText(
+            "\(worst.service.sentence(about: worst.applications.names)): \(rest)",
+            worst.service.ink
+        )
         let blocks = shown.map { lines(of: $0) + [Self.row($0.next.purpose, $0.next.command)] }
         let more =
             troubled > shown.count
@@ -74,7 +77,7 @@ struct BriefingText {
     }
 
     private var shown: [Briefing] {
-        briefings.map(\.briefing).filter { $0.need != .nothing }.prefix(Self.mostShown).map(\.self)
+        briefings.map(\.briefing).filter { $0.need != .nothing }.prefix(Self.maxShown).map(\.self)
     }
 
     private func lines(of briefing: Briefing) -> [StyledText] {
@@ -91,7 +94,7 @@ struct BriefingText {
 
     private static func doubt(about application: ApplicationID?, _ reason: String) -> StyledText {
         StyledText(
-            "\(Briefing.Service.unknown.words(about: application?.rawValue ?? "the applications")): \(reason)",
+            "\(Briefing.Service.unknown.sentence(about: application?.rawValue ?? "the applications")): \(reason)",
             .warning
         )
     }
@@ -100,7 +103,7 @@ struct BriefingText {
         StyledText("  \(purpose): ", .faint) + StyledText(command, .accent)
     }
 
-    private static let mostShown = 5
+    private static let maxShown = 5
 }
 
 extension Briefing.Service {

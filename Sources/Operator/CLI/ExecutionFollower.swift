@@ -18,11 +18,11 @@ struct ExecutionFollower {
 
     /// - Parameters:
     ///   - id: the execution.
-    ///   - isUnderWay: whether it may have started long ago. The output of finished steps is then omitted.
+    ///   - isInProgress: whether it may have started long ago. The output of finished steps is then omitted.
     /// - Returns: the execution as it ended.
     /// - Throws: when no controller responds for ``OutageTolerance/longest``. The execution continues unwatched.
-    func follow(_ id: ExecutionID, isUnderWay: Bool = false) async throws(CommandFailure) -> ExecutionView {
-        var (log, block) = (FollowLog(isUnderWay: isUnderWay), LiveBlock(environment))
+    func follow(_ id: ExecutionID, isInProgress: Bool = false) async throws(CommandFailure) -> ExecutionView {
+        var (log, block) = (FollowLog(isInProgress: isInProgress), LiveBlock(environment))
         var tolerance = OutageTolerance(environment)
         var next = 0
         while true {
@@ -51,8 +51,8 @@ struct ExecutionFollower {
     /// Follows an execution until it ends, and prints the result as JSON if that was requested.
     ///
     /// - Throws: also if the execution failed.
-    func report(_ id: ExecutionID, isUnderWay: Bool = false) async throws(CommandFailure) {
-        let view = try await follow(id, isUnderWay: isUnderWay)
+    func report(_ id: ExecutionID, isInProgress: Bool = false) async throws(CommandFailure) {
+        let view = try await follow(id, isInProgress: isInProgress)
         if isSilent { environment.terminal.write(try JSONText.text(of: view) + "\n") }
         guard !view.isGood else { return }
         var failure = CommandFailure(.failed, ExecutionText.ending(view).plain)

@@ -78,7 +78,7 @@ private struct ExecutionsFollowCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
         let follower = ExecutionFollower(cluster, isSilent: output.output == .json, in: environment)
-        try await follower.report(execution, isUnderWay: true)
+        try await follower.report(execution, isInProgress: true)
     }
 }
 

@@ -46,7 +46,7 @@ private struct JournalTailCommand: RunnableCommand {
             return try output.show(records, in: environment, as: JournalText.lines(records, environment.times))
         }
         // The records after an outage matter most, so this never gives up.
-        var tolerance = OutageTolerance(environment, longest: nil)
+        var tolerance = OutageTolerance(environment, maxDuration: nil)
         var last: JournalPosition?
         while !Task.isCancelled {
             do throws(CommandFailure) {

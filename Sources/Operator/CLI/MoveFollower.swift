@@ -34,7 +34,7 @@ struct MoveFollower {
                     if let id = try await execution(of: move, epoch) { return try await follow(id) }
                     let now = environment.time.now.instant
                     committedAt = committedAt ?? now
-                    if let start = committedAt, now - start > Self.longestStart { return nil }
+                    if let start = committedAt, now - start > Self.maxStartTime { return nil }
                 case .proposed, .unknown: break
                 }
             } catch {
@@ -108,7 +108,7 @@ struct MoveFollower {
     private static let pause = Duration.milliseconds(250)
     /// The leader starts the runbook together with the commit. If none has appeared after the duration of an election,
     /// none will.
-    private static let longestStart = Duration.seconds(10)
+    private static let maxStartTime = Duration.seconds(10)
     private static let recordsToSearch = 100
 }
 

@@ -102,11 +102,11 @@ enum StatusText {
 
     private static func waits(_ view: StatusView) -> [StyledText] {
         guard view.undecided == nil, !view.waitsFor.isEmpty else { return [] }
-        let shown = view.waitsFor.prefix(mostWaits) + (view.waitsFor.count > mostWaits ? ["…"] : [])
+        let shown = view.waitsFor.prefix(maxWaits) + (view.waitsFor.count > maxWaits ? ["…"] : [])
         return [StyledText("restart no other controller yet: ", .warning) + StyledText(shown.joined(separator: "; "))]
     }
 
-    private static let mostWaits = 3
+    private static let maxWaits = 3
 
     private static func controllers(_ views: [ControllerView]) -> [StyledText] {
         var table = Table("CONTROLLER", "REGION", "ADDRESS", "VERDICTS", "VOTED TO MOVE")
@@ -155,7 +155,7 @@ enum StatusText {
                 StyledText(region.role.rawValue, .faint),
                 region.judgement,
                 region.agentCount,
-                region.guardians(isActive: isActive)
+                region.leaseHolders(isActive: isActive)
             )
         }
         return table

@@ -79,12 +79,12 @@ struct StatusScreen: Hashable, Sendable {
 
     func lines(_ size: ScreenSize) -> [StyledText] {
         guard size.rows > 1 else { return [heading.clipped(to: size.columns)] }
-        let top = [heading] + (size.rows > Self.cramped ? [StyledText()] : [])
-        let room = size.rows - top.count - 1
+        let top = [heading] + (size.rows > Self.minRowsForSpacing ? [StyledText()] : [])
+        let available = size.rows - top.count - 1
         let body = body
-        let first = min(max(0, firstLine), max(0, body.count - room))
-        let visible = body.dropFirst(first).prefix(room)
-        let filler = Array(repeating: StyledText(), count: max(0, room - visible.count))
+        let first = min(max(0, firstLine), max(0, body.count - available))
+        let visible = body.dropFirst(first).prefix(available)
+        let filler = Array(repeating: StyledText(), count: max(0, available - visible.count))
         let hidden = body.count - visible.count
         return (top + visible + filler + [footer(hidden: hidden)]).map { $0.clipped(to: size.columns) }
     }
@@ -125,7 +125,7 @@ struct StatusScreen: Hashable, Sendable {
     }
 
     /// Fewer rows than this leave no room for an empty one.
-    private static let cramped = 10
+    private static let minRowsForSpacing = 10
 }
 
 /// The frame that one task updates and another draws.

@@ -40,7 +40,7 @@ private struct TokenListCommand: RunnableCommand {
                 StyledText(token.may.rawValue),
                 StyledText(
                     times.both(token.until),
-                    token.until - times.now < CertificateLife.warning ? .warning : .plain
+                    token.until - times.now < CertificateLifetime.warning ? .warning : .plain
                 ),
                 StyledText("by \(token.addedBy), \(times.relative(token.addedAt))", .faint)
             )

@@ -39,7 +39,7 @@ private enum ExplanationText {
             ? "active now" : state.role == .active ? "home region, not active now" : state.role.rawValue
         let counts =
             StyledText("  \(role) · agents ", .faint) + state.agentCount + StyledText(" · guardians ", .faint)
-            + state.guardians(isActive: judgement.isActive)
+            + state.leaseHolders(isActive: judgement.isActive)
         return [title, counts] + judgement.evidence.map { StyledText("  - ", .faint) + StyledText($0) }
             + judgement.missing.map { StyledText("  missing: ", .warning) + StyledText($0) }
     }

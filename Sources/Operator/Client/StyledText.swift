@@ -157,10 +157,10 @@ package struct Table {
     package func lines(indent: Int = 0, within columns: Int? = nil) -> [StyledText] {
         let all = [headings.map { [StyledText($0, .faint)] }] + rows
         let widths = headings.indices.map { column in all.flatMap { $0[column] }.map(\.width).max() ?? 0 }
-        let room = columns.map { max(Self.narrowest, $0 - widths.dropLast().reduce(indent) { $0 + $1 + 2 }) }
+        let available = columns.map { max(Self.narrowest, $0 - widths.dropLast().reduce(indent) { $0 + $1 + 2 }) }
         let margin = StyledText(String(repeating: " ", count: indent))
         return all.flatMap { row -> [StyledText] in
-            let ending = (row.last ?? []).flatMap { line in room.map { line.wrapped(to: $0) } ?? [line] }
+            let ending = (row.last ?? []).flatMap { line in available.map { line.wrapped(to: $0) } ?? [line] }
             let cells = row.dropLast() + [ending]
             return (0..<(cells.map(\.count).max() ?? 0)).map { number in
                 let line = cells.map { $0.indices.contains(number) ? $0[number] : StyledText() }

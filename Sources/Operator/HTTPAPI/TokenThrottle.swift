@@ -22,7 +22,7 @@ actor TokenThrottle {
         // A token that is sent repeatedly, for example after it expired, counts as one guess.
         let (digest, guessed) = (token.digest, Set(failures.filter { $0.peer == peer }.map(\.digest)))
         guard guessed.count >= Self.maxFailures, !validDigests.contains(digest) else { return .zero }
-        nextSlot = min(max(nextSlot, now) + Self.spacing, now + Self.longestDelay)
+        nextSlot = min(max(nextSlot, now) + Self.spacing, now + Self.maxDelay)
         return nextSlot - now
     }
 
@@ -46,5 +46,5 @@ actor TokenThrottle {
     private static let maxEntries = 1000
     private static let spacing = Duration.milliseconds(250)
     /// Added to the controllers' timeout, this stays below the web server's timeout.
-    private static let longestDelay = Duration.seconds(4)
+    private static let maxDelay = Duration.seconds(4)
 }

@@ -47,7 +47,7 @@ package struct AWSClient: Sendable {
         longest: Int,
         within limit: Duration,
         until deadline: Instant,
-        refusal: (WebAnswer) -> AWSFailure
+        refusal: (WebResponse) -> AWSFailure
     ) async throws(AWSFailure) -> [UInt8] {
         try await answer(to: request, longest: longest, within: limit, until: deadline, refusal: refusal).body
     }
@@ -58,21 +58,21 @@ package struct AWSClient: Sendable {
         longest: Int,
         within limit: Duration,
         until deadline: Instant,
-        refusal: (WebAnswer) -> AWSFailure
-    ) async throws(AWSFailure) -> WebAnswer {
+        refusal: (WebResponse) -> AWSFailure
+    ) async throws(AWSFailure) -> WebResponse {
         var pause = Duration.milliseconds(200)
         while true {
             do throws(AWSFailure) {
-                let answer = try await requestOnce(request, longest, within: limit, until: deadline)
-                guard let status = answer.status, (200...299).contains(status) else {
-                    let failure = refusal(answer)
+                let response = try await requestOnce(request, longest, within: limit, until: deadline)
+                guard let status = response.status, (200...299).contains(status) else {
+                    let failure = refusal(response)
                     if failure.isOurs { credentials.giveBack() }
                     throw failure
                 }
-                guard !answer.isCut else { throw AWSFailure("the answer is longer than requested") }
-                return answer
+                guard !response.isCut else { throw AWSFailure("the answer is longer than requested") }
+                return response
             } catch {
-                guard error.isPassing, pause <= Self.longestPause, clock.instant + pause + limit < deadline,
+                guard error.isPassing, pause <= Self.maxPause, clock.instant + pause + limit < deadline,
                     (try? await clock.sleep(until: clock.instant + pause)) != nil
                 else { throw error }
             }
@@ -88,13 +88,13 @@ package struct AWSClient: Sendable {
         _ request: AWSRequest,
         longest: Int,
         within limit: Duration
-    ) async throws(AWSFailure) -> WebAnswer? {
+    ) async throws(AWSFailure) -> WebResponse? {
         // A pooled connection may close just as the request is sent.
-        let question = try await question(request, longest, keepsConnection: false)
+        let webRequest = try await question(request, longest, keepsConnection: false)
         do throws(WebFailure) {
-            let answer = try await web.ask(question, within: limit)
-            if answer.status == 401 || answer.status == 403 { credentials.giveBack() }
-            return answer
+            let response = try await web.ask(webRequest, within: limit)
+            if response.status == 401 || response.status == 403 { credentials.giveBack() }
+            return response
         } catch {
             guard !error.mayHaveArrived else { return nil }
             throw AWSFailure(error.message, isOurs: error.isOurs, isPassing: true)
@@ -117,10 +117,10 @@ package struct AWSClient: Sendable {
         _ longest: Int,
         within limit: Duration,
         until deadline: Instant
-    ) async throws(AWSFailure) -> WebAnswer {
-        let question = try await question(request, longest, keepsConnection: true)
+    ) async throws(AWSFailure) -> WebResponse {
+        let webRequest = try await question(request, longest, keepsConnection: true)
         do throws(WebFailure) {
-            return try await web.ask(question, within: min(limit, deadline - clock.instant))
+            return try await web.ask(webRequest, within: min(limit, deadline - clock.instant))
         } catch {
             throw AWSFailure(error.message, isOurs: error.isOurs, isPassing: true)
         }
@@ -130,16 +130,16 @@ package struct AWSClient: Sendable {
         _ request: AWSRequest,
         _ longest: Int,
         keepsConnection: Bool
-    ) async throws(AWSFailure) -> WebClient.Question {
+    ) async throws(AWSFailure) -> WebClient.Request {
         guard !Task.isCancelled else { throw AWSFailure("it was stopped", isOurs: true) }
         let signed = try await sign(request)
-        return WebClient.Question(
+        return WebClient.Request(
             signed.method.web,
             url: signed.url,
             headers: signed.headers.map { ($0.name, $0.value) },
             body: signed.body,
             trust: .file(trustFile),
-            longestBody: max(longest, Self.longestRefusal),
+            maxBodySize: max(longest, Self.maxErrorBodySize),
             keepsConnection: keepsConnection,
             usesProxy: true
         )
@@ -157,12 +157,12 @@ package struct AWSClient: Sendable {
         SignatureV4(credentials: try await credentials.credentials(at: now), region: region, service: service)
     }
 
-    private static let longestRefusal = 65_536
-    private static let longestPause = Duration.seconds(4)
+    private static let maxErrorBodySize = 65_536
+    private static let maxPause = Duration.seconds(4)
 }
 
 extension AWSRequest.Method {
-    fileprivate var web: WebClient.Question.Method {
+    fileprivate var web: WebClient.Request.Method {
         switch self {
         case .get: .GET
         case .head: .HEAD

@@ -44,8 +44,8 @@ package struct AWSFailure: Error, Hashable, Sendable {
     }
 
     /// Parses an error response in XML.
-    init(xml answer: [UInt8], status: Int, needing rights: String) {
-        let error = XMLNode(answer)?.first("Error")
+    init(xml response: [UInt8], status: Int, needing rights: String) {
+        let error = XMLNode(response)?.first("Error")
         self.init(code: error?["Code"] ?? "status \(status)", error?["Message"], status: status, needing: rights)
     }
 
@@ -69,11 +69,11 @@ struct JSONRefusal {
     let message: String?
 
     /// - Parameters:
-    ///   - answer: the body of the response.
+    ///   - response: the body of the response.
     ///   - status: of the response.
     ///   - type: what the response says in `x-amzn-errortype`, where it names the code there.
-    init(_ answer: [UInt8], status: Int, type: String? = nil) {
-        let body = try? JSONDecoder().decode(Body.self, from: Data(answer))
+    init(_ response: [UInt8], status: Int, type: String? = nil) {
+        let body = try? JSONDecoder().decode(Body.self, from: Data(response))
         // Some services write `com.amazonaws.ssm#ParameterNotFound`, and some `ResourceNotFoundException:http://…`.
         let name = (type ?? body?.type)?.split(separator: "#").last?.prefix { $0 != ":" }
         code = name.map { String($0) } ?? "status \(status)"

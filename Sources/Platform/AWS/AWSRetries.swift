@@ -17,7 +17,7 @@ extension AWSClient {
         _ request: AWSRequest,
         longest: Int = 1 << 20,
         within limit: Duration = .seconds(60),
-        refusal: (WebAnswer) -> AWSFailure
+        refusal: (WebResponse) -> AWSFailure
     ) async throws(AWSFailure) -> [UInt8] {
         let deadline = SystemTime().instant + limit
         return try await ask(request, longest: longest, within: limit / 3, until: deadline, refusal: refusal)

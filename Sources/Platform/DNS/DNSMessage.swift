@@ -31,7 +31,7 @@ package struct DNSMessage: Hashable, Sendable {
     var subject: DNSName { questions.first?.name ?? .root }
 
     /// The longest message there can be: its length goes before it in 16 bits (RFC 1035, 4.2.2).
-    package static let longest = 65_535
+    package static let maxSize = 65_535
 }
 
 extension DNSMessage {

@@ -71,7 +71,7 @@ struct DNSReader {
                 return name
             case 1...0x3F:
                 length += 1 + Int(first)
-                guard length <= DNSName.longestName else { throw DNSFormatError("a name is too long") }
+                guard length <= DNSName.maxNameLength else { throw DNSFormatError("a name is too long") }
                 labels.append(try cursor.octets(Int(first)))
             case 0xC0...0xFF:
                 let target = Int(first & 0x3F) << 8 | Int(try cursor.octet())

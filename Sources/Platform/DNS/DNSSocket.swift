@@ -55,7 +55,7 @@ struct DNSSocket {
     private func resolve(_ server: DNSServerAddress) async throws -> [SocketAddress] {
         let limit = Duration(deadline - .now())
         return try await HostResolver.shared
-            .resolve(server.host, port: Int(server.port), on: loop, patience: limit / 4, within: limit).get()
+            .resolve(server.host, port: Int(server.port), on: loop, timeLimit: limit / 4, within: limit).get()
     }
 
     private func connect(

@@ -143,8 +143,8 @@ extension DNSMessage {
             writer.number16(question.questionClass.number)
         }
         for record in answers + authorities + additionals { try writer.record(record) }
-        guard writer.bytes.count <= Self.longest else {
-            throw DNSFormatError("a message of \(writer.bytes.count) octets is too long: \(Self.longest) is the most")
+        guard writer.bytes.count <= Self.maxSize else {
+            throw DNSFormatError("a message of \(writer.bytes.count) octets is too long: \(Self.maxSize) is the most")
         }
         return writer.bytes
     }

@@ -37,7 +37,7 @@ package final class HostResolver: Sendable {
         var pendingSince: ContinuousClock.Instant?
         var waiting: [EventLoopPromise<[SocketAddress]>] = []
         /// Why the running lookup is slow, if known.
-        var complaint: String?
+        var problem: String?
     }
 
     /// What one part of a process has looked up, the others can use.
@@ -49,9 +49,9 @@ package final class HostResolver: Sendable {
     private let lookUp: LookUp
 
     /// More than an agent or a controller connects to.
-    private static let mostNames = 1000
+    private static let maxNames = 1000
     /// A name server that works has answered by then, mostly from its cache.
-    private static let usualWait = Duration.milliseconds(250)
+    private static let defaultWait = Duration.milliseconds(250)
 
     /// - Parameters:
     ///   - memory: how long addresses may serve after the answer that had them; `nil` forever.
@@ -60,7 +60,7 @@ package final class HostResolver: Sendable {
     package init(
         memory: Duration? = nil,
         nameServers: SystemNameServers = SystemNameServers(),
-        lookUp: @escaping LookUp = HostResolver.askSystem
+        lookUp: @escaping LookUp = HostResolver.resolveWithSystem
     ) {
         self.memory = memory
         self.nameServers = nameServers
@@ -73,14 +73,14 @@ package final class HostResolver: Sendable {
     ///   - host: a name or an address.
     ///   - port: becomes that of the addresses.
     ///   - loop: completes the result.
-    ///   - patience: how long to wait for an answer where remembered addresses can serve.
+    ///   - timeLimit: how long to wait for an answer where remembered addresses can serve.
     ///   - limit: how long to wait where there are none. The lookup goes on, and its answer serves the next caller.
     /// - Returns: the addresses, or a ``Failure``.
     package func resolve(
         _ host: String,
         port: Int,
         on loop: any EventLoop,
-        patience: Duration,
+        timeLimit: Duration,
         within limit: Duration
     ) -> EventLoopFuture<[SocketAddress]> {
         if let address = try? SocketAddress(ipAddress: host, port: port) { return loop.makeSucceededFuture([address]) }
@@ -98,9 +98,9 @@ package final class HostResolver: Sendable {
             if !DedicatedThread.startAtOnce(work) { DedicatedThread.start(work) }
         }
         if isNew, !canWait {
-            loop.scheduleTask(in: TimeAmount(Self.usualWait)) { self.diagnoseDelay(about: host, since) }
+            loop.scheduleTask(in: TimeAmount(Self.defaultWait)) { self.diagnoseDelay(about: host, since) }
         }
-        let wait = canWait ? since + patience - now : limit
+        let wait = canWait ? since + timeLimit - now : limit
         let timer = loop.scheduleTask(in: TimeAmount(max(wait, .zero))) { self.stopWaiting(answer, for: host) }
         answer.futureResult.whenComplete { _ in timer.cancel() }
         return answer.futureResult.map { addresses in
@@ -119,7 +119,7 @@ package final class HostResolver: Sendable {
     /// - Throws: a ``Failure`` if nothing is known within the limit.
     package func addresses(of host: String, within limit: Duration) throws -> [String] {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
-        return try resolve(host, port: 0, on: loop, patience: limit / 4, within: limit).wait().compactMap(\.ipAddress)
+        return try resolve(host, port: 0, on: loop, timeLimit: limit / 4, within: limit).wait().compactMap(\.ipAddress)
     }
 
     private func remembered(_ name: Name?, at now: ContinuousClock.Instant) -> [SocketAddress] {
@@ -128,12 +128,12 @@ package final class HostResolver: Sendable {
     }
 
     private func stopWaiting(_ answer: EventLoopPromise<[SocketAddress]>, for host: String) {
-        let (addresses, complaint) = names.withLock { names in
+        let (addresses, problem) = names.withLock { names in
             names[host]?.waiting.removeAll { $0.futureResult == answer.futureResult }
-            return (remembered(names[host], at: .now), names[host]?.complaint)
+            return (remembered(names[host], at: .now), names[host]?.problem)
         }
         guard addresses.isEmpty else { return answer.succeed(addresses) }
-        let message = "no name server has returned the address of \(host) in time" + (complaint.map { ": \($0)" } ?? "")
+        let message = "no name server has returned the address of \(host) in time" + (problem.map { ": \($0)" } ?? "")
         answer.fail(Failure(message: message, isOurs: true))
     }
 
@@ -141,16 +141,16 @@ package final class HostResolver: Sendable {
     private func diagnoseDelay(about host: String, _ since: ContinuousClock.Instant) {
         guard names.withLock({ $0[host]?.pendingSince == since }) else { return }
         DedicatedThread.start { [self] in
-            let complaint = nameServers.complaint
-            names.withLock { if $0[host]?.pendingSince == since { $0[host]?.complaint = complaint } }
+            let problem = nameServers.problem
+            names.withLock { if $0[host]?.pendingSince == since { $0[host]?.problem = problem } }
         }
     }
 
     private func finish(_ host: String, _ found: Result<[SocketAddress], Failure>) {
         var result = found
         // Where one name server is silent, another may know nothing of the company's own names.
-        if case .failure = found, let complaint = nameServers.complaint {
-            result = .failure(Failure(message: "\(host) cannot be looked up: \(complaint)", isOurs: true))
+        if case .failure = found, let problem = nameServers.problem {
+            result = .failure(Failure(message: "\(host) cannot be looked up: \(problem)", isOurs: true))
         }
         let (waiting, answer) = names.withLock { names in
             let now = ContinuousClock.now
@@ -173,7 +173,7 @@ package final class HostResolver: Sendable {
 
     /// Names that are being looked up stay: somebody waits for them.
     private static func forgetOldest(in names: inout [String: Name]) {
-        guard names.count > mostNames else { return }
+        guard names.count > maxNames else { return }
         let idle = names.filter { $0.value.pendingSince == nil }
         if let oldest = idle.min(by: { $0.value.answeredAt < $1.value.answeredAt }) { names[oldest.key] = nil }
     }
@@ -183,7 +183,7 @@ package final class HostResolver: Sendable {
 
 extension HostResolver {
     /// Calls getaddrinfo(3), which may take half a minute.
-    @Sendable package static func askSystem(_ host: String) -> Result<[SocketAddress], Failure> {
+    @Sendable package static func resolveWithSystem(_ host: String) -> Result<[SocketAddress], Failure> {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var list: UnsafeMutablePointer<addrinfo>?
@@ -243,12 +243,12 @@ extension HostResolver {
         on loop: any EventLoop,
         by bootstrap: @escaping @Sendable () -> ClientBootstrap
     ) -> EventLoopFuture<any NIOCore.Channel> {
-        resolve(host, port: port, on: loop, patience: Self.patience, within: limit).flatMap { addresses in
+        resolve(host, port: port, on: loop, timeLimit: Self.timeLimit, within: limit).flatMap { addresses in
             bootstrap().connect(to: addresses, of: host, on: loop)
         }
     }
 
-    private static let patience = Duration.seconds(1)
+    private static let timeLimit = Duration.seconds(1)
 }
 
 extension ClientBootstrap {

@@ -8,14 +8,14 @@ package struct SystemNameServers: Sendable {
     private let file: String
 
     /// The system resolver ignores any more.
-    private static let most = 3
+    private static let maxCount = 3
     /// A healthy server responds immediately, since the query needs no recursion.
     private static let timeout = Duration.milliseconds(500)
 
     package init(file: String = "/etc/resolv.conf") { self.file = file }
 
     /// Which servers do not answer; `nil` if all do, or none is known. It blocks its thread for up to half a second.
-    var complaint: String? {
+    var problem: String? {
         let silent = Self.silent(of: addresses)
         guard let last = silent.last else { return nil }
         return silent.count == 1
@@ -28,7 +28,7 @@ package struct SystemNameServers: Sendable {
         defer { fclose(opened) }
         var addresses: [SocketAddress] = []
         var line = [CChar](repeating: 0, count: 1024)
-        while addresses.count < Self.most, fgets(&line, Int32(line.count), opened) != nil {
+        while addresses.count < Self.maxCount, fgets(&line, Int32(line.count), opened) != nil {
             let text = String(decoding: line.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
             let words = text.split { $0.isWhitespace }
             guard words.count > 1, words[0] == "nameserver" else { continue }

@@ -31,7 +31,7 @@ package final class Dialer: Sendable {
     private let resolver: HostResolver
 
     /// The minimum time for a connection, with TLS and a response, over a long distance.
-    private static let longestReserve = Duration.seconds(3)
+    private static let connectionReserve = Duration.seconds(3)
 
     package init(
         group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton,
@@ -66,8 +66,8 @@ package final class Dialer: Sendable {
                 place,
                 port: Int(port),
                 on: loop,
-                patience: limit / 4,
-                within: limit - min(limit / 2, Self.longestReserve)
+                timeLimit: limit / 4,
+                within: limit - min(limit / 2, Self.connectionReserve)
             ).get()
         } catch {
             let failure = error as? HostResolver.Failure

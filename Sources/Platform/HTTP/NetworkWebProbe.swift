@@ -16,11 +16,11 @@ package final class NetworkWebProbe: WebProbe {
 
     /// For runbooks, which have just changed DNS records: a stale address must not be used.
     package init() {
-        client = WebClient(dialer: Dialer(resolver: HostResolver(memory: Self.longestMemory)))
+        client = WebClient(dialer: Dialer(resolver: HostResolver(memory: Self.resultRetention)))
     }
 
     /// Long enough for the next try of a step, when the response to the first one came too late.
-    private static let longestMemory = Duration.seconds(15)
+    private static let resultRetention = Duration.seconds(15)
 
     package func probe(_ request: WebRequest, pinnedAddress: String?) async -> Observation {
         var record = ProbeRecord()
@@ -34,24 +34,24 @@ package final class NetworkWebProbe: WebProbe {
                 return record.observation(.notRun, "\(error)")
             }
         }
-        let question = WebClient.Question(
+        let webRequest = WebClient.Request(
             url: request.url,
             headers: headers,
             trust: .file(request.trustFile),
             pinnedAddress: pinnedAddress,
-            longestBody: Self.longestBody
+            maxBodySize: Self.maxBodySize
         )
         do throws(WebFailure) {
-            let answer = try await client.exchange(question, within: request.timeout) { record.note($0) }
-            record.note(answer)
-            return record.judge(answer, by: request)
+            let response = try await client.exchange(webRequest, within: request.timeout) { record.note($0) }
+            record.note(response)
+            return record.judge(response, by: request)
         } catch {
             return record.observation(of: error)
         }
     }
 
     /// A health page is short, so the rest of a longer one does not matter.
-    private static let longestBody = 1 << 20
+    private static let maxBodySize = 1 << 20
 }
 
 /// The findings of one probe, and the observation that results from them.
@@ -66,12 +66,12 @@ struct ProbeRecord {
         figures["connect_ms"] = connection.connect.inMilliseconds
     }
 
-    mutating func note(_ answer: WebAnswer) {
-        figures["tls_ms"] = answer.handshake?.inMilliseconds
-        figures["first_byte_ms"] = answer.firstByte?.inMilliseconds
-        figures["status"] = answer.status.map { Double($0) }
-        figures["body_bytes"] = answer.status == nil ? nil : Double(answer.body.count)
-        if let end = answer.certificateEnd {
+    mutating func note(_ response: WebResponse) {
+        figures["tls_ms"] = response.handshake?.inMilliseconds
+        figures["first_byte_ms"] = response.firstByte?.inMilliseconds
+        figures["status"] = response.status.map { Double($0) }
+        figures["body_bytes"] = response.status == nil ? nil : Double(response.body.count)
+        if let end = response.certificateEnd {
             figures["certificate_days_left"] = ((end - SystemTime().wall) / .seconds(86_400)).rounded(.down)
         }
     }
@@ -84,16 +84,16 @@ struct ProbeRecord {
     }
 
     /// Compares the response with the expected one.
-    func judge(_ answer: WebAnswer, by request: WebRequest) -> Observation {
-        if let failure = answer.trouble(within: request.timeout) { return observation(of: failure) }
-        guard let status = answer.status else { return observation(.failed, "no answer") }
+    func judge(_ response: WebResponse, by request: WebRequest) -> Observation {
+        if let failure = response.transferFailure(within: request.timeout) { return observation(of: failure) }
+        guard let status = response.status else { return observation(.failed, "no answer") }
         let isExpected = request.statuses.isEmpty ? (200...299).contains(status) : request.statuses.contains(status)
         guard isExpected else {
-            let leads = answer.header("location").map { ", which leads to \($0.prefix(200))" } ?? ""
+            let leads = response.header("location").map { ", which leads to \($0.prefix(200))" } ?? ""
             return observation(.failed, "status \(status)\(leads); expected \(request.expectedStatuses)")
         }
-        if let text = request.bodyContains, !answer.body.contains(text) {
-            let cut = answer.isCut ? " in its first MiB" : ""
+        if let text = request.bodyContains, !response.body.contains(text) {
+            let cut = response.isCut ? " in its first MiB" : ""
             return observation(.failed, "status \(status), but the body does not contain \"\(text)\"\(cut)")
         }
         if let least = request.certificateDaysLeft, let left = figures["certificate_days_left"], left < Double(least) {

@@ -105,7 +105,7 @@ final class TunnelHandler: ChannelInboundHandler, RemovableChannelHandler {
     private var answer = ByteBuffer()
 
     /// A refusal of the proxy may contain a page, but its head is shorter.
-    private static let longestHead = 16 << 10
+    private static let maxHeadSize = 16 << 10
 
     /// - Parameters:
     ///   - authority: host and port of the server.
@@ -126,7 +126,7 @@ final class TunnelHandler: ChannelInboundHandler, RemovableChannelHandler {
         answer.writeBuffer(&bytes)
         let head = String(buffer: answer)
         guard let end = head.firstRange(of: "\r\n\r\n") else {
-            if answer.readableBytes > Self.longestHead { fail("it does not speak HTTP") }
+            if answer.readableBytes > Self.maxHeadSize { fail("it does not speak HTTP") }
             return
         }
         let status = head.prefix { $0 != "\r\n" }

@@ -9,7 +9,7 @@ import TLS
 /// Sends requests to web servers: HTTP/1.1, with or without TLS. It follows no redirects and repeats nothing.
 package final class WebClient: Sendable {
     /// A request.
-    package struct Question: Sendable {
+    package struct Request: Sendable {
         package enum Method: String, Sendable { case GET, HEAD, POST, PUT, PATCH, DELETE }
 
         /// The TLS settings for `https` URLs.
@@ -31,7 +31,7 @@ package final class WebClient: Sendable {
         package var pinnedAddress: String?
         /// When to give up connecting, if that is sooner than the limit of the whole request.
         package var connectLimit: Duration?
-        package var longestBody: Int
+        package var maxBodySize: Int
         /// Whether the connection is pooled for the next request to the same server.
         package var keepsConnection: Bool
         /// Uses the proxies of the environment. Not for checks: the response of a proxy says nothing about the server.
@@ -45,7 +45,7 @@ package final class WebClient: Sendable {
             trust: Trust = .file(nil),
             pinnedAddress: String? = nil,
             connectLimit: Duration? = nil,
-            longestBody: Int,
+            maxBodySize: Int,
             keepsConnection: Bool = false,
             usesProxy: Bool = false
         ) {
@@ -56,7 +56,7 @@ package final class WebClient: Sendable {
             self.trust = trust
             self.pinnedAddress = pinnedAddress
             self.connectLimit = connectLimit
-            self.longestBody = longestBody
+            self.maxBodySize = maxBodySize
             self.keepsConnection = keepsConnection
             self.usesProxy = usesProxy
         }
@@ -65,7 +65,7 @@ package final class WebClient: Sendable {
     private let dialer: Dialer
     private let proxies: Proxies
     private let trust = TrustCache()
-    private let kept = KeptLinks()
+    private let kept = ConnectionPool()
 
     package init(
         dialer: Dialer = Dialer(),
@@ -78,21 +78,21 @@ package final class WebClient: Sendable {
     /// Sends a request, and waits for the whole response.
     ///
     /// - Throws: why there is none within the limit.
-    package func ask(_ question: Question, within limit: Duration) async throws(WebFailure) -> WebAnswer {
-        let answer = try await exchange(question, within: limit)
-        if let failure = answer.trouble(within: limit) { throw failure }
-        return answer
+    package func ask(_ request: Request, within limit: Duration) async throws(WebFailure) -> WebResponse {
+        let response = try await exchange(request, within: limit)
+        if let failure = response.transferFailure(within: limit) { throw failure }
+        return response
     }
 
     /// Sends a request, and waits for the beginning of a response that arrives in parts.
     ///
     /// - Parameters:
-    ///   - question: the request.
+    ///   - request: the request.
     ///   - limit: for the beginning; the rest may take its time.
     /// - Returns: the response, which its owner closes.
     /// - Throws: why there is none.
-    package func open(_ question: Question, within limit: Duration) async throws(WebFailure) -> WebStream {
-        let call = try Call(question, proxies)
+    package func open(_ request: Request, within limit: Duration) async throws(WebFailure) -> WebStream {
+        let call = try Call(request, proxies)
         let link = try await ask(call, until: .now + limit) { _ in }
         do {
             let head = try await link.head()
@@ -108,65 +108,65 @@ package final class WebClient: Sendable {
     package func close() { kept.close() }
 
     /// Sends a request, and waits for as much of the response as arrives within the limit;
-    /// ``WebAnswer/trouble(within:)`` reports what is missing.
+    /// ``WebResponse/transferFailure(within:)`` reports what is missing.
     ///
     /// - Parameters:
-    ///   - question: the request.
+    ///   - request: the request.
     ///   - limit: when to give up.
     ///   - connected: receives a new connection at once.
     /// - Returns: the response as far as it arrived.
     /// - Throws: why the request could not be sent. The server has done nothing then.
     package func exchange(
-        _ question: Question,
+        _ request: Request,
         within limit: Duration,
         connected: (Dialer.Connection) -> Void = { _ in }
-    ) async throws(WebFailure) -> WebAnswer {
-        let call = try Call(question, proxies)
+    ) async throws(WebFailure) -> WebResponse {
+        let call = try Call(request, proxies)
         let link = try await ask(call, until: .now + limit, connected)
-        var answer = WebAnswer()
+        var response = WebResponse()
         do {
             let head = try await link.head()
-            answer.firstByte = head.firstByte
-            answer.status = head.status
-            answer.headers = head.headers
-            while !answer.isCut, let bytes = try await link.next() {
-                let capacity = question.longestBody - answer.body.count
-                answer.body += bytes.readableBytesView.prefix(capacity)
-                answer.isCut = bytes.readableBytes > capacity
+            response.firstByte = head.firstByte
+            response.status = head.status
+            response.headers = head.headers
+            while !response.isCut, let bytes = try await link.next() {
+                let capacity = request.maxBodySize - response.body.count
+                response.body += bytes.readableBytesView.prefix(capacity)
+                response.isCut = bytes.readableBytes > capacity
             }
         } catch {
-            answer.failure = error
+            response.failure = error
         }
         let progress = await link.progress()
-        answer.handshake = progress.handshake
-        answer.certificateEnd = progress.peer?.notAfter
-        answer.mayHaveArrived = progress.isSent
+        response.handshake = progress.handshake
+        response.certificateEnd = progress.peer?.notAfter
+        response.mayHaveArrived = progress.isSent
         await kept.take(back: link)
-        return answer
+        return response
     }
 
     /// Sends the request over a matching pooled connection, or over a new one.
     private func ask(
         _ call: Call,
         until end: ContinuousClock.Instant,
-        _ tell: (Dialer.Connection) -> Void
-    ) async throws(WebFailure) -> WebLink {
+        _ onConnect: (Dialer.Connection) -> Void
+    ) async throws(WebFailure) -> WebConnectionHandle {
         do {
-            let context = call.url.isEncrypted ? try await context(of: call.question.trust) : nil
-            let place = KeptLinks.Place(call, context)
-            if call.question.keepsConnection, let link = kept.link(to: place) {
+            let context = call.url.isEncrypted ? try await context(of: call.request.trust) : nil
+            let place = ConnectionPool.Place(call, context)
+            if call.request.keepsConnection, let link = kept.link(to: place) {
                 link.send(call, within: end - .now)
                 return link
             }
-            let connected = min(end, .now + (call.question.connectLimit ?? end - .now))
+            let connected = min(end, .now + (call.request.connectLimit ?? end - .now))
             let connection = try await dialer.connect(
                 to: call.proxy?.host ?? call.url.host,
                 port: call.proxy?.port ?? call.url.port,
-                pinnedAddress: call.question.pinnedAddress,
+                pinnedAddress: call.request.pinnedAddress,
                 within: connected - .now
             ).get()
-            tell(connection)
-            return try await WebLink.start(
+            onConnect(connection)
+            return try await WebConnectionHandle.start(
                 on: connection.channel,
                 call,
                 context,
@@ -179,7 +179,7 @@ package final class WebClient: Sendable {
         }
     }
 
-    private func context(of trust: Question.Trust) async throws -> TLSContext {
+    private func context(of trust: Request.Trust) async throws -> TLSContext {
         switch trust {
         case .context(let context): return context
         case .file(let file):
@@ -191,20 +191,20 @@ package final class WebClient: Sendable {
 
 /// A request with the settings from its URL and the environment.
 struct Call {
-    let question: WebClient.Question
+    let request: WebClient.Request
     let url: WebURL
     /// The name that the server's certificate must contain.
     let name: ServerName
     let proxy: Proxy?
 
-    init(_ question: WebClient.Question, _ proxies: Proxies) throws(WebFailure) {
-        guard let url = WebURL(question.url), let name = ServerName(url.host) else {
-            throw WebFailure("\(question.url) is not a URL of http or https without a user", isOurs: true)
+    init(_ request: WebClient.Request, _ proxies: Proxies) throws(WebFailure) {
+        guard let url = WebURL(request.url), let name = ServerName(url.host) else {
+            throw WebFailure("\(request.url) is not a URL of http or https without a user", isOurs: true)
         }
-        self.question = question
+        self.request = request
         self.url = url
         self.name = name
-        proxy = question.usesProxy && question.pinnedAddress == nil ? try proxies.proxy(for: url) : nil
+        proxy = request.usesProxy && request.pinnedAddress == nil ? try proxies.proxy(for: url) : nil
     }
 
     var head: HTTPRequestHead {
@@ -212,21 +212,21 @@ struct Call {
         let usesAbsoluteForm = proxy != nil && !url.isEncrypted
         var head = HTTPRequestHead(
             version: .http1_1,
-            method: HTTPMethod(rawValue: question.method.rawValue),
+            method: HTTPMethod(rawValue: request.method.rawValue),
             uri: usesAbsoluteForm ? "http://\(url.authority)\(url.target)" : url.target
         )
         head.headers = [
             "host": url.authority, "user-agent": "holdfast", "accept": "*/*", "accept-encoding": "identity",
         ]
-        if !question.keepsConnection { head.headers.add(name: "connection", value: "close") }
-        if ![.GET, .HEAD].contains(question.method) {
-            head.headers.add(name: "content-length", value: "\(question.body.count)")
+        if !request.keepsConnection { head.headers.add(name: "connection", value: "close") }
+        if ![.GET, .HEAD].contains(request.method) {
+            head.headers.add(name: "content-length", value: "\(request.body.count)")
         }
         if usesAbsoluteForm, let authorization = proxy?.authorization {
             head.headers.add(name: "proxy-authorization", value: authorization)
         }
-        for header in question.headers { head.headers.remove(name: header.name) }
-        head.headers.add(contentsOf: question.headers.map { ($0.name, $0.value) })
+        for header in request.headers { head.headers.remove(name: header.name) }
+        head.headers.add(contentsOf: request.headers.map { ($0.name, $0.value) })
         return head
     }
 }
@@ -246,20 +246,20 @@ final class TrustCache: Sendable {
     func context(trustFile: String?) throws(TLSError) -> TLSContext {
         let key = trustFile ?? ""
         if let entry = entries.withLock({ $0[key] }), !entry.context.hasNewerFiles,
-            ContinuousClock.now - entry.loadedAt < Self.longestUse
+            ContinuousClock.now - entry.loadedAt < Self.maxCacheAge
         {
             return entry.context
         }
         let context = try TLSContext(.web(trust: trustFile.map { .file($0) } ?? .system))
         entries.withLock { entries in
             // No plan names so many files, so something generates names. Forgetting them is harmless.
-            if entries.count >= Self.mostEntries { entries = [:] }
+            if entries.count >= Self.maxEntries { entries = [:] }
             entries[key] = Entry(context: context, loadedAt: .now)
         }
         return context
     }
 
     /// The system's CAs have no single file to check.
-    private static let longestUse = Duration.seconds(600)
-    private static let mostEntries = 64
+    private static let maxCacheAge = Duration.seconds(600)
+    private static let maxEntries = 64
 }

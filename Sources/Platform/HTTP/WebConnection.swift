@@ -53,7 +53,7 @@ final class WebConnection: ChannelInboundHandler {
     private var reading: EventLoopPromise<ByteBuffer?>?
 
     /// No more than this is read before the owner has taken it.
-    private static let mostKept = 1 << 20
+    private static let maxKept = 1 << 20
 
     /// - Parameters:
     ///   - loop: the channel's.
@@ -181,7 +181,7 @@ extension WebConnection {
                 return reading.succeed(bytes)
             }
             body.writeBuffer(&bytes)
-            if body.readableBytes > Self.mostKept { read(false) }
+            if body.readableBytes > Self.maxKept { read(false) }
         case .end:
             isAnswered = true
             reading?.succeed(nil)

@@ -65,9 +65,9 @@ package final class WebServer: Sendable {
     /// - Parameters:
     ///   - host: an IP address of this host.
     ///   - port: 0 for any free one.
-    ///   - mostConnections: those above are closed at once.
-    ///   - mostFromOneAddress: the same for those of one peer.
-    ///   - longestBody: a connection that sends more gets an error, and is closed.
+    ///   - maxConnections: those above are closed at once.
+    ///   - maxFromOneAddress: the same for those of one peer.
+    ///   - maxBodySize: a connection that sends more gets an error, and is closed.
     ///   - tls: what encrypts new connections; `nil` for plain HTTP.
     ///   - group: where it runs.
     ///   - refusal: answers a request that is too large or malformed.
@@ -77,9 +77,9 @@ package final class WebServer: Sendable {
     package static func listen(
         host: String,
         port: Int,
-        mostConnections: Int,
-        mostFromOneAddress: Int = .max,
-        longestBody: Int,
+        maxConnections: Int,
+        maxFromOneAddress: Int = .max,
+        maxBodySize: Int,
         tls: ReloadableTLS? = nil,
         group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton,
         refusal: @escaping Refusal = { Reply(refusing: $0) },
@@ -94,19 +94,19 @@ package final class WebServer: Sendable {
                     let peer = channel.remoteAddress?.ipAddress ?? ""
                     let (all, own) = connections.add(1, from: peer)
                     channel.closeFuture.whenComplete { _ in connections.add(-1, from: peer) }
-                    guard all <= mostConnections, own <= mostFromOneAddress else {
+                    guard all <= maxConnections, own <= maxFromOneAddress else {
                         throw ChannelError.operationUnsupported
                     }
                     let pipeline = channel.pipeline.syncOperations
                     if let tls { try pipeline.addHandler(TLSHandler(context: tls.current, role: .server)) }
                     var limits = NIOHTTPDecoderLimitConfiguration()
-                    limits.maxHeaderListSize = longestHead
+                    limits.maxHeaderListSize = maxHeadSize
                     try pipeline.configureHTTPServerPipeline(
                         withErrorHandling: false,
                         withEncoderConfiguration: .init(),
                         withDecoderLimitConfiguration: limits
                     )
-                    try pipeline.addHandler(RequestHandler(longestBody: longestBody, refusal: refusal, answer: answer))
+                    try pipeline.addHandler(RequestHandler(maxBodySize: maxBodySize, refusal: refusal, answer: answer))
                 }
             }
         // The system's resolver refuses `::` if no interface has IPv6.
@@ -121,7 +121,7 @@ package final class WebServer: Sendable {
     }
 
     /// Space for the cookies of other programs and proxies on the same host.
-    fileprivate static let longestHead = 64 * 1024
+    fileprivate static let maxHeadSize = 64 * 1024
 
     package var port: Int { listener.localAddress?.port ?? 0 }
 
@@ -171,7 +171,7 @@ private final class RequestHandler: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
-    private let longestBody: Int
+    private let maxBodySize: Int
     private let refusal: WebServer.Refusal
     private let answer: WebServer.Answer
     /// After a refusal, all further input is discarded.
@@ -180,8 +180,8 @@ private final class RequestHandler: ChannelInboundHandler {
     private var body: [UInt8] = []
     private var timer: Scheduled<Void>?
 
-    init(longestBody: Int, refusal: @escaping WebServer.Refusal, answer: @escaping WebServer.Answer) {
-        self.longestBody = longestBody
+    init(maxBodySize: Int, refusal: @escaping WebServer.Refusal, answer: @escaping WebServer.Answer) {
+        self.maxBodySize = maxBodySize
         self.refusal = refusal
         self.answer = answer
     }
@@ -201,8 +201,8 @@ private final class RequestHandler: ChannelInboundHandler {
         switch unwrapInboundIn(data) {
         case .head(let head): (self.head, body) = (head, [])
         case .body(let bytes):
-            guard body.count + bytes.readableBytes <= longestBody else {
-                return refuse(.bodyTooLarge(limit: longestBody), context)
+            guard body.count + bytes.readableBytes <= maxBodySize else {
+                return refuse(.bodyTooLarge(limit: maxBodySize), context)
             }
             body += bytes.readableBytesView
         case .end:
@@ -227,7 +227,7 @@ private final class RequestHandler: ChannelInboundHandler {
     /// NIO holds a parser's error back until the response to the request before it is complete.
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         guard let error = error as? HTTPParserError else { return context.close(promise: nil) }
-        refuse(error == .headerOverflow ? .headTooLarge(limit: WebServer.longestHead) : .malformed, context)
+        refuse(error == .headerOverflow ? .headTooLarge(limit: WebServer.maxHeadSize) : .malformed, context)
     }
 
     /// The connection lingers: closing it while the client still sends would reset it, and the client would lose the

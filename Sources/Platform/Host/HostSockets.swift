@@ -7,7 +7,7 @@ package enum HostSockets {
     /// process has one.
     package static func ownerListens(on ports: [UInt16], whoHas address: InternetAddress, port: UInt16) -> Bool? {
         let sockets = ["tcp", "tcp6"].flatMap { table in
-            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: longestTable) ?? [], as: UTF8.self).split(
+            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: maxTableSize) ?? [], as: UTF8.self).split(
                 separator: "\n"
             )
         }.compactMap(Socket.init)
@@ -28,7 +28,7 @@ package enum HostSockets {
     }
 
     /// 200,000 sockets.
-    private static let longestTable = 32 << 20
+    private static let maxTableSize = 32 << 20
 
     private struct Socket {
         let octets: [UInt8]

@@ -21,13 +21,13 @@ package struct SystemTime: TimeSource {
         // slices.
         var rest = self.instant.duration(to: instant)
         while rest > .zero {
-            try await Task.sleep(for: min(rest, Self.longestSlice), tolerance: .zero, clock: .continuous)
+            try await Task.sleep(for: min(rest, Self.maxSlice), tolerance: .zero, clock: .continuous)
             rest = self.instant.duration(to: instant)
         }
     }
 
     /// The most that a sleeper may be late where timers stop while the host sleeps.
-    private static let longestSlice = Duration.seconds(1)
+    private static let maxSlice = Duration.seconds(1)
 
     private static func read(_ clock: clockid_t) -> Duration {
         var time = timespec()

@@ -54,7 +54,7 @@ struct Message {
     private(set) var bytes: [UInt8]
 
     private init(_ build: (UnsafeMutablePointer<CChar>?) -> UnsafeMutablePointer<nlmsghdr>?) {
-        var buffer = [CChar](repeating: 0, count: Self.longest)
+        var buffer = [CChar](repeating: 0, count: Self.maxSize)
         let length = buffer.withUnsafeMutableBufferPointer { Int(build($0.baseAddress)?.pointee.nlmsg_len ?? 0) }
         bytes = buffer.prefix(length).map(UInt8.init(bitPattern:))
     }
@@ -73,7 +73,7 @@ struct Message {
     }
 
     /// Names have at most 256 bytes, and a rule has a handful of terms.
-    private static let longest = 4096
+    private static let maxSize = 4096
 
     static let beginOfBatch = Message { nftnl_batch_begin($0, 0) }
     static let endOfBatch = Message { nftnl_batch_end($0, 0) }

@@ -29,7 +29,7 @@ package struct FilterFailure: Error, Hashable, Sendable, CustomStringConvertible
 package final class PacketFilter {
     private let descriptor: Int32
     private var sequence: UInt32 = 0
-    private var buffer = [UInt8](repeating: 0, count: PacketFilter.longestAnswer)
+    private var buffer = [UInt8](repeating: 0, count: PacketFilter.maxResponseSize)
 
     /// The kernel counts timeouts in ticks, of at most this length (HZ=100). It rounds down, and older kernels take 0 for no timeout.
     package static let tick = Duration.milliseconds(10)
@@ -38,7 +38,7 @@ package final class PacketFilter {
         descriptor = socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_CLOEXEC.rawValue), NETLINK_NETFILTER)
         guard descriptor >= 0 else { throw FilterFailure(code: errno) }
         // A transaction is one datagram. The first option is for where the second one is not allowed.
-        var size = Self.longestTransaction
+        var size = Self.maxTransactionSize
         for option in [SO_SNDBUF, SO_SNDBUFFORCE] { setsockopt(descriptor, SOL_SOCKET, option, &size, 4) }
     }
 
@@ -84,7 +84,7 @@ package final class PacketFilter {
             for attribute in [NFTNL_RULE_HANDLE, NFTNL_RULE_POSITION] {
                 nftnl_rule_unset(object, UInt16(attribute.rawValue))
             }
-            var text = [CChar](repeating: 0, count: Self.longestRule)
+            var text = [CChar](repeating: 0, count: Self.maxRuleSize)
             nftnl_rule_snprintf(&text, text.count, object, NFTNL_OUTPUT_DEFAULT.rawValue, 0)
             return [String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)]
         }
@@ -138,7 +138,7 @@ package final class PacketFilter {
         _ request: Message,
         _ read: (UnsafePointer<nlmsghdr>) -> [Item]
     ) throws(FilterFailure) -> [Item] {
-        for _ in 0..<Self.mostDumps {
+        for _ in 0..<Self.maxDumps {
             var items: [Item] = []
             do throws(FilterFailure) { try query(request) { items += read($0) } } catch {
                 if error.code == EINTR { continue }
@@ -200,9 +200,9 @@ package final class PacketFilter {
     }
 
     /// The kernel sends dumps in parts of at most 32 KiB.
-    private static let longestAnswer = 32_768
+    private static let maxResponseSize = 32_768
     /// Space for about 40,000 rules.
-    private static let longestTransaction: Int32 = 16 << 20
-    private static let longestRule = 1024
-    private static let mostDumps = 20
+    private static let maxTransactionSize: Int32 = 16 << 20
+    private static let maxRuleSize = 1024
+    private static let maxDumps = 20
 }

@@ -131,16 +131,16 @@ extension RuleTerm {
     private static func recordSource(in set: TimedSet, for timeout: Duration, _ family: Table.Family)
         -> [OpaquePointer?]
     {
-        let isSix = set.key == .endpoint6
+        let isIPv6 = set.key == .endpoint6
         let update = OpaquePointer?.expression(
             "dynset",
             [NFTNL_EXPR_DYNSET_SREG_KEY: register, NFTNL_EXPR_DYNSET_OP: NFT_DYNSET_OP_UPDATE.rawValue]
         )
         let milliseconds = withUnsafeBytes(of: UInt64(timeout.wholeMilliseconds)) { Array($0) }
         // The port follows the address in the next free register.
-        let next = isSix ? NFT_REG_2.rawValue : NFT_REG32_01.rawValue
-        return isVersion(six: isSix, in: family) + [
-            address(.source, six: isSix), port(.source, into: next),
+        let next = isIPv6 ? NFT_REG_2.rawValue : NFT_REG32_01.rawValue
+        return isVersion(six: isIPv6, in: family) + [
+            address(.source, six: isIPv6), port(.source, into: next),
             update.with(NFTNL_EXPR_DYNSET_SET_NAME, set.name).with(NFTNL_EXPR_DYNSET_TIMEOUT, milliseconds),
         ]
     }

@@ -48,13 +48,13 @@ package func untilStopped(
     logger: Logger
 ) async throws {
     let signals = await UnixSignalsSequence(trapping: [.sigterm, .sigint, .sighup])
-    let (orders, stopOrder) = AsyncStream.makeStream(of: Void.self)
+    let (stopRequests, requestStop) = AsyncStream.makeStream(of: Void.self)
     try await withThrowingTaskGroup(of: Void.self) { group in
         group.addTask {
             do { try await run() } catch is CancellationError {}
         }
         group.addTask {
-            for await _ in orders { return await stop() }
+            for await _ in stopRequests { return await stop() }
         }
         group.addTask {
             var isStopping = false
@@ -63,7 +63,7 @@ package func untilStopped(
                 guard signal == .sighup else {
                     if isStopping { return }
                     isStopping = true
-                    stopOrder.yield()
+                    requestStop.yield()
                     continue
                 }
                 do {

@@ -16,7 +16,7 @@ package enum CertificateProof {
         let client = try TLSSession(context: holder, role: .client(expecting: nil))
         let server = try TLSSession(context: judge, role: .server)
         var isDone = false
-        for _ in 0..<mostFlights where !isDone {
+        for _ in 0..<maxFlights where !isDone {
             _ = try client.handshake()
             pass(from: client, to: server)
             isDone = try server.handshake()
@@ -29,7 +29,7 @@ package enum CertificateProof {
     }
 
     /// TLS 1.3 needs three.
-    private static let mostFlights = 8
+    private static let maxFlights = 8
 
     private static func pass(from sender: TLSSession, to receiver: TLSSession) {
         while var bytes = sender.wire.takeOutbound() { receiver.wire.receive(&bytes) }

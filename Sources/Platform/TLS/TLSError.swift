@@ -4,11 +4,11 @@ import Domain
 /// A certificate that was not accepted. Its key is not proven: anyone may show it.
 package struct RefusedCertificate: Hashable, Sendable {
     package let uris: [String]
-    package let trouble: CertificateFault
+    package let fault: CertificateFault
 
-    package init(uris: [String], trouble: CertificateFault) {
+    package init(uris: [String], fault: CertificateFault) {
         self.uris = uris
-        self.trouble = trouble
+        self.fault = fault
     }
 }
 

@@ -283,7 +283,7 @@ extension TLSHandler {
             context.close(promise: promise)
         case .open:
             closing = promise
-            session.sayFarewell()
+            session.sendCloseNotify()
             awaitEnd(context, isFailed: false)
         case .ending:
             addToClosing(promise)
@@ -338,7 +338,7 @@ extension TLSHandler {
     /// The peer sent close_notify first: answer it and close.
     private func answerCloseNotify(_ context: ChannelHandlerContext) {
         phase = .ending(isFailed: false)
-        session.sayFarewell()
+        session.sendCloseNotify()
         sendWire(context)
         finish(context)
     }

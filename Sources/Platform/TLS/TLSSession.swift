@@ -117,7 +117,7 @@ final class TLSSession {
     }
 
     /// Writes close_notify into the buffer.
-    func sayFarewell() {
+    func sendCloseNotify() {
         ERR_clear_error()
         SSL_shutdown(ssl)
         ERR_clear_error()
@@ -163,13 +163,13 @@ extension TLSSession {
     }
 
     /// The result for libssl, which it also sends to the peer: its own error code, or none.
-    private func judge(_ complaint: Int32, _ pointer: OpaquePointer?) -> Int32 {
+    private func judge(_ problem: Int32, _ pointer: OpaquePointer?) -> Int32 {
         guard let pointer, let certificate = try? Certificate(pointer) else {
-            refusal = "the peer's certificate is refused: \(Self.text(of: complaint))"
-            return complaint
+            refusal = "the peer's certificate is refused: \(Self.text(of: problem))"
+            return problem
         }
         // A list that libssl rejects, for example after a CA got a new key, still says what is revoked.
-        let error = context.isRevoked(certificate) ? X509_V_ERR_CERT_REVOKED : complaint
+        let error = context.isRevoked(certificate) ? X509_V_ERR_CERT_REVOKED : problem
         guard let warning = warning(about: certificate, error) else {
             refusal = reason(against: certificate, error)
             return error
@@ -194,7 +194,7 @@ extension TLSSession {
                 .foreign
             default: nil
             }
-        refused = fault.map { RefusedCertificate(uris: certificate.uris, trouble: $0) }
+        refused = fault.map { RefusedCertificate(uris: certificate.uris, fault: $0) }
     }
 
     /// An overdue, early or missing list must not cut off a whole cluster. What it revokes stays refused.

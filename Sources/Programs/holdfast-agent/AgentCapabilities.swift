@@ -54,7 +54,7 @@ struct AgentCapabilities {
     }
 
     /// Why the built-in hooks would fail if they ran now, by hook name. It changes nothing, here or in other services.
-    func findDefectsOfOwnHooks() async -> [HookName: String] {
+    func findBuiltinActionDefects() async -> [HookName: String] {
         await BuiltinActions.defects(
             databases: databases,
             parameters: parameters,

@@ -71,13 +71,13 @@ struct AgentCheck {
     // MARK: Controllers
 
     private func controllers(at addresses: [NetworkAddress], _ probe: ControllerProbe) async -> [SetupFinding] {
-        let responses = await withTaskGroup(of: (NetworkAddress, Result<ControllerProbe.Sight, PortError>).self) {
+        let responses = await withTaskGroup(of: (NetworkAddress, Result<ControllerProbe.Response, PortError>).self) {
             group in
             for address in addresses {
                 group.addTask {
                     // Awaited first: optimised by Swift 6.3, a task's tuple is spoilt by an `await` within it.
-                    let response: Result<ControllerProbe.Sight, PortError>
-                    do throws(PortError) { response = .success(try await probe.look(at: address)) } catch {
+                    let response: Result<ControllerProbe.Response, PortError>
+                    do throws(PortError) { response = .success(try await probe.query(at: address)) } catch {
                         response = .failure(error)
                     }
                     return (address, response)
@@ -101,7 +101,7 @@ struct AgentCheck {
         }
     }
 
-    private func finding(_ response: ControllerProbe.Sight, at address: NetworkAddress) -> SetupFinding {
+    private func finding(_ response: ControllerProbe.Response, at address: NetworkAddress) -> SetupFinding {
         let name = "controllers: \(address) is \(response.controller) and lets this agent in"
         let lead = response.clockLead.components.seconds
         // A controller of an older version sends a random time. With clocks so far apart, neither certificate would be valid.

@@ -33,7 +33,7 @@ struct AgentKeys: Codable {
 
 /// Each part is validated only when it is needed: a mistake in another one must not keep a fence from closing.
 extension AgentConfiguration {
-    static var usualPath: String { "/etc/holdfast/agent.yaml" }
+    static var defaultPath: String { "/etc/holdfast/agent.yaml" }
 
     /// Reads the file and takes from it what is needed. A mistake is reported with its line.
     static func read<Value>(
@@ -81,7 +81,7 @@ extension AgentConfiguration {
         if let defect = await HostView.defect() { return .failure(SupervisionDefect(defect)) }
         // A shell may belong to a service too, which does not supervise an agent that is started there.
         let running = watchdog == nil ? nil : ServiceUnit.own
-        let path = own.unit?.path ?? running ?? ServiceUnit.usualPath
+        let path = own.unit?.path ?? running ?? ServiceUnit.defaultPath
         guard let unitInForce = await ServiceUnit.inForce(path) else {
             return .failure(SupervisionDefect("the unit \(path) cannot be read: name the agent's as `unit`"))
         }

@@ -29,7 +29,7 @@ struct GuardCommand: AsyncParsableCommand {
     )
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
+    var config = AgentConfiguration.defaultPath
 
     @Flag(help: "Only test what the configuration file names, and report what is wrong. Nothing is started or changed.")
     var check = false

@@ -37,7 +37,7 @@ actor AgentReload {
     private var audits: [ApplicationID: FenceAudit]?
     private var findings: [ApplicationID: FenceAudit.Findings] = [:]
     private var databases: [DatabaseDescription] = []
-    private var supplyWatch = ResourceTracker()
+    private var resourceTracker = ResourceTracker()
     private var shortages: [Shortage] = []
     /// When hooks are checked again.
     private var nextCheck = ContinuousClock.now
@@ -66,13 +66,13 @@ actor AgentReload {
     /// - Throws: why nothing was changed, with file and line.
     func run() async throws {
         do {
-            try await takeUp(try ConfigurationFile.read(AgentConfiguration.self, from: path))
+            try await adopt(try ConfigurationFile.read(AgentConfiguration.self, from: path))
         } catch let error as PortError {
             throw ConfigurationFile.located(error, in: path)
         }
     }
 
-    private func takeUp(_ file: AgentConfiguration) async throws {
+    private func adopt(_ file: AgentConfiguration) async throws {
         let certificates = file.certificates(beside: path)
         let identity = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
         guard identity == parts.identity else {
@@ -116,7 +116,7 @@ actor AgentReload {
     }
 
     /// Notifies controllers when a fence becomes usable or unusable: a fence in a database depends on what is installed there.
-    func keepFencesKnown() async throws {
+    func monitorFences() async throws {
         while true {
             // An operator may just have saved a hook's file with a Windows editor.
             commandDefects = await DedicatedThread.run { [capabilities] in capabilities.defectsOfCommands }
@@ -182,16 +182,16 @@ actor AgentReload {
     }
 
     /// Reports which databases accept writes. A move has succeeded only when those of its target do.
-    func keepDatabasesKnown() async throws {
+    func monitorDatabases() async throws {
         while true {
-            databases = Array(await capabilities.describeDatabases().prefix(Self.mostDefects))
+            databases = Array(await capabilities.describeDatabases().prefix(Self.maxDefects))
             introduce()
             try await Task.sleep(for: .seconds(2))
         }
     }
 
     /// Lets checks say why a standby gets nothing from its source.
-    func keepStreamsKnown() async throws {
+    func monitorStreams() async throws {
         while true {
             try await Task.sleep(for: .seconds(5))
             await capabilities.checks.diagnoseReplication()
@@ -199,11 +199,11 @@ actor AgentReload {
     }
 
     /// Reports which resources of this host are running low.
-    func keepShortagesKnown() async throws {
+    func monitorShortages() async throws {
         while true {
             let resources = await capabilities.resourceMonitor.sample()
             parts.status.show(resources)
-            shortages = Array(supplyWatch.shortages(of: resources).prefix(Self.mostDefects))
+            shortages = Array(resourceTracker.shortages(of: resources).prefix(Self.maxDefects))
             introduce()
             // An operator may be about to free some.
             try await Task.sleep(for: .seconds(shortages.isEmpty ? 30 : 5))
@@ -211,11 +211,11 @@ actor AgentReload {
     }
 
     /// Reports what operators have to correct: hooks that may lack a permission or a replica.
-    func keepDefectsKnown() async throws {
+    func monitorDefects() async throws {
         while true {
             if ContinuousClock.now >= nextCheck {
                 nextCheck = .now + .seconds(1800)
-                hookDefects = await capabilities.findDefectsOfOwnHooks()
+                hookDefects = await capabilities.findBuiltinActionDefects()
                 // An operator may be about to remove the cause, and planned moves are refused until it is known to be gone.
                 if !hookDefects.isEmpty { nextCheck = min(nextCheck, .now + .seconds(10)) }
                 introduce()
@@ -225,7 +225,7 @@ actor AgentReload {
     }
 
     /// A hello has at most 64 KiB.
-    private static let mostDefects = 64
+    private static let maxDefects = 64
 
     /// Controllers run only hooks, and grant leases only to fences, that they know about.
     private func introduce() {
@@ -237,7 +237,7 @@ actor AgentReload {
             (description.gap, description.breach) = (found?.summaryOfGaps, found?.breach)
             return description
         }
-        let defects = commandDefects.merging(hookDefects) { $1 }.sorted { $0.key < $1.key }.prefix(Self.mostDefects)
+        let defects = commandDefects.merging(hookDefects) { $1 }.sorted { $0.key < $1.key }.prefix(Self.maxDefects)
         changed.hookDefects = Dictionary(uniqueKeysWithValues: defects.map { ($0, String($1.prefix(400))) })
         changed.databases = databases
         changed.shortages = shortages

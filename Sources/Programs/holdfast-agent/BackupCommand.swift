@@ -28,7 +28,7 @@ struct BackupTestCommand: AsyncParsableCommand {
     var backup: BackupName
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
+    var config = AgentConfiguration.defaultPath
 
     @Option(help: "A query that must not answer NULL, false, 0 or nothing; may be repeated.")
     var query: [String] = []

@@ -129,7 +129,7 @@ struct DatabaseOptions: ParsableArguments {
     var database: DatabaseName
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
+    var config = AgentConfiguration.defaultPath
 
     @OptionGroup var question: InspectOption
 

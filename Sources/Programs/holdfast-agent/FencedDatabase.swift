@@ -40,7 +40,7 @@ struct FencedDatabase: ParsableArguments {
     var server: String?
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
+    var config = AgentConfiguration.defaultPath
 
     /// Those that have the fence, or are named.
     func setups() throws -> [TableFenceSetup] {

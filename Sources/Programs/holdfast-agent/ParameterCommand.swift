@@ -27,7 +27,7 @@ struct ParameterSetCommand: AsyncParsableCommand {
     var value: String?
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
+    var config = AgentConfiguration.defaultPath
 
     @OptionGroup var question: InspectOption
 

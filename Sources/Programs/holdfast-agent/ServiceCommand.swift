@@ -136,7 +136,7 @@ struct ServiceWorkOptions: ParsableArguments {
     var service: ServiceName
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
+    var config = AgentConfiguration.defaultPath
 
     @OptionGroup var question: InspectOption
 

@@ -41,7 +41,7 @@ struct InstallFenceCommand: AsyncParsableCommand {
         }
         let setup = TableFenceSetup(at: try database.ownerPlace())
         try install(by: setup, as: owner.role, for: agents.role)
-        try FenceStatusCommand.show(try setup.look(), of: database.application)
+        try FenceStatusCommand.show(try setup.inspect(), of: database.application)
     }
 
     private func install(on server: PortFencedServer) throws {
@@ -58,7 +58,7 @@ struct InstallFenceCommand: AsyncParsableCommand {
             // Agents open only a marked one; until their first command it refuses nothing.
             try install(by: setup, as: "the superuser", for: server.agentRole)
             try setup.mark(for: database.application, operatedBy: server.agentRole)
-            try FenceStatusCommand.show(try setup.look(), of: database.application)
+            try FenceStatusCommand.show(try setup.inspect(), of: database.application)
         }
     }
 
@@ -82,11 +82,11 @@ struct FenceStatusCommand: AsyncParsableCommand {
     @OptionGroup var database: FencedDatabase
 
     func run() async throws {
-        for setup in try database.setups() { try Self.show(try setup.look(), of: database.application) }
+        for setup in try database.setups() { try Self.show(try setup.inspect(), of: database.application) }
     }
 
     /// - Throws: with exit code 1 where the fence does not cover everything.
-    static func show(_ status: TableFenceSetup.Sight, of application: ApplicationID) throws {
+    static func show(_ status: TableFenceSetup.Inspection, of application: ApplicationID) throws {
         guard status.isInstalled else {
             print("the database \(status.database) has no fence: run holdfast-agent fence install \(application)")
             throw ExitCode(1)

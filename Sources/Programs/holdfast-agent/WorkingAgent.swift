@@ -38,7 +38,7 @@ struct WorkingAgent {
             log: logger
         )
         let memory = LeaseStateFiles(file.fencing.directories)
-        let recollection = try await memory.recall()
+        let savedState = try await memory.recall()
         try file.fencing.keep()
         let capabilities = try AgentCapabilities(file, in: path)
         capabilities.reportDefects(to: logger)
@@ -52,7 +52,7 @@ struct WorkingAgent {
         )
         logger.reportDefects(of: fences)
         let hello = AgentHello(
-            process: recollection.process,
+            process: savedState.process,
             version: ProgramVersion.text,
             hooks: hooks.hooks,
             fences: fences.map(\.description),
@@ -81,7 +81,7 @@ struct WorkingAgent {
         let agent = Agent(
             id: identity.id,
             region: identity.region,
-            recollection: recollection,
+            savedState: savedState,
             ports: AgentPorts(
                 time: leaseThread,
                 link: client,
@@ -113,11 +113,11 @@ struct WorkingAgent {
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask(executorPreference: leaseThread) { try await agent.run() }
                     group.addTask { try await reload.keepFencesVerified() }
-                    group.addTask { try await reload.keepFencesKnown() }
-                    group.addTask { try await reload.keepDefectsKnown() }
-                    group.addTask { try await reload.keepDatabasesKnown() }
-                    group.addTask { try await reload.keepShortagesKnown() }
-                    group.addTask { try await reload.keepStreamsKnown() }
+                    group.addTask { try await reload.monitorFences() }
+                    group.addTask { try await reload.monitorDefects() }
+                    group.addTask { try await reload.monitorDatabases() }
+                    group.addTask { try await reload.monitorShortages() }
+                    group.addTask { try await reload.monitorStreams() }
                     group.addTask {
                         try await status.run(address: page.host, port: page.port)
                     }
@@ -132,7 +132,7 @@ struct WorkingAgent {
             logger: logger
         )
         manager.stopping()
-        await agent.sayBye(backWithin: .seconds(60))
+        await agent.sendBye(backWithin: .seconds(60))
         await client.close()
     }
 }

@@ -20,7 +20,7 @@ struct ControllerCheck {
     /// - Returns: whether a controller can run with this file.
     func run() async -> Bool {
         var report = SetupReport(of: path)
-        report.add(takeRightsOfService())
+        report.add(assumeServiceUser())
         let (keys, file): (ControllerKeys, ControllerFile)
         do throws(PortError) {
             let contents = try ConfigurationFile.read(ControllerConfiguration.self, from: path)
@@ -37,8 +37,8 @@ struct ControllerCheck {
         }
         let directory = StoreDirectory(file.dataDirectory.path)
         let running = directory.isInUse ? "a running controller" : nil
-        let isUsual = directory.path == ControllerFile.usualDataDirectory
-        let isMadeByUnit = isUsual && access("/run/systemd/system", F_OK) == 0
+        let isDefault = directory.path == ControllerFile.defaultDataDirectory
+        let isMadeByUnit = isDefault && access("/run/systemd/system", F_OK) == 0
         report.add(.directory("data_dir", directory.path, heldBy: running, isMadeByUnit: isMadeByUnit))
         if let backups = keys.backupDirectory?.path, !backups.hasPrefix(directory.path + "/") {
             report.add(.directory("backup_dir", backups, heldBy: nil, isMadeByUnit: false))
@@ -83,7 +83,7 @@ struct ControllerCheck {
     }
 
     /// The controller's unit runs it as a user of its own, who must be able to read and write what root can.
-    private func takeRightsOfService() -> [SetupFinding] {
+    private func assumeServiceUser() -> [SetupFinding] {
         guard geteuid() == 0, let user = getpwnam(Self.serviceUser)?.pointee else { return [] }
         guard initgroups(Self.serviceUser, user.pw_gid) == 0, setgid(user.pw_gid) == 0, setuid(user.pw_uid) == 0 else {
             return [.warning("tried as root, and not as the user \(Self.serviceUser), as which the unit runs it")]
@@ -106,7 +106,7 @@ struct ControllerCheck {
             )
             let store = try EtcdRestore(member, cluster: file.cluster)
             do throws(PortError) {
-                let found = try await store.look(behind: .empty)
+                let found = try await store.inspect(behind: .empty)
                 findings.append(finding(found, at: endpoint, section))
             } catch {
                 findings.append(.error("etcd.endpoints: \(error.message)"))

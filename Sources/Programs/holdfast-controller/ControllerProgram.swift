@@ -28,7 +28,7 @@ struct ControllerProgram: AsyncParsableCommand {
     )
 
     @Option(help: "The configuration file.")
-    var config = ControllerFile.usualPath
+    var config = ControllerFile.defaultPath
 
     @Flag(help: "Only test what the configuration file names, and report what is wrong. Nothing is started or changed.")
     var check = false
@@ -128,7 +128,7 @@ struct ControllerProgram: AsyncParsableCommand {
         own: @escaping @Sendable (inout Metrics) -> Void
     ) async -> MetricsServer? {
         do throws(PortError) {
-            return try await MetricsServer.listen(host: place.host, port: place.port, desk: controller, own: own)
+            return try await MetricsServer.listen(host: place.host, port: place.port, source: controller, own: own)
         } catch {
             logger.warning("metrics are not served here", metadata: ["reason": "\(error)"])
             return nil
@@ -152,7 +152,7 @@ struct ControllerProgram: AsyncParsableCommand {
                 port: place.port,
                 tls: tls,
                 links: links,
-                desk: controller
+                handler: controller
             )
         } catch {
             logger.error("the links in pages are not served here", metadata: ["reason": "\(error)"])

@@ -60,7 +60,7 @@ enum ControllerStore {
         defer { etcd.close() }
         try await etcd.moveIn(single.state, endingAt: single.end) { position throws(PortError) in
             supervisor.starting()
-            return try single.entries(after: position, limit: BackupPage.mostRecords)
+            return try single.entries(after: position, limit: BackupPage.maxRecords)
         }
         try single.becomeCopy()
         return true

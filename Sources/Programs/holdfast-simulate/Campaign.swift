@@ -102,7 +102,7 @@ struct Totals {
     private var simulated = Duration.zero
     private var situations = Situations()
     private var failovers = 0
-    private var orderedMoves = 0
+    private var manualMoves = 0
     private var holds = 0
     private var lastProgress = Duration.zero
 
@@ -112,7 +112,7 @@ struct Totals {
         simulated += report.simulated
         situations += report.situations
         failovers += report.failovers
-        orderedMoves += report.orderedMoves
+        manualMoves += report.manualMoves
         holds += report.holds
     }
 
@@ -131,9 +131,9 @@ struct Totals {
             \(finished) seeds, \(failures) failed; \(String(format: "%.1f", hours)) simulated hours
             \(situations.total) situations: \(situations.regionLosses) region losses, \(situations.partitions) partitions, \
             \(situations.crashes) crashes, \(situations.pauses) pauses
-            \(failovers) failovers, \(orderedMoves) manual moves, \(holds) holds
+            \(failovers) failovers, \(manualMoves) manual moves, \(holds) holds
             a minute: \(String(format: "%.1f", hours / minutes)) simulated hours, \(rate(situations.total)) situations, \
-            \(rate(failovers + orderedMoves)) failovers and moves
+            \(rate(failovers + manualMoves)) failovers and moves
             """
     }
 }

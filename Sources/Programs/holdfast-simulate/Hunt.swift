@@ -23,7 +23,7 @@ struct Hunt {
                 .drawn(seed: seed, for: bug),
                 faults: [],
                 span: bug.span,
-                tell: Trace.printer(if: isTraced)
+                onEvent: Trace.printer(if: isTraced)
             )
             guard let violation = simulation.run().violation else { continue }
             return print("\(bug.rawValue): found in seed \(seed): \(violation)")

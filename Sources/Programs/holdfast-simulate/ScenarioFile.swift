@@ -21,7 +21,7 @@ struct ScenarioFile {
     /// - Parameter isTraced: print every event, not only the important ones.
     /// - Returns: whether the outcome was as expected.
     func play(isTraced: Bool) -> Bool {
-        let report = ScenarioRun(script, tell: Trace.printer(if: isTraced)).run()
+        let report = ScenarioRun(script, onEvent: Trace.printer(if: isTraced)).run()
         if isTraced { print() }
         print(report.story, terminator: "")
         return report.holds

@@ -57,7 +57,7 @@ import Simulation
 
     private func runOne() throws {
         let run = SeededRun(seed: seed, span: .seconds(span), only: try kept())
-        let report = run.run(tell: Trace.printer(if: trace))
+        let report = run.run(onEvent: Trace.printer(if: trace))
         print("fingerprint \(report.fingerprint)")
         guard let violation = report.violation else { return print("no rule was broken") }
         print("seed \(seed): \(violation)")

@@ -71,7 +71,7 @@ struct BreakGlassRecovery {
         guard let etcd = file.etcd else { return }
         let store = try EtcdRestore(try etcd.settings, cluster: file.cluster)
         let result: Result<EtcdRestore.Found, PortError>
-        do throws(PortError) { result = .success(try await store.look(behind: .empty)) } catch {
+        do throws(PortError) { result = .success(try await store.inspect(behind: .empty)) } catch {
             result = .failure(error)
         }
         store.close()

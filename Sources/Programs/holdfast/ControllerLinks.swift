@@ -43,7 +43,7 @@ private struct ControllerAddressLink: OperatorLink {
 
     func isFound(within limit: Duration) async -> Bool { await client.finds(place, within: limit) }
 
-    func ask(_ body: [UInt8], patience: Duration) async throws(PortError) -> [UInt8] {
-        try await client.ask(body, at: place, patience: patience).body
+    func ask(_ body: [UInt8], timeLimit: Duration) async throws(PortError) -> [UInt8] {
+        try await client.ask(body, at: place, timeLimit: timeLimit).body
     }
 }

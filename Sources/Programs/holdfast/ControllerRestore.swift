@@ -79,7 +79,7 @@ struct ControllerRestore {
         _ etcd: EtcdSection
     ) async throws(PortError) -> RestoredJournal {
         var journal = backup
-        let found = try await store.look(behind: journal.backupEnd)
+        let found = try await store.inspect(behind: journal.backupEnd)
         // Another controller has restored etcd already: this one continues from the same record and does not change etcd.
         if case .cluster(let following?) = found, journal.join(following) { return journal }
         try await store.requireNobody()

@@ -13,9 +13,9 @@ enum HostDesktop {
             let server = try await WebServer.listen(
                 host: place.host,
                 port: place.port,
-                mostConnections: 256,
-                mostFromOneAddress: tls == nil ? .max : 64,
-                longestBody: longestBody,
+                maxConnections: 256,
+                maxFromOneAddress: tls == nil ? .max : 64,
+                maxBodySize: maxBodySize,
                 tls: tls,
                 refusal: { WebServer.Reply(PageReply(refusing: $0)) }
             ) { request, loop in
@@ -70,7 +70,7 @@ enum HostDesktop {
     }
 
     /// The longest plan, as JSON.
-    private static let longestBody = 2 << 20
+    private static let maxBodySize = 2 << 20
 }
 
 extension PageRequest {

@@ -41,7 +41,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         state.withLock { state in
             state.candidate = controller
             if state.coordination.snapshot.leader != controller { state.coordination.endLeadership() }
-            feed.tell(state.coordination.snapshot)
+            feed.broadcast(state.coordination.snapshot)
         }
     }
 
@@ -50,7 +50,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         state.withLock { state in
             state.coordination.snapshot.publications[controller] = nil
             if state.coordination.snapshot.leader == controller { state.coordination.endLeadership() }
-            feed.tell(state.coordination.snapshot)
+            feed.broadcast(state.coordination.snapshot)
         }
     }
 
@@ -139,7 +139,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         try perform(.publish) { state throws(StoreRefusal) in try state.coordination.publish(publication, by: process) }
     }
 
-    package func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
+    package func snapshots() -> AsyncStream<CoordinationSnapshot> { feed.snapshots() }
 
     package func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
         try perform(.records) { state throws(StoreRefusal) in
@@ -160,7 +160,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
             if let fault, fault != .outcomeUnknownAfterEffect { return .failure(fault.error(of: operation)) }
             do throws(StoreRefusal) {
                 let answer = try body(&state)
-                feed.tell(state.coordination.snapshot)
+                feed.broadcast(state.coordination.snapshot)
                 return fault.map { .failure($0.error(of: operation)) } ?? .success(answer)
             } catch {
                 return .failure(PortError(.conditionFailed, error.message))

@@ -47,9 +47,9 @@ package struct ChunkSequence: Sequence, IteratorProtocol, Sendable {
     private var endOfPiece: Int {
         var end = position
         var escaped = 0
-        while end < body.count, end - position < ProtocolLimits.longestChunk {
+        while end < body.count, end - position < ProtocolLimits.maxChunkSize {
             escaped += body[end].escapedLength
-            guard escaped <= Self.longestEscapedPiece else { break }
+            guard escaped <= Self.maxEscapedPieceSize else { break }
             end += 1
         }
         return end < body.count ? characterBoundary(before: end) : end
@@ -57,7 +57,7 @@ package struct ChunkSequence: Sequence, IteratorProtocol, Sendable {
 
     /// The last beginning of a character at or before the end, but never the beginning of the piece.
     private func characterBoundary(before end: Int) -> Int {
-        for candidate in stride(from: end, to: Swift.max(position, end - Self.longestCharacter), by: -1)
+        for candidate in stride(from: end, to: Swift.max(position, end - Self.maxCharacterBytes), by: -1)
         where body[candidate] & 0b1100_0000 != 0b1000_0000 {
             return candidate
         }
@@ -65,8 +65,8 @@ package struct ChunkSequence: Sequence, IteratorProtocol, Sendable {
     }
 
     /// The rest of the frame needs far less than the 4 KiB left.
-    private static let longestEscapedPiece = ProtocolLimits.guaranteedLine - 4096
-    private static let longestCharacter = 4
+    private static let maxEscapedPieceSize = ProtocolLimits.guaranteedLine - 4096
+    private static let maxCharacterBytes = 4
 }
 
 extension UInt8 {
@@ -87,13 +87,13 @@ package struct ChunkAssembler: Sendable {
         var bytes: [UInt8] = []
     }
 
-    private let longestBody: Int
+    private let maxBodySize: Int
     private var open: [UInt64: OpenBody] = [:]
     /// Bytes of all unfinished bodies together.
     package private(set) var heldBytes = 0
 
-    /// - Parameter longestBody: the limit for all unfinished bodies of the connection together.
-    package init(longestBody: Int = ProtocolLimits.longestBody) { self.longestBody = longestBody }
+    /// - Parameter maxBodySize: the limit for all unfinished bodies of the connection together.
+    package init(maxBodySize: Int = ProtocolLimits.maxBodySize) { self.maxBodySize = maxBodySize }
 
     /// Takes the next chunk. Returns the whole body with the last one.
     ///
@@ -119,11 +119,11 @@ package struct ChunkAssembler: Sendable {
         guard chunk.number == expected else {
             throw Refusal(.outOfOrder, "chunk \(chunk.number) came where \(expected) was expected")
         }
-        guard open[chunk.request] != nil || open.count < ProtocolLimits.mostOpenRequests else {
-            throw Refusal(.malformed, "more than \(ProtocolLimits.mostOpenRequests) requests are unfinished")
+        guard open[chunk.request] != nil || open.count < ProtocolLimits.maxOpenRequests else {
+            throw Refusal(.malformed, "more than \(ProtocolLimits.maxOpenRequests) requests are unfinished")
         }
-        guard heldBytes + chunk.text.utf8.count <= longestBody else {
-            throw Refusal(.malformed, "a body is longer than \(longestBody) bytes")
+        guard heldBytes + chunk.text.utf8.count <= maxBodySize else {
+            throw Refusal(.malformed, "a body is longer than \(maxBodySize) bytes")
         }
     }
 }

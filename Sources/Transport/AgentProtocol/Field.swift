@@ -37,7 +37,7 @@ enum Field {
             secondsComponent: duration.seconds,
             attosecondsComponent: Int64(duration.nanos) * 1_000_000_000
         )
-        guard (.zero...ProtocolLimits.longestDuration).contains(value) else {
+        guard (.zero...ProtocolLimits.maxDuration).contains(value) else {
             throw FieldFault(field, "is not from 0s to ten years")
         }
         return value
@@ -65,8 +65,8 @@ enum Field {
 
     /// Human-readable text. Characters that would move a terminal's cursor become spaces.
     static func text(_ text: String, _ field: String) throws(FieldFault) -> String {
-        guard text.utf8.count <= ProtocolLimits.longestText else {
-            throw FieldFault(field, "is longer than \(ProtocolLimits.longestText) bytes")
+        guard text.utf8.count <= ProtocolLimits.maxTextLength else {
+            throw FieldFault(field, "is longer than \(ProtocolLimits.maxTextLength) bytes")
         }
         return text.withoutControlCharacters
     }
@@ -138,7 +138,7 @@ enum Field {
     ) throws(FieldFault) -> [String: String] {
         guard table.count <= limit else { throw FieldFault(field, "has more than \(limit) entries") }
         for (name, value) in table {
-            guard (1...ProtocolLimits.longestText).contains(name.utf8.count),
+            guard (1...ProtocolLimits.maxTextLength).contains(name.utf8.count),
                 !name.utf8.contains(where: { $0 == UInt8(ascii: "=") || $0 < UInt8(ascii: " ") })
             else { throw FieldFault(field, "has a name that is empty, too long, or holds '=' or a control character") }
             guard !value.utf8.contains(0) else { throw FieldFault(field, "has a NUL in the value of \(name)") }
@@ -147,11 +147,11 @@ enum Field {
     }
 
     static func figures(_ figures: [String: Double], _ field: String) throws(FieldFault) -> [String: Double] {
-        guard figures.count <= ProtocolLimits.mostFigures else {
-            throw FieldFault(field, "has more than \(ProtocolLimits.mostFigures) entries")
+        guard figures.count <= ProtocolLimits.maxFigures else {
+            throw FieldFault(field, "has more than \(ProtocolLimits.maxFigures) entries")
         }
         for (name, figure) in figures {
-            guard (1...ProtocolLimits.longestFigureName).contains(name.utf8.count),
+            guard (1...ProtocolLimits.maxFigureNameLength).contains(name.utf8.count),
                 name.withoutControlCharacters == name
             else { throw FieldFault(field, "has a name that is empty, too long, or holds a control character") }
             guard figure.isFinite else { throw FieldFault(field, "has a value that is not finite: \(name)") }
@@ -207,7 +207,7 @@ extension String {
         return String(self[..<end])
     }
 
-    func oneLine(atMost limit: Int = ProtocolLimits.longestText) -> String {
+    func oneLine(atMost limit: Int = ProtocolLimits.maxTextLength) -> String {
         withoutControlCharacters.cut(toBytes: limit)
     }
 }

@@ -122,11 +122,11 @@ struct LineBuffer {
         let unsearched = bytes.readableBytesView.dropFirst(searched)
         guard let end = unsearched.firstIndex(of: UInt8(ascii: "\n")) else {
             searched = bytes.readableBytes
-            return searched > ProtocolLimits.longestLine ? .tooLong : nil
+            return searched > ProtocolLimits.maxLineLength ? .tooLong : nil
         }
         searched = 0
         let line = bytes.readBytes(length: end - bytes.readerIndex) ?? []
         bytes.moveReaderIndex(forwardBy: 1)
-        return line.count > ProtocolLimits.longestLine ? .tooLong : .complete(line)
+        return line.count > ProtocolLimits.maxLineLength ? .tooLong : .complete(line)
     }
 }

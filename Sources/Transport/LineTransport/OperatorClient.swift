@@ -28,7 +28,7 @@ package struct OperatorClient: Sendable {
     private let group: any EventLoopGroup
 
     /// A new process remembers no address. If the first name server is lost, the system needs five seconds for each that is silent.
-    private static let longestLookUp = Duration.seconds(30)
+    private static let maxLookupTime = Duration.seconds(30)
 
     package init(
         cluster: String,
@@ -48,7 +48,13 @@ package struct OperatorClient: Sendable {
 
     /// Whether the address of a controller is known within that time. The lookup goes on after it.
     package func finds(_ address: NetworkAddress, within limit: Duration) async -> Bool {
-        let found = resolver.resolve(address.host, port: address.port, on: group.next(), patience: limit, within: limit)
+        let found = resolver.resolve(
+            address.host,
+            port: address.port,
+            on: group.next(),
+            timeLimit: limit,
+            within: limit
+        )
         return await (try? found.get()) != nil
     }
 
@@ -57,24 +63,24 @@ package struct OperatorClient: Sendable {
     /// - Parameters:
     ///   - body: the request.
     ///   - address: the address of the controller.
-    ///   - patience: replaces ``answerTimeout`` if it is shorter.
+    ///   - timeLimit: replaces ``answerTimeout`` if it is shorter.
     /// - Returns: its response.
     /// - Throws: `unavailable` when the request was certainly not sent; `rejected` when it refused, or is not the
     ///   expected peer; `outcomeUnknown` when the request was sent and no response came.
     package func ask(
         _ body: [UInt8],
         at address: NetworkAddress,
-        patience: Duration? = nil
+        timeLimit: Duration? = nil
     ) async throws(PortError) -> Reply {
-        guard body.count <= ProtocolLimits.longestBody else {
-            throw PortError(.rejected, "a request may have \(ProtocolLimits.longestBody) bytes, this has \(body.count)")
+        guard body.count <= ProtocolLimits.maxBodySize else {
+            throw PortError(.rejected, "a request may have \(ProtocolLimits.maxBodySize) bytes, this has \(body.count)")
         }
         let promise = group.next().makePromise(of: Reply.self)
         let question = PendingRequest(
             address: address,
             cluster: cluster,
             body: body,
-            timeout: min(patience ?? answerTimeout, answerTimeout),
+            timeout: min(timeLimit ?? answerTimeout, answerTimeout),
             promise: promise
         )
         connect(question)
@@ -96,7 +102,7 @@ package struct OperatorClient: Sendable {
     private func connect(_ question: PendingRequest) {
         let timeout = TimeAmount(connectTimeout)
         let (loop, address) = (question.promise.futureResult.eventLoop, question.address)
-        resolver.connect(to: address.host, port: address.port, lookingUpWithin: Self.longestLookUp, on: loop) { [tls] in
+        resolver.connect(to: address.host, port: address.port, lookingUpWithin: Self.maxLookupTime, on: loop) { [tls] in
             ClientBootstrap(group: loop)
                 .connectTimeout(timeout)
                 .channelOption(.tcpOption(.tcp_nodelay), value: 1)

@@ -35,10 +35,10 @@ struct AgentOnAWS {
         try scratch.write("agent.yaml", "\(text)\n\(section)\n")
         var variables = environment
         if let step {
-            let order = ["EXECUTION": "printapp-1", "STEP": step, "APPLICATION": "printapp", "EPOCH": "1"]
-            variables.merge(order.map { ("HOLDFAST_\($0.key)", $0.value) }) { $1 }
+            let request = ["EXECUTION": "printapp-1", "STEP": step, "APPLICATION": "printapp", "EPOCH": "1"]
+            variables.merge(request.map { ("HOLDFAST_\($0.key)", $0.value) }) { $1 }
         }
-        let program = [World.binary("holdfast-agent")] + words + ["--config", scratch.file("agent.yaml")]
+        let program = [Testbed.binary("holdfast-agent")] + words + ["--config", scratch.file("agent.yaml")]
         return try TestSupport.Program(["env"] + variables.map { "\($0)=\($1)" } + program)
     }
 }

@@ -62,7 +62,7 @@ enum Files {
         state_dir: \(scratch.file("state"))
         runtime_dir: \(scratch.file("run"))
         status_listen: "127.0.0.1:\(statusPort)"
-        unit: \(World.unit)
+        unit: \(Testbed.unit)
         fences:
           \(application): \(fence)
         """
@@ -76,7 +76,7 @@ enum Files {
             *--fence-expired*) ;;
             *) if test -e \(scratch.file("successors-hang")); then exec sleep 600; fi ;;
         esac
-        exec \(World.binary("holdfast-agent")) "$@"
+        exec \(Testbed.binary("holdfast-agent")) "$@"
         """
     }
 
@@ -97,12 +97,12 @@ enum Files {
         """
 
     /// A fence on the writer's gate; its hard stop kills the writer. The closing command first records when it runs.
-    static func doorFence(in scratch: Scratch, closing: String = "rm -f $DOOR") -> String {
-        let door = scratch.file("door")
+    static func writeGateFence(in scratch: Scratch, closing: String = "rm -f $DOOR") -> String {
+        let writeGate = scratch.file("door")
         let close =
-            "cut -d ' ' -f 1 /proc/uptime >>\(scratch.file("closings")); \(closing.replacing("$DOOR", with: door))"
+            "cut -d ' ' -f 1 /proc/uptime >>\(scratch.file("closings")); \(closing.replacing("$DOOR", with: writeGate))"
         return """
-            {kind: command, close: [sh, -c, "\(close)"], open: [touch, "\(door)"],
+            {kind: command, close: [sh, -c, "\(close)"], open: [touch, "\(writeGate)"],
                 hard_stop: {kill_pid_file: "\(scratch.file("writer.pid"))"}, fence_timeout: 7s}
             """
     }

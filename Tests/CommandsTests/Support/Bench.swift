@@ -68,8 +68,8 @@ final class Bench: Sendable {
             time: time,
             terminal: terminal,
             connect: { settings in
-                let told = others.filter { settings.controllers.contains($0.address) }
-                return told.isEmpty ? links : told
+                let reported = others.filter { settings.controllers.contains($0.address) }
+                return reported.isEmpty ? links : reported
             },
             openJournal: { _ in journal },
             backups: backups,
@@ -109,13 +109,13 @@ struct NoBackups: Backups {
 
     func verify(_ path: String) throws(PortError) -> BackupCheck { throw PortError(.rejected, "there is no \(path)") }
 
-    func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport {
-        throw PortError(.rejected, "there is no \(order.file)")
+    func restore(_ request: RestoreRequest) async throws(PortError) -> RestoreReport {
+        throw PortError(.rejected, "there is no \(request.file)")
     }
 }
 
 extension NoBackups {
-    func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport {
+    func breakGlass(_ request: BreakGlassRequest) async throws(PortError) -> RestoreReport {
         throw PortError(.conditionFailed, "there is a quorum")
     }
 }

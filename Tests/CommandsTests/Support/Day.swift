@@ -26,7 +26,7 @@ enum Day {
     static func answer(_ command: OperatorCommand) -> OperatorAnswer {
         let view: OperatorView? =
             switch command {
-            case .status: .status(Night.asking(loss: .seconds(41)))
+            case .status: .status(PendingApproval.asking(loss: .seconds(41)))
             case .explain: .explanation(Samples.explanation)
             case .agents, .someAgents: .agents(Samples.agents)
             case .census: .census(CensusView(regions: [CensusView.Region("us-east-1")], checks: []))
@@ -48,7 +48,7 @@ enum Day {
                     TokenView(name: "ci", may: .look, until: Samples.now, addedBy: "ann", addedAt: Samples.ago(60))
                 ])
             case .journal: .journal([])
-            case .move(let order): .move(Samples.move(isDryRun: order.dryRun))
+            case .move(let request): .move(Samples.move(isDryRun: request.dryRun))
             case _: nil
             }
         return OperatorAnswer(.done, command.isQuestion ? "" : "it is in the journal", body: view)

@@ -15,7 +15,7 @@ final class FakeController: OperatorLink {
     private let isFound: Bool
     private let reply: Reply
     private let received = Mutex<[OperatorCall]>([])
-    private let patiences = Mutex<[Duration]>([])
+    private let timeLimits = Mutex<[Duration]>([])
     /// What happens before each answer.
     let delay = Mutex<@Sendable () async -> Void>({})
 
@@ -29,12 +29,12 @@ final class FakeController: OperatorLink {
     var calls: [OperatorCall] { received.withLock { $0 } }
 
     /// How long it was to be waited for, each time.
-    var patience: [Duration] { patiences.withLock { $0 } }
+    var timeLimit: [Duration] { timeLimits.withLock { $0 } }
 
     func isFound(within limit: Duration) async -> Bool { isFound }
 
-    func ask(_ body: [UInt8], patience: Duration) async throws(PortError) -> [UInt8] {
-        patiences.withLock { $0.append(patience) }
+    func ask(_ body: [UInt8], timeLimit: Duration) async throws(PortError) -> [UInt8] {
+        timeLimits.withLock { $0.append(timeLimit) }
         await delay.withLock { $0 }()
         do {
             let call = try OperatorJSON.call(from: body)

@@ -230,7 +230,7 @@ enum Samples {
     }
 
     /// Everything at once.
-    static var trouble: StatusView {
+    static var duringIncident: StatusView {
         var application = application(
             proposal: proposal,
             heldBy: [

@@ -50,12 +50,12 @@ struct Visit {
     func signIn(_ code: String) async -> PageReply { await post("sign-in", ["code": code]) }
 
     /// The hidden fields of the form on that page that gives the order.
-    func form(_ order: String, on page: String = "") async throws -> [String: String] {
+    func form(_ request: String, on page: String = "") async throws -> [String: String] {
         let body = await get(page).body
         let forms = body.matches(of: /(?s)<form.*?<\/form>/).map { form in
             Dictionary(form.0.matches(of: /name="(\w+)" value="([^"]*)"/).map { (String($0.1), String($0.2)) }) { $1 }
         }
-        return try #require(forms.first { $0["order"] == order }, "\(body)")
+        return try #require(forms.first { $0["order"] == request }, "\(body)")
     }
 
     /// The page that a press leads to.
@@ -74,8 +74,8 @@ struct Visit {
 }
 
 /// A cluster with one application that waits for an answer; the test changes what it says.
-final class Night: Sendable {
-    let status = Mutex<StatusView?>(Night.asking(loss: .seconds(41)))
+final class PendingApproval: Sendable {
+    let status = Mutex<StatusView?>(PendingApproval.asking(loss: .seconds(41)))
     let move = Mutex(Samples.move(isDryRun: true))
 
     func controller(_ address: String = "a:7420") -> FakeController {
@@ -85,7 +85,7 @@ final class Night: Sendable {
             case .status: OperatorAnswer(status.undecided == nil ? .done : .noQuorumOrLeader, "", body: .status(status))
             case .incident: OperatorAnswer(.done, "", body: .incident(status.openIncidents.first ?? Samples.incident))
             case .incidents: OperatorAnswer(.done, "", body: .incidents(status.openIncidents))
-            case .move(let order) where order.dryRun:
+            case .move(let request) where request.dryRun:
                 move.withLock {
                     var view = $0
                     view.warnings = view.denials.isEmpty ? ["no hook deploy"] : nil
@@ -120,5 +120,5 @@ final class Night: Sendable {
 }
 
 extension FakeController {
-    var orders: [OperatorCommand] { asked.filter { !$0.isQuestion } }
+    var commands: [OperatorCommand] { asked.filter { !$0.isQuestion } }
 }

@@ -72,7 +72,7 @@ struct ControllerBench {
 
     /// Lets time pass until a condition holds: one step whenever all tasks are idle.
     func wait(until holds: () async -> Bool, _ what: Comment) async throws {
-        for _ in 0..<Self.mostSteps {
+        for _ in 0..<Self.maxSteps {
             await turns.settle()
             try Task.checkCancellation()
             if await holds() { return }
@@ -81,7 +81,7 @@ struct ControllerBench {
         try #require(await holds(), what)
     }
 
-    private static let mostSteps = 5000
+    private static let maxSteps = 5000
 
     /// Stops it by plan, while time passes.
     func stop() async throws {

@@ -33,7 +33,7 @@ final class ShapedStore: CoordinationStore {
         return position == 0 ? records : records.filter { $0.position != hidden }
     }
 
-    func boards() -> AsyncStream<CoordinationSnapshot> { isDeaf ? AsyncStream { _ in } : behind.boards() }
+    func snapshots() -> AsyncStream<CoordinationSnapshot> { isDeaf ? AsyncStream { _ in } : behind.snapshots() }
 
     func register(
         _ controller: ControllerID,

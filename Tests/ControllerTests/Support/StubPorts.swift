@@ -63,7 +63,7 @@ final class RecordingNotifier: Notifier, NotifierFactory, AcknowledgementReader 
     func notifier(for channel: Channel) throws(PortError) -> any Notifier { self }
 
     func acknowledgementReader(for channel: Channel) throws(PortError) -> (any AcknowledgementReader)? {
-        channel.tellsAcknowledgements ? self : nil
+        channel.reportsAcknowledgements ? self : nil
     }
 
     func acknowledgements(of page: String) async throws(PortError) -> [Acknowledgement] {

@@ -12,7 +12,7 @@ struct AddedFenceTests {
             id: "east-1",
             region: Sample.east,
             fences: [],
-            recollection: SavedLeaseState(
+            savedState: SavedLeaseState(
                 process: 1,
                 seen: [HighestSeen(application: Sample.application, epoch: 1)]
             )
@@ -35,20 +35,20 @@ struct AddedFenceTests {
 
     @Test func itBeginsClosedAndLeavesNoLease() {
         let (machine, effects) = agentWithNewFence()
-        #expect(machine.guardians[Sample.application]?.fenceState == .closing)
-        let orders = effects.map { effect in
+        #expect(machine.leaseHolders[Sample.application]?.fenceState == .closing)
+        let requests = effects.map { effect in
             switch effect {
             case .close: "close"
             case .saveLeaseForSuccessor(nil, _): "leave nothing"
             case _: "\(effect)"
             }
         }
-        #expect(orders == ["close", "leave nothing"])
+        #expect(requests == ["close", "leave nothing"])
     }
 
     @Test func onlyAnswersToReportsWithItOpenIt() throws {
         var (machine, _) = agentWithNewFence()
-        let effects = machine.handle(.guardianTold(Sample.application, .fenceClosed), at: .at(3))
+        let effects = machine.handle(.leaseHolderEvent(Sample.application, .fenceClosed), at: .at(3))
         guard case .send(.report(let report), _)? = effects.first else {
             Issue.record("its closing is not reported")
             return
@@ -57,11 +57,11 @@ struct AddedFenceTests {
         for controller: ControllerID in ["a", "b", "c"] {
             _ = machine.handle(grant(for: 2, from: controller), at: .at(3))
         }
-        #expect(machine.guardians[Sample.application]?.fenceState == .fenced(since: report.number))
+        #expect(machine.leaseHolders[Sample.application]?.fenceState == .fenced(since: report.number))
         for controller: ControllerID in ["a", "b", "c"] {
             _ = machine.handle(grant(for: report.number, from: controller), at: .at(3))
         }
-        #expect(machine.guardians[Sample.application]?.fenceState == .opening)
+        #expect(machine.leaseHolders[Sample.application]?.fenceState == .opening)
     }
 
     @Test func aFenceThatIsThereStaysAsItIs() {

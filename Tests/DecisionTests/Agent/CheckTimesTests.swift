@@ -20,7 +20,7 @@ struct CheckTimesTests {
 
     private func agent(_ check: AssignedCheck, id: AgentID = "east-1") -> AgentMachine {
         var machine = AgentMachine(
-            AgentSettings(id: id, region: "east", fences: [], recollection: SavedLeaseState(process: 1))
+            AgentSettings(id: id, region: "east", fences: [], savedState: SavedLeaseState(process: 1))
         )
         _ = machine.handle(.started, at: .at(0))
         let assignment = CheckAssignment(version: 1, reportEvery: .seconds(1), checks: [check])
@@ -29,7 +29,7 @@ struct CheckTimesTests {
     }
 
     /// When the check starts, with a tick every 100 ms and the given probe duration.
-    private func beginnings(lookTakes seconds: [Double]) -> [Double] {
+    private func beginnings(probeDuration seconds: [Double]) -> [Double] {
         var machine = agent(check)
         var begun: [Double] = [0]
         var ends = seconds[0]
@@ -49,13 +49,13 @@ struct CheckTimesTests {
         return begun
     }
 
-    @Test func looksAreBegunAtEqualIntervals() {
-        #expect(beginnings(lookTakes: [0.1, 0.3, 0.1, 0.9, 0.1]) == [0, 1, 2, 3, 4])
+    @Test func probesAreBegunAtEqualIntervals() {
+        #expect(beginnings(probeDuration: [0.1, 0.3, 0.1, 0.9, 0.1]) == [0, 1, 2, 3, 4])
     }
 
     /// Otherwise five good results could come within three intervals.
-    @Test func runsMissedDuringASlowLookAreNotCaughtUp() {
-        #expect(beginnings(lookTakes: [0.1, 3.5, 0.1, 0.1, 0.1]) == [0, 1, 4.5, 5.5, 6.5])
+    @Test func runsMissedDuringASlowProbeAreNotCaughtUp() {
+        #expect(beginnings(probeDuration: [0.1, 3.5, 0.1, 0.1, 0.1]) == [0, 1, 4.5, 5.5, 6.5])
     }
 
     /// Operators wait for an hourly check's result, and the service that it queries has rate limits.

@@ -13,12 +13,12 @@ struct ClosingAgainTests {
                 id: "east-1",
                 region: Sample.east,
                 fences: [FenceDescription(application: Sample.application, kind: "test", bound: .seconds(1))],
-                recollection: SavedLeaseState(process: 1),
+                savedState: SavedLeaseState(process: 1),
                 closingsAgain: [Sample.application: every]
             )
         )
         _ = machine.handle(.started, at: .at(9))
-        _ = machine.handle(.guardianTold(Sample.application, .fenceClosed), at: .at(10))
+        _ = machine.handle(.leaseHolderEvent(Sample.application, .fenceClosed), at: .at(10))
         return machine
     }
 
@@ -29,7 +29,7 @@ struct ClosingAgainTests {
     }
 
     private func fenceState(_ machine: AgentMachine) -> LeaseHolder.FenceState? {
-        machine.guardians[Sample.application]?.fenceState
+        machine.leaseHolders[Sample.application]?.fenceState
     }
 
     /// Grants it a lease for its next report.
@@ -75,7 +75,7 @@ struct ClosingAgainTests {
         _ = machine.handle(.ticked, at: .at(15))
         _ = machine.handle(.fenceClosedAgain(Sample.application, .wasClosed), at: .at(15))
         #expect(fenceState(machine) == before)
-        #expect(machine.guardians[Sample.application]?.timesFoundOpen == 0)
+        #expect(machine.leaseHolders[Sample.application]?.timesFoundOpen == 0)
     }
 
     @Test func aFenceThatWasFoundOpenIsFencedSinceThenAndSaysSoAtOnce() throws {
@@ -88,7 +88,7 @@ struct ClosingAgainTests {
             return
         }
         #expect(report.leases.first?.fencedSince == report.number)
-        #expect(machine.guardians[Sample.application]?.timesFoundOpen == 1)
+        #expect(machine.leaseHolders[Sample.application]?.timesFoundOpen == 1)
         #expect(report.host.fencesFoundOpen == [Sample.application: 1])
     }
 
@@ -129,7 +129,7 @@ struct ClosingAgainTests {
     func aHostThatStoodStillFencesWhatIsOpen(event: AgentMachine.Event) {
         var machine = fencedAgent()
         _ = grantLease(&machine, at: .at(11))
-        _ = machine.handle(.guardianTold(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))
+        _ = machine.handle(.leaseHolderEvent(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))
         #expect(fenceState(machine) == .open)
         let effects = machine.handle(event, at: .at(11.5))
         #expect(closings(effects) == 0)
@@ -140,12 +140,12 @@ struct ClosingAgainTests {
         var machine = fencedAgent()
         _ = grantLease(&machine, at: .at(11))
         #expect(fenceState(machine) == .opening)
-        _ = machine.handle(.guardianTold(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))
+        _ = machine.handle(.leaseHolderEvent(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))
         #expect(closings(machine.handle(.ticked, at: .at(13.9))) == 0)
         #expect(closings(machine.handle(.ticked, at: .at(14))) == 0)
         #expect(fenceState(machine) == .closing)
         #expect(closings(machine.handle(.ticked, at: .at(30))) == 0)
-        _ = machine.handle(.guardianTold(Sample.application, .fenceClosed), at: .at(31))
+        _ = machine.handle(.leaseHolderEvent(Sample.application, .fenceClosed), at: .at(31))
         #expect(closings(machine.handle(.ticked, at: .at(35.9))) == 0)
         #expect(closings(machine.handle(.ticked, at: .at(36))) == 1)
     }

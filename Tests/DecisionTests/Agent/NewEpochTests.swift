@@ -11,11 +11,11 @@ struct NewEpochTests {
                 id: "west-1",
                 region: "west",
                 fences: [fence],
-                recollection: SavedLeaseState(process: 1)
+                savedState: SavedLeaseState(process: 1)
             )
         )
         _ = machine.handle(.started, at: .at(0))
-        _ = machine.handle(.guardianTold(Sample.application, .fenceClosed), at: .at(0))
+        _ = machine.handle(.leaseHolderEvent(Sample.application, .fenceClosed), at: .at(0))
         return machine
     }
 
@@ -29,8 +29,8 @@ struct NewEpochTests {
         return .received("a", .ack(ReportAck(process: 1, number: 1, reportEvery: .seconds(1), leases: [answer])))
     }
 
-    private func order(epoch: Epoch, for application: ApplicationID) -> AgentMachine.Event {
-        let order = HookRequest(
+    private func makeRequest(epoch: Epoch, for application: ApplicationID) -> AgentMachine.Event {
+        let request = HookRequest(
             key: HookKey(execution: "app-1", step: "promote", attempt: 1),
             purpose: .run,
             term: 1,
@@ -40,7 +40,7 @@ struct NewEpochTests {
             parameters: [:],
             timeout: .seconds(1)
         )
-        return .received("a", .hookOrder(order))
+        return .received("a", .hookOrder(request))
     }
 
     @Test func anAnswerUnderANewEpochOfThisRegionIsReportedOnOnce() {
@@ -51,10 +51,10 @@ struct NewEpochTests {
         #expect(reports(machine.handle(.ticked, at: .at(1))) == 1, "the next one is not put off")
     }
 
-    @Test func theFirstOrderUnderANewEpochIsReportedOnWhereItsApplicationIsGuarded() {
+    @Test func theFirstRequestUnderANewEpochIsReportedOnWhereItsApplicationIsGuarded() {
         var machine = fencedAgent()
-        #expect(reports(machine.handle(order(epoch: 2, for: "another"), at: .at(0.1))) == 0)
-        #expect(reports(machine.handle(order(epoch: 2, for: Sample.application), at: .at(0.2))) == 1)
-        #expect(reports(machine.handle(order(epoch: 2, for: Sample.application), at: .at(0.3))) == 0)
+        #expect(reports(machine.handle(makeRequest(epoch: 2, for: "another"), at: .at(0.1))) == 0)
+        #expect(reports(machine.handle(makeRequest(epoch: 2, for: Sample.application), at: .at(0.2))) == 1)
+        #expect(reports(machine.handle(makeRequest(epoch: 2, for: Sample.application), at: .at(0.3))) == 0)
     }
 }

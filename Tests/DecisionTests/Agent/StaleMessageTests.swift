@@ -11,7 +11,7 @@ struct StaleMessageTests {
             id: "west-1",
             region: Sample.west,
             fences: [FenceDescription(application: Sample.application, kind: "test", bound: .seconds(1))],
-            recollection: SavedLeaseState(
+            savedState: SavedLeaseState(
                 process: 2,
                 seen: [HighestSeen(application: Sample.application, epoch: 5, term: 7)]
             )
@@ -23,8 +23,8 @@ struct StaleMessageTests {
             (7, 5, nil), (8, 6, nil), (6, 5, .staleTerm), (6, 6, .staleTerm), (7, 4, .staleEpoch), (8, 4, .staleEpoch),
         ] as [(Term, Epoch, Refusal.Code?)]
     )
-    func anOrderOfAnOlderTermOrEpochIsRefused(term: Term, epoch: Epoch, refusal: Refusal.Code?) {
-        let order = HookRequest(
+    func aRequestOfAnOlderTermOrEpochIsRefused(term: Term, epoch: Epoch, refusal: Refusal.Code?) {
+        let request = HookRequest(
             key: HookKey(execution: "app-1", step: "promote", attempt: 1),
             purpose: .run,
             term: term,
@@ -34,7 +34,7 @@ struct StaleMessageTests {
             parameters: [:],
             timeout: .seconds(1)
         )
-        #expect(machine.refusal(of: order)?.code == refusal)
+        #expect(machine.refusal(of: request)?.code == refusal)
     }
 
     @Test(arguments: [(1, 5), (2, 6), (3, 5)] as [(ProcessNumber, Epoch)])
@@ -44,6 +44,6 @@ struct StaleMessageTests {
         let answer = LeaseAnswer(application: Sample.application, assignment: Sample.assignment(6, Sample.west))
         let ack = ReportAck(process: process, number: 1, reportEvery: .seconds(1), leases: [answer])
         _ = machine.handle(.received("a", .ack(ack)), at: .at(1))
-        #expect(machine.guardians[Sample.application]?.highestEpoch == epoch)
+        #expect(machine.leaseHolders[Sample.application]?.highestEpoch == epoch)
     }
 }

@@ -33,11 +33,11 @@ struct AcknowledgementTests {
         cluster.run(for: .seconds(600))
         #expect(Self.acknowledgedBy(incident, in: cluster) == "Jane Smith")
         #expect(cluster.controller.cluster.incidents[incident.id]?.commander == "Jane Smith")
-        #expect(!cluster.toldChannels.contains("cto"))
-        let told = cluster.told.filter {
+        #expect(!cluster.pagedChannelIDs.contains("cto"))
+        let reported = cluster.notified.filter {
             $0.notification.severity == .acknowledged && $0.notification.incident == incident.id
         }
-        #expect(told.map(\.channel) == ["mail"], "the pager shows it already")
+        #expect(reported.map(\.channel) == ["mail"], "the pager shows it already")
         let line = cluster.controller.cluster.incidents[incident.id]?.timeline.map(\.text)
         #expect(line?.contains("incident \(incident.id) acknowledged by Jane Smith through pager") == true)
     }
@@ -57,12 +57,12 @@ struct AcknowledgementTests {
     }
 
     /// The earlier incident was never resolved at the pager, so the pager merges the new page into it.
-    @Test func anAcknowledgementOfEarlierTroubleDoesNotCount() throws {
+    @Test func anAcknowledgementOfAnEarlierIncidentDoesNotCount() throws {
         let (cluster, incident) = try Self.outage()
         cluster.acknowledgements = [Acknowledgement(by: "Jane Smith", at: incident.openedAt + .seconds(-600))]
         cluster.run(for: .seconds(300))
         #expect(Self.acknowledgedBy(incident, in: cluster) == nil)
-        #expect(cluster.toldChannels.contains("cto"))
+        #expect(cluster.pagedChannelIDs.contains("cto"))
     }
 
     @Test func aPagerThatDoesNotAnswerIsShownAndChangesNothing() throws {
@@ -86,9 +86,9 @@ struct AcknowledgementTests {
         cluster.handle(.acknowledgedByLink(LinkAcknowledgement(of: incident.id, on: "mail", by: "John Doe")))
         cluster.run(for: .seconds(600))
         #expect(Self.acknowledgedBy(incident, in: cluster) == "Jane Smith")
-        #expect(!cluster.toldChannels.contains("cto"))
-        let told = cluster.told.filter { $0.notification.severity == .acknowledged }.map(\.channel)
-        #expect(told == ["mail", "pager"], "others read that channel too")
+        #expect(!cluster.pagedChannelIDs.contains("cto"))
+        let reported = cluster.notified.filter { $0.notification.severity == .acknowledged }.map(\.channel)
+        #expect(reported == ["mail", "pager"], "others read that channel too")
     }
 
     @Test func theLeaderTakesWhatWasAcknowledgedAtAnotherController() {

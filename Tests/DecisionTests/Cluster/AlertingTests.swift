@@ -50,19 +50,19 @@ import TestSupport
     private static func times(of channel: ChannelID, _ severity: Notification.Severity, in cluster: Cluster) -> [Int64]
     {
         let start = cluster.controller.cluster.incidents.values.map(\.openedAt).min() ?? cluster.wall
-        return cluster.told.filter { $0.channel == channel && $0.notification.severity == severity }
+        return cluster.notified.filter { $0.channel == channel && $0.notification.severity == severity }
             .map { ($0.at - start).components.seconds / 60 }
     }
 
     // MARK: Staff
 
-    @Test func theNextPeopleArePagedUntilSomeoneAcknowledges() throws {
+    @Test func theNextOperatorsArePagedUntilSomeoneAcknowledges() throws {
         let cluster = Self.outage {
             $0.escalation = [
                 Escalation(to: ["john"], after: .seconds(900)), Escalation(to: ["cto"], after: .seconds(1800)),
             ]
         }
-        #expect(cluster.toldChannels == ["pager", "mail"], "no one else yet")
+        #expect(cluster.pagedChannelIDs == ["pager", "mail"], "no one else yet")
         Self.pass(15, in: cluster)
         #expect(Self.times(of: "john", .page, in: cluster) == [15])
         cluster.restartController()
@@ -71,11 +71,11 @@ import TestSupport
         let incident = try #require(cluster.controller.cluster.incidents.values.first(where: Self.isLoss))
         #expect(cluster.ask(.acknowledge(incident.id))?.outcome == .done)
         Self.pass(60, in: cluster)
-        #expect(!cluster.toldChannels.contains("cto"))
+        #expect(!cluster.pagedChannelIDs.contains("cto"))
         #expect(Self.times(of: "john", .acknowledged, in: cluster) == [16], "he need not get up")
     }
 
-    @Test func whoAppliesAPlanIsToldToTryItsNewChannels() {
+    @Test func whoAppliesAPlanIsAskedToTryItsNewChannels() {
         let cluster = Cluster.healthy()
         let plan = Self.plan { _ in }
         cluster.apply(plan)
@@ -95,11 +95,11 @@ import TestSupport
         cluster.run(for: .seconds(60))
         Self.pass(60, in: cluster)
         #expect(cluster.activeRegion == "b")
-        #expect(!cluster.toldChannels.contains("cto"))
+        #expect(!cluster.pagedChannelIDs.contains("cto"))
     }
 
     /// The region that was left may be repaired much later.
-    @Test func anOldIncidentMakesNoEmergencyOfAMomentsTrouble() {
+    @Test func anOldIncidentMakesNoEmergencyOfABriefFault() {
         var plan = Self.plan {
             $0.escalation = [Escalation(to: ["cto"], after: .seconds(300))]
             var late = Self.customers
@@ -116,7 +116,7 @@ import TestSupport
         #expect(cluster.verdict("b") != .healthy)
         cluster.serving.insert("b")
         cluster.run(for: .seconds(60))
-        #expect(cluster.toldChannels == ["pager", "mail"])
+        #expect(cluster.pagedChannelIDs == ["pager", "mail"])
     }
 
     @Test func whoeverIsOnCallGetsThePages() {
@@ -126,7 +126,7 @@ import TestSupport
         cluster.run(for: .seconds(310))
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        #expect(cluster.toldChannels == ["pager", "mail", "jane"])
+        #expect(cluster.pagedChannelIDs == ["pager", "mail", "jane"])
     }
 
     @Test func inAGapOfTheRotaEveryoneIsPagedIfNoOtherChannelIs() {
@@ -142,7 +142,7 @@ import TestSupport
         cluster.run(for: .seconds(310))
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        #expect(cluster.toldChannels == ["log", "jane-phone", "john-phone"])
+        #expect(cluster.pagedChannelIDs == ["log", "jane-phone", "john-phone"])
     }
 
     /// Who was on call last, when the rota cannot be read any more.
@@ -152,7 +152,7 @@ import TestSupport
         // It was read, and does not say who it is now.
         (false, 3600, ["jane", "john", "cto"]),
     ])
-    func whereItIsNotKnownWhoIsOnCallEveryoneIs(mayRetry: Bool, length: Int, people: [ChannelID]) {
+    func whereItIsNotKnownWhoIsOnCallEveryoneIs(mayRetry: Bool, length: Int, contacts: [ChannelID]) {
         let cluster = Cluster.healthy(Self.plan { $0.onCall = Rota(calendar: "https://example.com/on-call.ics") })
         cluster.turn = Turn(["jane"], until: cluster.wall + .seconds(length))
         cluster.run(for: .seconds(310))
@@ -161,7 +161,7 @@ import TestSupport
         cluster.run(for: .seconds(400))
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        #expect(cluster.toldChannels.subtracting(["pager", "mail"]) == Set(people))
+        #expect(cluster.pagedChannelIDs.subtracting(["pager", "mail"]) == Set(contacts))
     }
 
     @Test func whoIsOnCallAndCannotBePagedIsReplacedByAll() {
@@ -174,7 +174,7 @@ import TestSupport
         cluster.run(for: .seconds(310))
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        #expect(cluster.toldChannels.isSuperset(of: ["john", "cto"]))
+        #expect(cluster.pagedChannelIDs.isSuperset(of: ["john", "cto"]))
     }
 
     /// Receivers route by it.
@@ -182,7 +182,7 @@ import TestSupport
         let cluster = Self.outage { _ in }
         cluster.revive("a")
         cluster.run(for: .seconds(60))
-        let messages = cluster.told.map(\.notification).filter { $0.incident != nil }
+        let messages = cluster.notified.map(\.notification).filter { $0.incident != nil }
         #expect(messages.contains { $0.severity == .page } && messages.contains { $0.severity == .resolved })
         #expect(
             messages.allSatisfy { $0.application == "app" },
@@ -190,34 +190,34 @@ import TestSupport
         )
     }
 
-    @Test func peopleWhoWerePagedLaterHearThatTheApplicationRunsElsewhere() throws {
+    @Test func operatorsWhoWerePagedLaterHearThatTheApplicationRunsElsewhere() throws {
         let cluster = Self.outage {
             $0.escalation = [Escalation(to: ["john"], after: .seconds(900))]
             $0.updates = .seconds(600)
         }
         Self.pass(16, in: cluster)
         let question = try #require(cluster.controller.cluster.questions.keys.first)
-        let updates = cluster.told.map(\.notification).filter { $0.title.hasPrefix("open for") }
+        let updates = cluster.notified.map(\.notification).filter { $0.title.hasPrefix("open for") }
         #expect(updates.last?.details.contains { $0.hasSuffix("(holdfast approve \(question))") } == true, "\(updates)")
         _ = cluster.ask(.answer(question, isApproved: true, reason: "go"))
         cluster.run(for: .seconds(60))
-        let news = cluster.told.filter { $0.channel == "john" }.map(\.notification.title)
+        let news = cluster.notified.filter { $0.channel == "john" }.map(\.notification.title)
         #expect(news.contains { $0.hasPrefix("app runs in b") }, "\(news)")
     }
 
-    @Test func whoLeadsFromNowOnIsTold() throws {
+    @Test func whoLeadsFromNowOnIsNotified() throws {
         let cluster = Self.outage { _ in }
         let id = try #require(cluster.controller.cluster.incidents.values.first?.id)
         let answer = cluster.ask(.handOver(id, to: "john"))
         cluster.run(for: .seconds(1))
         #expect(answer?.message == "john leads the work on incident \(id)")
-        let news = cluster.told.last { $0.channel == "john" }?.notification.title
+        let news = cluster.notified.last { $0.channel == "john" }?.notification.title
         #expect(news?.hasPrefix("john leads the work on: ") == true)
         let other = cluster.ask(.handOver(id, to: "eve"))
         #expect(other?.message.hasSuffix("; notify eve yourself: the plan has no such contact") == true)
     }
 
-    @Test func anIncidentHasOnePersonWhoLeads() throws {
+    @Test func anIncidentHasOneOperatorWhoLeads() throws {
         let cluster = Self.outage { _ in }
         let id = try #require(cluster.controller.cluster.incidents.values.first?.id)
         _ = cluster.ask(.acknowledge(id))
@@ -235,7 +235,7 @@ import TestSupport
         #expect(Self.times(of: "status-page", .note, in: cluster).count == 1)
         cluster.revive("a")
         cluster.run(for: .seconds(120))
-        let ends = cluster.told.filter { $0.channel == "status-page" && $0.notification.severity == .resolved }
+        let ends = cluster.notified.filter { $0.channel == "status-page" && $0.notification.severity == .resolved }
         #expect(ends.map(\.notification.title) == ["Orders can be placed again, after 11m."])
     }
 
@@ -249,7 +249,7 @@ import TestSupport
         cluster.revive("a")
         cluster.run(for: .seconds(60))
         Self.pass(60, in: cluster)
-        #expect(!cluster.toldChannels.contains("status-page"))
+        #expect(!cluster.pagedChannelIDs.contains("status-page"))
     }
 
     /// A region that is cut off fences itself. Where nothing does, customers have the application though its agents are silent.
@@ -261,17 +261,17 @@ import TestSupport
         cluster.cutOff = ["a"]
         cluster.run(for: .seconds(60))
         #expect(cluster.controller.cluster.applications[name]?.verdicts["a"] == .isolated)
-        #expect(cluster.toldChannels.contains("status-page") == isNews)
+        #expect(cluster.pagedChannelIDs.contains("status-page") == isNews)
     }
 
     @Test(arguments: [(true, 1), (false, 0)])
-    func aPersonDecidesWhatCustomersRead(isApproved: Bool, count: Int) throws {
+    func anOperatorDecidesWhatCustomersRead(isApproved: Bool, count: Int) throws {
         let cluster = Self.outage {
             var asked = Self.customers
             asked.needsApproval = true
             $0.announcements = [asked]
         }
-        #expect(!cluster.toldChannels.contains("status-page"))
+        #expect(!cluster.pagedChannelIDs.contains("status-page"))
         let question = try #require(
             cluster.controller.cluster.questions.values.first { $0.question.text.contains("customers") }
         )
@@ -289,7 +289,7 @@ import TestSupport
             $0.announcements = [asked]
         }
         Self.pass(8, in: cluster)
-        #expect(!cluster.toldChannels.contains("status-page"))
+        #expect(!cluster.pagedChannelIDs.contains("status-page"))
         Self.pass(2, in: cluster)
         #expect(Self.times(of: "status-page", .note, in: cluster) == [10])
     }
@@ -300,18 +300,18 @@ import TestSupport
         cluster.deliveryFailure = DeliveryFailure(reason: "no answer", mayRetry: true)
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        #expect(cluster.told.isEmpty)
+        #expect(cluster.notified.isEmpty)
         cluster.deliveryFailure = nil
         cluster.restartController()
         cluster.run(for: .seconds(2))
-        #expect(cluster.told.filter { $0.channel == "status-page" }.count == 1)
+        #expect(cluster.notified.filter { $0.channel == "status-page" }.count == 1)
         cluster.deliveryFailure = DeliveryFailure(reason: "no answer", mayRetry: true)
         cluster.revive("a")
         cluster.run(for: .seconds(600))
         cluster.deliveryFailure = nil
         _ = try #require(
             cluster.run(atMost: .seconds(61)) {
-                cluster.told.contains { $0.channel == "status-page" && $0.notification.severity == .resolved }
+                cluster.notified.contains { $0.channel == "status-page" && $0.notification.severity == .resolved }
             },
             "what they read is never left standing"
         )
@@ -325,7 +325,7 @@ import TestSupport
         plan.scenarios[0].runbook.append(Step(id: "rejoin", action: rejoin, needs: ["smoke"], timeout: .seconds(3600)))
         let cluster = Cluster.healthy(plan)
         cluster.kill("a")
-        func texts() -> [String] { cluster.told.filter { $0.channel == "status-page" }.map(\.notification.title) }
+        func texts() -> [String] { cluster.notified.filter { $0.channel == "status-page" }.map(\.notification.title) }
         _ = try #require(cluster.run(atMost: .seconds(30)) { texts().last?.hasPrefix("Orders can be placed") == true })
         #expect(texts().count == 2 && cluster.controller.cluster.openExecutions.count == 1, "\(texts())")
     }
@@ -351,7 +351,7 @@ import TestSupport
 
     // MARK: The whole story
 
-    @Test func sixHoursAreToldAsThePlanSays() throws {
+    @Test func sixHoursAreReportedAsThePlanSays() throws {
         let cluster = Cluster.healthy(
             Self.plan {
                 $0.updates = .seconds(3600)
@@ -383,7 +383,7 @@ import TestSupport
     /// One paragraph for each message, with all who got it.
     private static func story(of cluster: Cluster, since start: Timestamp) -> String {
         var paragraphs: [(notification: Notification, channels: [ChannelID])] = []
-        for entry in cluster.told where entry.at >= start {
+        for entry in cluster.notified where entry.at >= start {
             if let index = paragraphs.lastIndex(where: { $0.notification == entry.notification }) {
                 paragraphs[index].channels.append(entry.channel)
             } else {

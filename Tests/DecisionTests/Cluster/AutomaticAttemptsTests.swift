@@ -76,7 +76,7 @@ import Testing
 }
 
 /// The same in a whole cluster.
-@Suite struct AttemptsInVainTests {
+@Suite struct FailedAttemptsTests {
     /// The region's lease is long, so that the proposal is open for a while; then the target is not ready for a moment.
     private static func failing() -> Cluster {
         var plan = Plan.example()
@@ -110,7 +110,7 @@ import Testing
         )
     }
 
-    @Test func s5_afterThreeAttemptsInVainPeopleAreAskedAndTheCoolDownPasses() throws {
+    @Test func s5_afterThreeAttemptsInVainOperatorsAreAskedAndTheCoolDownPasses() throws {
         let cluster = Self.failing()
         for attempt in 1...3 { try Self.obstruct(cluster, attempt: attempt) }
         cluster.run(for: .seconds(200))

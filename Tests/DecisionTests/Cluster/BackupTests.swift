@@ -20,11 +20,11 @@ import Testing
         return views.first?.targets.first?.loss
     }
 
-    private static func pages(_ cluster: Cluster, _ words: String) -> [Notification] {
-        cluster.pages.filter { $0.severity == .page && $0.title.contains(words) }
+    private static func pages(_ cluster: Cluster, _ message: String) -> [Notification] {
+        cluster.pages.filter { $0.severity == .page && $0.title.contains(message) }
     }
 
-    @Test func backupsThatAreNotInOrderArePagedOnce() throws {
+    @Test func backupsThatAreFaultyArePagedOnce() throws {
         let cluster = Self.cluster()
         #expect(cluster.pages.isEmpty)
         cluster.backups.bad = ["b"]

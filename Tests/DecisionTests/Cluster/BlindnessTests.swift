@@ -36,7 +36,7 @@ import Testing
         cluster.restartController()
         cluster.run(for: .milliseconds(200))
         for region in ["a", "b"] as [RegionID] { cluster.hear(region) }
-        cluster.run(for: AgentHello.longestReturn - .milliseconds(200))
+        cluster.run(for: AgentHello.maxReconnectTime - .milliseconds(200))
         cluster.hear("c")
         cluster.run(for: .seconds(10))
         let isDoubted = cluster.happened {
@@ -46,7 +46,7 @@ import Testing
     }
 
     /// Nothing was heard of anybody: that was the controller, and when it is over every region gets its time anew.
-    @Test func silenceDuringItsOwnTroubleCountsAgainstNoRegion() throws {
+    @Test func silenceDuringItsOwnFaultCountsAgainstNoRegion() throws {
         let cluster = Cluster.healthy()
         for region in ["a", "b", "c"] as [RegionID] { cluster.deafen(to: region) }
         _ = try #require(cluster.run(atMost: .seconds(15)) { Self.page(in: cluster, .page) != nil })

@@ -7,11 +7,11 @@ import Testing
 
 /// Whoever is woken reads whether customers are served, why not, and what to type.
 @Suite struct BriefingTests {
-    @Test(arguments: Trouble.all)
-    func pagesAndStatusSayWhatWasReviewed(trouble: Trouble) throws {
-        let cluster = trouble.lived()
+    @Test(arguments: IncidentCase.all)
+    func pagesAndStatusSayWhatWasReviewed(incident: IncidentCase) throws {
+        let cluster = incident.lived()
         let briefing = try #require(cluster.briefing)
-        #expect(briefing.service == trouble.service)
+        #expect(briefing.service == incident.service)
         let status =
             [briefing.headline] + briefing.rows(at: cluster.wall).map { "\($0.label)\t\($0.text)" }
             + briefing.next.lines
@@ -21,16 +21,16 @@ import Testing
             #expect(text.last?.wholeMatch(of: /(holdfast|systemctl) [ a-zA-Z0-9'-]+/) != nil, "\(text)")
         }
         let texts = pages.map { ["PAGE"] + $0 } + [["STATUS"] + status]
-        let name = trouble.testDescription.replacing(",", with: "").replacing(" ", with: "-")
+        let name = incident.testDescription.replacing(",", with: "").replacing(" ", with: "-")
         try Golden(below: "Briefings").check(
             texts.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n"),
             against: "\(name).txt"
         )
     }
 
-    @Test(arguments: Trouble.all.filter(\.isEndedByItsCommand))
-    func lastLineDoesWhatItPromises(trouble: Trouble) throws {
-        let cluster = trouble.lived()
+    @Test(arguments: IncidentCase.all.filter(\.isEndedByItsCommand))
+    func lastLineDoesWhatItPromises(incident: IncidentCase) throws {
+        let cluster = incident.lived()
         let command = try #require(cluster.briefing?.next.command)
         let answer = cluster.ask(try Self.order(command))
         cluster.run(for: .seconds(30))
@@ -84,10 +84,10 @@ import Testing
             return .retry(ExecutionID(words[3]), step: StepID(words[4]), reason: "")
         case _:
             try #require(words[1] == "failover")
-            var order = MoveRequest(kind: .failover, application: ApplicationID(words[2]), target: nil, reason: "")
-            order.target = value(of: "--to").map { RegionID($0) }
-            order.acceptedLoss = value(of: "--accept-loss").flatMap { Duration(text: $0) }
-            return .move(order)
+            var request = MoveRequest(kind: .failover, application: ApplicationID(words[2]), target: nil, reason: "")
+            request.target = value(of: "--to").map { RegionID($0) }
+            request.acceptedLoss = value(of: "--accept-loss").flatMap { Duration(text: $0) }
+            return .move(request)
         }
     }
 
@@ -95,18 +95,18 @@ import Testing
     @Test func customersAreNeverSaidToBeServedDuringAMove() throws {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
-        var looks = 0
+        var polls = 0
         while cluster.dnsRegion != "b" {
             #expect(cluster.briefing?.service != .served)
-            looks += 1
-            try #require(looks < 1000)
+            polls += 1
+            try #require(polls < 1000)
             cluster.run(for: .milliseconds(20))
         }
         cluster.run(for: .seconds(20))
-        #expect(looks > 5 && cluster.briefing?.service == .served)
+        #expect(polls > 5 && cluster.briefing?.service == .served)
     }
 
-    @Test func troubleOfTheTargetIsNamedDuringAMove() {
+    @Test func aFaultOfTheTargetIsNamedDuringAMove() {
         var plan = Plan.example()
         plan.checks[1].isCritical = true
         let cluster = Cluster.healthy(plan)

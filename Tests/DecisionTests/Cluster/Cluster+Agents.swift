@@ -20,7 +20,7 @@ extension Cluster {
 
     private func start(_ agent: SimulatedAgent) {
         agent.start(at: now)
-        tell(agent, .started)
+        deliver(agent, .started)
         connect(agent)
     }
 
@@ -30,15 +30,15 @@ extension Cluster {
         else { return }
         agent.isConnected = true
         handle(.agentConnected(agent.id, agent.region))
-        handle(.agentSaid(agent.id, agent.region, .hello(agent.hello)))
-        tell(agent, .connected("c1"))
+        handle(.agentMessageReceived(agent.id, agent.region, .hello(agent.hello)))
+        deliver(agent, .connected("c1"))
     }
 
     /// The agent says again what its host has, after a change.
     func introduce(_ id: AgentID, _ change: (SimulatedAgent) -> Void) {
         guard let agent = agents[id] else { return }
         change(agent)
-        handle(.agentSaid(agent.id, agent.region, .hello(agent.hello)))
+        handle(.agentMessageReceived(agent.id, agent.region, .hello(agent.hello)))
     }
 
     /// Power loss: services and agents are gone at once.
@@ -92,7 +92,7 @@ extension Cluster {
 
     /// An agent finds its closed fence open: another program has opened it.
     func findFenceOpen(of id: AgentID) {
-        if let agent = agents[id] { tell(agent, .fenceClosedAgain("app", .wasOpen)) }
+        if let agent = agents[id] { deliver(agent, .fenceClosedAgain("app", .wasOpen)) }
     }
 
     private func disconnect(_ agent: SimulatedAgent) {
@@ -100,7 +100,7 @@ extension Cluster {
         handle(.agentDisconnected(agent.id))
     }
 
-    func tell(_ agent: SimulatedAgent, _ event: AgentMachine.Event) {
+    func deliver(_ agent: SimulatedAgent, _ event: AgentMachine.Event) {
         guard agent.isUp else { return }
         for effect in agent.handle(event, at: now) { carryOut(effect, for: agent) }
     }
@@ -108,42 +108,42 @@ extension Cluster {
     private func carryOut(_ effect: AgentMachine.Effect, for agent: SimulatedAgent) {
         let life = agent.life
         func later(_ delay: Duration, _ event: @escaping () -> AgentMachine.Event) {
-            after(delay) { if agent.life == life { self.tell(agent, event()) } }
+            after(delay) { if agent.life == life { self.deliver(agent, event()) } }
         }
         switch effect {
         case .run(let key, let check):
             later(.milliseconds(20)) { .checkEnded(key, self.observe(check, by: agent)) }
         case .send(let message, _):
             guard agent.isConnected, !cutOff.contains(agent.region) else { return }
-            after(.milliseconds(10)) { self.handle(.agentSaid(agent.id, agent.region, message)) }
+            after(.milliseconds(10)) { self.handle(.agentMessageReceived(agent.id, agent.region, message)) }
         case .remember(let seen): agent.remember(seen)
         case .saveLeaseForSuccessor: break
         case .close(let application):
             later(agent.fenceTakes) {
                 agent.mayWrite = false
-                return .guardianTold(application, .fenceClosed)
+                return .leaseHolderEvent(application, .fenceClosed)
             }
         case .closeAgain(let application):
             later(agent.fenceTakes) { .fenceClosedAgain(application, .wasClosed) }
         case .open(let application, let deadline), .extend(let application, let deadline):
             agent.mayWrite = true
-            later(.milliseconds(10)) { .guardianTold(application, .fenceOpened(until: deadline)) }
+            later(.milliseconds(10)) { .leaseHolderEvent(application, .fenceOpened(until: deadline)) }
         case .sendAfterFence(_, let message, _):
             guard agent.isConnected, !cutOff.contains(agent.region) else { return }
-            after(.milliseconds(20)) { self.handle(.agentSaid(agent.id, agent.region, message)) }
-        case .carryOut(let order):
-            deeds.append("\(order.purpose.rawValue) hook \(order.hook) on \(agent.id) epoch \(order.epoch)")
-            agent.begin(order)
-            if order.purpose == .run, agent.openHook != nil { return }
+            after(.milliseconds(20)) { self.handle(.agentMessageReceived(agent.id, agent.region, message)) }
+        case .carryOut(let request):
+            deeds.append("\(request.purpose.rawValue) hook \(request.hook) on \(agent.id) epoch \(request.epoch)")
+            agent.begin(request)
+            if request.purpose == .run, agent.openHook != nil { return }
             later(.milliseconds(200)) {
-                .hookEnded(HookStatus(key: order.key, state: agent.state(of: order), printed: agent.printed))
+                .hookEnded(HookStatus(key: request.key, state: agent.state(of: request), printed: agent.printed))
             }
         case .stopHook: break
         }
     }
 
     private func observe(_ check: AssignedCheck, by agent: SimulatedAgent) -> Observation {
-        if check.subject != agent.region { outsideLooks[agent.id, default: 0] += 1 }
+        if check.subject != agent.region { outsideProbes[agent.id, default: 0] += 1 }
         let needed = check.uses.kind?.ownersHook(check.with)
         guard !unrunnable.contains(check.check), needed.map(agent.hooks.contains) ?? true else {
             return Observation(outcome: .notRun, summary: "no such hook", took: .zero)

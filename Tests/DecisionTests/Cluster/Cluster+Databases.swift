@@ -77,7 +77,7 @@ extension Cluster {
                 hasBeenUp: true
             )
             let whole = AgentReport(process: 1, number: number, checks: [check], assignmentVersion: .max)
-            handle(.agentSaid(AgentID("\(region)3"), region, .report(whole)))
+            handle(.agentMessageReceived(AgentID("\(region)3"), region, .report(whole)))
             after(.milliseconds(500)) { report(region, number.next) }
         }
         for region in regions {
@@ -91,7 +91,7 @@ extension Cluster {
         let words = command.split(separator: " ").map(String.init)
         try #require(words.starts(with: ["holdfast", "failover", "app"]), "\(command)")
         func value(of option: String) -> String? { words.firstIndex(of: option).map { words[$0 + 1] } }
-        let order = MoveRequest(
+        let request = MoveRequest(
             kind: .failover,
             application: "app",
             target: value(of: "--to").map { RegionID($0) },
@@ -102,6 +102,6 @@ extension Cluster {
             },
             dryRun: words.contains("--dry-run")
         )
-        return try #require(ask(.move(order)))
+        return try #require(ask(.move(request)))
     }
 }

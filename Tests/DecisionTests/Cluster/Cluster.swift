@@ -21,7 +21,7 @@ final class Cluster {
     var isControllerUp = true
     /// Whether the store confirms the leadership, and takes publications.
     var isStoreAnswering = true
-    var peers: [ControllerID: Peer] = [:] { didSet { changeBoard { _ in } } }
+    var peers: [ControllerID: Peer] = [:] { didSet { changeSnapshot { _ in } } }
     /// Grows with every start of the controller: what an earlier process still had under way is void.
     private var life = 0
 
@@ -43,7 +43,7 @@ final class Cluster {
     /// What checks of backups find.
     var backups = SimulatedBackups()
     /// How often each agent has looked at other regions.
-    var outsideLooks: [AgentID: Int] = [:]
+    var outsideProbes: [AgentID: Int] = [:]
     /// Regions whose agents cannot reach the controller.
     var cutOff: Set<RegionID> = []
 
@@ -64,8 +64,8 @@ final class Cluster {
     /// The pages among them, as operators get them.
     private(set) var shown: [Notification] = []
     /// What has arrived, with its time and channel.
-    private(set) var told: [(at: Timestamp, channel: ChannelID, notification: Notification)] = []
-    var toldChannels: Set<ChannelID> { Set(told.map(\.channel)) }
+    private(set) var notified: [(at: Timestamp, channel: ChannelID, notification: Notification)] = []
+    var pagedChannelIDs: Set<ChannelID> { Set(notified.map(\.channel)) }
     /// Whose turn the rota says it is.
     var turn: Turn? = Turn([], until: nil)
     var rotaFailure: DeliveryFailure?
@@ -135,7 +135,7 @@ final class Cluster {
     }
 
     private func beat() {
-        for agent in agents.values.sorted(by: { $0.id < $1.id }) where agent.isUp { tell(agent, .ticked) }
+        for agent in agents.values.sorted(by: { $0.id < $1.id }) where agent.isUp { deliver(agent, .ticked) }
         if isControllerUp {
             if isStoreAnswering { handle(.storeAnswered(ago: .zero)) }
             handle(.ticked)
@@ -169,7 +169,7 @@ final class Cluster {
     }
 
     private func startController() {
-        handle(.boardChanged(store.snapshot))
+        handle(.snapshotChanged(store.snapshot))
         guard let term = try? store.campaign(process) else { return }
         handle(.electionWon(term))
     }
@@ -181,10 +181,10 @@ final class Cluster {
         peers = places.mapValues { _ in Peer() }
     }
 
-    func changeBoard(_ change: (inout CoordinationSnapshot) -> Void) {
+    func changeSnapshot(_ change: (inout CoordinationSnapshot) -> Void) {
         change(&store.snapshot)
         publishForPeers()
-        handle(.boardChanged(store.snapshot))
+        handle(.snapshotChanged(store.snapshot))
     }
 
     private func publishForPeers() {
@@ -206,7 +206,7 @@ final class Cluster {
 
     /// SIGTERM: it leaves its last grants and ends.
     func stopController() {
-        handle(.stopOrdered)
+        handle(.stopRequested)
         run(for: .milliseconds(200))
         killController()
     }
@@ -254,7 +254,7 @@ final class Cluster {
             killController()
             return false
         }
-        later { self.handle(.boardChanged(self.store.snapshot)) }
+        later { self.handle(.snapshotChanged(self.store.snapshot)) }
         return true
     }
 
@@ -270,33 +270,33 @@ final class Cluster {
             after(.milliseconds(10)) {
                 guard let agent = self.agents[id], agent.isUp, agent.isConnected, !self.cutOff.contains(agent.region)
                 else { return }
-                self.tell(agent, .received("c1", message))
+                self.deliver(agent, .received("c1", message))
                 guard case .ack = message else { return }
                 for peer in self.peers.filter(\.value.grants).keys.sorted() {
-                    self.tell(agent, .received(peer, message))
+                    self.deliver(agent, .received(peer, message))
                 }
             }
         case .answer(_, let answer): answers.append(answer)
-        case .lease(let application, let order): later { self.carryOut(order, for: application) }
+        case .lease(let application, let operatorRequest): later { self.carryOut(operatorRequest, for: application) }
         case .publish(let publication):
             guard isStoreAnswering else { return }
             try? store.publish(publication, by: process)
             publishForPeers()
-            later { self.handle(.boardChanged(self.store.snapshot)) }
+            later { self.handle(.snapshotChanged(self.store.snapshot)) }
         case .recordOldGrantsEnded(let version):
             try? store.recordOldGrantsEnded(by: process, before: version)
-            later { self.handle(.boardChanged(self.store.snapshot)) }
+            later { self.handle(.snapshotChanged(self.store.snapshot)) }
         case .leave(let handOver):
             try? store.leave(handOver, by: process)
             later { self.handle(.left(isStored: true)) }
         case .forget(let handOver, let owner):
             try? store.forget(handOver, of: owner, by: process)
             if owner == controllerID { later { self.handle(.forgotten) } }
-            later { self.handle(.boardChanged(self.store.snapshot)) }
-        case .perform(let order): later(.milliseconds(100)) { self.perform(order) }
-        case .inspect(let order): later(.milliseconds(100)) { self.inspect(order) }
+            later { self.handle(.snapshotChanged(self.store.snapshot)) }
+        case .perform(let operatorRequest): later(.milliseconds(100)) { self.perform(operatorRequest) }
+        case .inspect(let operatorRequest): later(.milliseconds(100)) { self.inspect(operatorRequest) }
         case .stop: break
-        case .lookAtDNS(let task): later { self.handle(.dnsSeen(task, self.dns, isAfterRepair: false)) }
+        case .observeDNS(let task): later { self.handle(.dnsSeen(task, self.dns, isAfterRepair: false)) }
         case .repairDNS(let task):
             later {
                 self.dns = self.repairedDNS ?? self.dns
@@ -333,13 +333,13 @@ final class Cluster {
     }
 
     private func note(_ pending: PendingNotification) {
-        told.append((wall, pending.channel.id, pending.notification))
+        notified.append((wall, pending.channel.id, pending.notification))
         pages.append(pending.notification)
         if pending.notification.severity == .page { shown.append(controller.briefed(pending)) }
     }
 
-    private func carryOut(_ order: LeaseGrantor.Effect, for application: ApplicationID) {
-        switch order {
+    private func carryOut(_ request: LeaseGrantor.Effect, for application: ApplicationID) {
+        switch request {
         case .cast(let vote):
             let isStored = (try? store.cast(vote)) != nil
             handle(.leaseStoreAnswered(application, .voteEnded(vote, isStored ? .stored : .refused)))
@@ -351,21 +351,21 @@ final class Cluster {
             handle(.leaseStoreAnswered(application, .raiseEnded(terms)))
         case .wake: break
         }
-        handle(.boardChanged(store.snapshot))
+        handle(.snapshotChanged(store.snapshot))
     }
 
-    private func perform(_ order: StepRequest) {
-        if let result = stepResults.removeValue(forKey: order.key.step) {
-            return handle(.stepEnded(order.key, result))
+    private func perform(_ request: StepRequest) {
+        if let result = stepResults.removeValue(forKey: request.key.step) {
+            return handle(.stepEnded(request.key, result))
         }
-        deeds.append("\(order.action.uses) \(order.key.step) epoch \(order.epoch)")
-        if order.action.uses == "dns.failover" { dnsRegion = order.target }
-        handle(.stepEnded(order.key, .succeeded(outputs: [:], summary: "")))
+        deeds.append("\(request.action.uses) \(request.key.step) epoch \(request.epoch)")
+        if request.action.uses == "dns.failover" { dnsRegion = request.target }
+        handle(.stepEnded(request.key, .succeeded(outputs: [:], summary: "")))
     }
 
-    private func inspect(_ order: StepRequest) {
-        deeds.append("inspect \(order.key.step)")
-        let isDone = order.action.uses == "dns.failover" && dnsRegion == order.target
-        handle(.stepInspected(order.key, isDone ? .done(outputs: [:], summary: "") : .notDone))
+    private func inspect(_ request: StepRequest) {
+        deeds.append("inspect \(request.key.step)")
+        let isDone = request.action.uses == "dns.failover" && dnsRegion == request.target
+        handle(.stepInspected(request.key, isDone ? .done(outputs: [:], summary: "") : .notDone))
     }
 }

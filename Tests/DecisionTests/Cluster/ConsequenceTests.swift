@@ -9,7 +9,7 @@ import Testing
         cluster.ask(.drain(agent: agent, reason: "new kernel"))?.message
     }
 
-    @Test func drainingTellsWhoCannotUseTheHostAnyMore() {
+    @Test func drainingReportsWhoCannotUseTheHostAnyMore() {
         let cluster = Cluster.healthy(.example(mode: .approval))
         #expect(Self.drain("b1", cluster) == "agent b1 is drained")
         let first = Self.drain("a1", cluster)
@@ -26,13 +26,13 @@ import Testing
     }
 
     @Test func aFailoverFromAHealthyRegionNamesTheBetterWay() {
-        let order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "test", dryRun: true)
-        let message = Cluster.healthy().ask(.move(order))?.message
+        let request = MoveRequest(kind: .failover, application: "app", target: nil, reason: "test", dryRun: true)
+        let message = Cluster.healthy().ask(.move(request))?.message
         #expect(message == "would move app to b; a is healthy: holdfast switchover app would wait for its last writes")
     }
 
     /// Not when it was confirmed: operators compare the time to recover with their objective.
-    @Test func troubleCountsFromTheFirstBadSign() throws {
+    @Test func aFaultCountsFromTheFirstBadSign() throws {
         let cluster = Cluster.healthy()
         let killed = cluster.wall
         cluster.kill("a")

@@ -75,7 +75,7 @@ private struct Crowd {
         snapshot.applications["app"] = ApplicationSnapshot(
             assignment: Assignment(epoch: 1, region: "a", activatedEpoch: 1)
         )
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
         for index in agents.indices {
             handle(.agentConnected(agents[index].id, agents[index].region))
             report(of: index)
@@ -110,7 +110,7 @@ private struct Crowd {
         )
         let report = AgentReport(process: 1, number: ReportNumber(reports), checks: [check], leases: [lease])
         let agent = agents[index]
-        handle(.agentSaid(agent.id, agent.region, .report(report)))
+        handle(.agentMessageReceived(agent.id, agent.region, .report(report)))
     }
 
     @discardableResult

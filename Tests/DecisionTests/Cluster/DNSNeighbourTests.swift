@@ -40,7 +40,7 @@ import Testing
 
     private struct Missing: Error {}
 
-    @Test func anAddressThatWouldStayIsToldWithTheEditThatMovesIt() throws {
+    @Test func anAddressThatWouldStayIsReportedWithTheEditThatMovesIt() throws {
         let cluster = Self.cluster(beside: [Self.address])
         let adopted = try #require(cluster.answers.last)
         #expect(adopted.outcome == .done && adopted.message.hasSuffix(Self.edit), "\(adopted.message)")
@@ -59,7 +59,7 @@ import Testing
         #expect(note.hasSuffix("values: {a: [ADDRESS-IN-a], b: [ADDRESS-IN-b]}}"))
     }
 
-    @Test func peopleAreToldOnceUntilItMovesToo() throws {
+    @Test func operatorsAreNotifiedOnceUntilItMovesToo() throws {
         let cluster = Self.cluster(beside: [Self.address])
         cluster.run(for: .seconds(600))
         cluster.restartController()

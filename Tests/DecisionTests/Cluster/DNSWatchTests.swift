@@ -20,13 +20,14 @@ import Testing
     }
 
     /// The notifications for each of these observations in turn.
-    private static func told(_ sights: [DNSObservation], restartingAfter restart: Int? = nil) -> [Notification
+    private static func notifications(_ observations: [DNSObservation], restartingAfter restart: Int? = nil)
+        -> [Notification
         .Severity?]
     {
         let cluster = adopted()
-        return sights.enumerated().map { index, sight in
+        return observations.enumerated().map { index, observation in
             if index == restart { cluster.restartController() }
-            cluster.dns = sight
+            cluster.dns = observation
             let before = cluster.pages.count
             // It polls every ten seconds.
             cluster.run(for: .seconds(10))
@@ -35,20 +36,24 @@ import Testing
     }
 
     @Test func lostAnswersWithOthersBetweenAreNoNews() {
-        #expect(Self.told([Self.unseen, .asWanted, Self.unseen, .asWanted]) == [nil, nil, nil, nil])
+        #expect(Self.notifications([Self.unseen, .asWanted, Self.unseen, .asWanted]) == [nil, nil, nil, nil])
     }
 
-    @Test func silenceIsNewsAtTheSecondLookAndOnlyOnce() {
-        #expect(Self.told([Self.unseen, Self.unseen, Self.unseen]) == [nil, .page, nil])
+    @Test func silenceIsNewsAtTheSecondProbeAndOnlyOnce() {
+        #expect(Self.notifications([Self.unseen, Self.unseen, Self.unseen]) == [nil, .page, nil])
     }
 
     /// As where a server answers, and refuses every change.
     @Test func aRepairThatFailsTwiceIsNews() {
-        #expect(Self.told([Self.drifted, Self.unseen, Self.drifted, Self.unseen]) == [.page, nil, nil, .page])
+        #expect(
+            Self.notifications([Self.drifted, Self.unseen, Self.drifted, Self.unseen]) == [.page, nil, nil, .page]
+        )
     }
 
     @Test func aDriftIsNewsAgainOnceItWasSetRight() {
-        #expect(Self.told([Self.drifted, Self.drifted, .asWanted, Self.drifted]) == [.page, nil, .resolved, .page])
+        #expect(
+            Self.notifications([Self.drifted, Self.drifted, .asWanted, Self.drifted]) == [.page, nil, .resolved, .page]
+        )
     }
 
     @Test func anotherTTLIsRepairedWithoutAWord() {
@@ -61,7 +66,7 @@ import Testing
 
     @Test func aServerThatRefusesTheTTLIsPagedOnceAndLeftAlone() {
         let other = DNSObservation.otherTTL(["60 s"])
-        #expect(Self.told([other, other, .asWanted]) == [.page, nil, .resolved])
+        #expect(Self.notifications([other, other, .asWanted]) == [.page, nil, .resolved])
     }
 
     @Test func dnsFollowsANewPlanWithoutAPage() {
@@ -78,6 +83,8 @@ import Testing
     }
 
     @Test func aNewLeaderRepeatsNothing() {
-        #expect(Self.told([Self.drifted, Self.drifted, Self.drifted], restartingAfter: 1) == [.page, nil, nil])
+        #expect(
+            Self.notifications([Self.drifted, Self.drifted, Self.drifted], restartingAfter: 1) == [.page, nil, nil]
+        )
     }
 }

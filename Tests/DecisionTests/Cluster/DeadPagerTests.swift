@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func noPageIsSentForTroubleThatHasEnded() throws {
+    @Test func noPageIsSentForAFaultThatHasEnded() throws {
         let cluster = Self.blindCluster(DeliveryFailure(reason: "no answer", mayRetry: true))
         cluster.run(for: .seconds(300))
         cluster.revive("b")
@@ -146,7 +146,7 @@ import Testing
         #expect(cluster.pages.allSatisfy { $0.severity == .resolved })
     }
 
-    @Test func anIncidentResolvedByAPersonIsResolvedAtThePagerToo() throws {
+    @Test func anIncidentResolvedByAnOperatorIsResolvedAtThePagerToo() throws {
         let cluster = Cluster.healthy()
         cluster.channelFailure = "no such file"
         cluster.run(for: .seconds(310))

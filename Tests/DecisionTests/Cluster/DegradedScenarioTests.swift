@@ -46,7 +46,7 @@ import Testing
         #expect(waited > .milliseconds(9900))
     }
 
-    @Test func shortTroubleStartsNoRepair() {
+    @Test func aShortFaultStartsNoRepair() {
         let cluster = Cluster.healthy(Self.plan)
         cluster.unready = ["a"]
         cluster.run(for: .seconds(8))
@@ -66,8 +66,8 @@ import Testing
         cluster.unready = ["a"]
         cluster.run(for: .seconds(60))
         #expect(!Self.hasStarted(cluster))
-        let told = cluster.pages.filter { "\($0.title) \($0.details)".contains("mend cannot repair a") }
-        #expect(told.count == 1, "\(cluster.pages.map(\.title))")
+        let reported = cluster.pages.filter { "\($0.title) \($0.details)".contains("mend cannot repair a") }
+        #expect(reported.count == 1, "\(cluster.pages.map(\.title))")
     }
 
     @Test func aRegionThatFailsMeanwhileIsFailedOverAllTheSame() throws {

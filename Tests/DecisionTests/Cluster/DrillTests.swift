@@ -38,7 +38,7 @@ import Testing
         #expect(Set(cluster.drills.prefix(3).map(\.header.application)).count == 3)
     }
 
-    @Test func inTroubleNoneBegins() throws {
+    @Test func duringAnIncidentNoneBegins() throws {
         let cluster = Cluster.drilled(isKnownHealthy: false)
         cluster.run(for: .seconds(60))
         #expect(cluster.verdict("a") == .degraded && cluster.drills.isEmpty)
@@ -59,7 +59,7 @@ import Testing
         #expect(refused?.outcome == .refused && refused?.message.contains("a may be degraded") == true)
     }
 
-    @Test func aPersonBeginsOneOutOfItsTurn() throws {
+    @Test func anOperatorBeginsOneOutOfItsTurn() throws {
         let cluster = Cluster.drilled()
         #expect(cluster.ask(.drill("restore", application: "app", reason: "the auditor asks"))?.outcome == .done)
         let drill = try #require(cluster.drills.first)
@@ -92,7 +92,7 @@ import Testing
         #expect(!cluster.happened { if case .failover(.held) = $0 { true } else { false } })
     }
 
-    @Test func troubleWithoutARepairEndsTheDrillAtOnce() throws {
+    @Test func aFaultWithoutARepairEndsTheDrillAtOnce() throws {
         let cluster = try Cluster.inTheMiddleOfADrill(in: "b")
         cluster.unready = ["a"]
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.verdict("a") == .degraded })
@@ -123,10 +123,10 @@ import Testing
         #expect(views.map(\.isReady) == [true], "\(views)")
     }
 
-    @Test func aPersonsMoveWaitsForNoDrill() throws {
+    @Test func anOperatorsMoveWaitsForNoDrill() throws {
         let cluster = try Cluster.inTheMiddleOfADrill(in: "b")
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         #expect(cluster.outcomes == [.aborted])
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 })
     }
@@ -172,7 +172,7 @@ import Testing
 
     // MARK: Notifications
 
-    @Test func oneThatFailsPagesAndTheNextThatSucceedsEndsTheTrouble() throws {
+    @Test func oneThatFailsPagesAndTheNextThatSucceedsResolvesTheIncident() throws {
         let cluster = Cluster.drilled()
         cluster.stepResults["look"] = .failed(reason: "no customers in the copy")
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.outcomes == [.failed] })

@@ -21,7 +21,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.state?.trip == nil })
         #expect(cluster.activeRegion == "a" && cluster.history?.last?.end?.outcome == .succeeded)
         #expect(cluster.moves.map(\.cause.drill) == ["yearly", "yearly"])
-        #expect(cluster.moves.allSatisfy { $0.cause.isPlannedForDrill && $0.cause.order?.overrides == [] })
+        #expect(cluster.moves.allSatisfy { $0.cause.isPlannedForDrill && $0.cause.operatorRequest?.overrides == [] })
         #expect(cluster.state?.attempts == attempts)
         cluster.run(for: .seconds(1))
         #expect(cluster.pages.count == 2)
@@ -48,7 +48,7 @@ import Testing
         #expect(cluster.moves.isEmpty)
     }
 
-    @Test func aPersonBeginsOneAtAnyTimeThroughTheSameGates() throws {
+    @Test func anOperatorBeginsOneAtAnyTimeThroughTheSameGates() throws {
         let cluster = Cluster.healthy(.trip(window: "Sat 02:00-05:00"))
         cluster.unready = ["b"]
         cluster.run(for: .seconds(10))
@@ -58,13 +58,13 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.drillView?.obstacles.isEmpty == true })
         #expect(cluster.ask(.drill("yearly", application: "app", reason: "audit"))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.isAway })
-        #expect(cluster.moves.first?.cause.order?.by == "ada")
+        #expect(cluster.moves.first?.cause.operatorRequest?.by == "ada")
         _ = try #require(cluster.run(atMost: .seconds(90)) { cluster.epoch == 3 })
     }
 
     // MARK: Approval
 
-    @Test func peopleAreAskedBeforeAndWithoutAnAnswerNothingMoves() throws {
+    @Test func operatorsAreAskedBeforeAndWithoutAnAnswerNothingMoves() throws {
         let cluster = Cluster.healthy(.trip(window: "Tue 22:35-22:50", approval: nil))
         #expect(cluster.questions.count == 1 && cluster.pages.map(\.severity) == [.note])
         let question = "drill yearly: move app to another region and back, from 2023-11-14 22:35 UTC on?"
@@ -143,7 +143,7 @@ import Testing
         #expect(cluster.pages.map(\.severity) == [.note], "\(cluster.pages.map(\.title))")
     }
 
-    @Test func aStepThatFailsWaitsForAPersonAndThenTheApplicationMovesBack() throws {
+    @Test func aStepThatFailsWaitsForAnOperatorAndThenTheApplicationMovesBack() throws {
         let cluster = Cluster.healthy(.trip())
         cluster.stepResults["smoke"] = .refused(reason: "500")
         _ = try #require(cluster.run(atMost: .seconds(330)) { cluster.pages.contains { $0.severity == .page } })
@@ -157,7 +157,7 @@ import Testing
         #expect(cluster.history?.succeededAt == nil)
     }
 
-    @Test func aMoveThatEndsBeforeTheApplicationServesIsLeftToPeople() throws {
+    @Test func aMoveThatEndsBeforeTheApplicationServesIsLeftToOperators() throws {
         let cluster = Cluster.healthy(.trip())
         for agent in cluster.agents.values { agent.hookEnding = .failed(exitCode: 1, summary: "no space") }
         _ = try #require(cluster.run(atMost: .seconds(330)) { cluster.pages.contains { $0.severity == .page } })
@@ -190,7 +190,7 @@ import Testing
         #expect(note?.details == ["scenario region-failure on verdict failed"])
     }
 
-    @Test func peopleAreToldThatANewHomeEndsTheDrill() throws {
+    @Test func operatorsAreNotifiedThatANewHomeEndsTheDrill() throws {
         let cluster = try Cluster.away()
         var plan = Plan.trip()
         (plan.regions[0].role, plan.regions[1].role) = (.standby, .active)
@@ -201,7 +201,7 @@ import Testing
         #expect(cluster.pages.last?.details == ["b is its home region from now on"])
     }
 
-    @Test func theHomeRegionIsWaitedForAndPeopleAreTold() throws {
+    @Test func theHomeRegionIsWaitedForAndOperatorsAreNotified() throws {
         let cluster = try Cluster.away()
         cluster.kill("a")
         cluster.run(for: .seconds(420))
@@ -225,10 +225,10 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(10)) { cluster.epoch == 3 })
     }
 
-    @Test func aPersonSendsItBackEarlier() throws {
+    @Test func anOperatorSendsItBackEarlier() throws {
         let cluster = try Cluster.away()
-        let order = MoveRequest(kind: .failback, application: "app", target: nil, reason: "enough")
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .failback, application: "app", target: nil, reason: "enough")
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.state?.trip == nil })
         #expect(cluster.activeRegion == "a" && cluster.history?.last?.end?.outcome == .succeeded)
         cluster.run(for: .seconds(90))

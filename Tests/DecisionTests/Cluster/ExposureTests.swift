@@ -35,7 +35,7 @@ import Testing
         #expect(cluster.run(atMost: .seconds(10)) { !Self.isOpen(cluster) } != nil)
     }
 
-    @Test func aShortPeakIsNoTrouble() {
+    @Test func aShortPeakIsNoProblem() {
         let cluster = Self.cluster()
         for _ in 0..<5 {
             cluster.gauges = ["b": 600]
@@ -68,7 +68,7 @@ import Testing
     }
 
     /// Its own failure is reported, and a standby of a source that is gone falls behind.
-    @Test func aRegionThatIsInTroubleIsNotPagedAboutForThatToo() {
+    @Test func aRegionThatIsUnhealthyIsNotPagedAboutForThatToo() {
         let cluster = Self.cluster()
         #expect(cluster.ask(.freeze(application: nil, reason: "hands off", duration: nil))?.outcome == .done)
         cluster.kill("a")

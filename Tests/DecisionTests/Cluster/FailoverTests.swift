@@ -57,7 +57,7 @@ struct FailoverTests {
         #expect(details.contains { $0.hasPrefix("holdfast failover app --reason") }, "\(details)")
     }
 
-    @Test func aRegionThatComesBackStaysFencedUntilItIsOrderedBack() throws {
+    @Test func aRegionThatComesBackStaysFencedUntilItIsFailedBack() throws {
         let cluster = Cluster.healthy()
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "b" })
@@ -164,10 +164,10 @@ struct FailoverTests {
         let cluster = Cluster.healthy()
         cluster.unready = ["b"]
         cluster.run(for: .seconds(10))
-        var order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
-        #expect(cluster.ask(.move(order))?.outcome == .refused)
-        order.overrides = [.readiness]
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        var request = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
+        #expect(cluster.ask(.move(request))?.outcome == .refused)
+        request.overrides = [.readiness]
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         #expect(cluster.run(atMost: .seconds(10)) { cluster.epoch == 2 } != nil)
     }
 
@@ -239,7 +239,7 @@ struct FailoverTests {
         let cluster = Cluster.healthy()
         let lease = LeaseReport(application: "app", highestEpoch: 9, fencedSince: 1, remaining: nil, margin: 0)
         let forged = AgentReport(process: 99, number: 1, checks: [], leases: [lease], host: HostReport())
-        cluster.handle(.agentSaid("c1", "c", .report(forged)))
+        cluster.handle(.agentMessageReceived("c1", "c", .report(forged)))
         cluster.run(for: .seconds(20))
         #expect(cluster.writableRegions.isEmpty)
         let page = try #require(cluster.pages.first { $0.title.contains("later epoch") })
@@ -253,13 +253,13 @@ struct FailoverTests {
         #expect(cluster.epoch == 1)
     }
 
-    @Test func aDryRunChangesNothingAndTellsWhatDenies() {
+    @Test func aDryRunChangesNothingAndReportsWhatDenies() {
         let cluster = Cluster.healthy()
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         cluster.serving.remove("b")
         cluster.run(for: .seconds(10))
-        #expect(cluster.ask(.move(order))?.outcome == .refused)
+        #expect(cluster.ask(.move(request))?.outcome == .refused)
         cluster.run(for: .seconds(10))
         #expect(cluster.epoch == 1)
     }

@@ -7,8 +7,8 @@ import Testing
 @Suite struct FenceFindingsTests {
     private static let gap = "role shop bypasses the fence"
 
-    private func pages(_ cluster: Cluster, _ words: String) -> [Notification] {
-        cluster.pages.filter { $0.severity == .page && $0.title.contains(words) }
+    private func pages(_ cluster: Cluster, _ message: String) -> [Notification] {
+        cluster.pages.filter { $0.severity == .page && $0.title.contains(message) }
     }
 
     @Test func aGapIsOneObstacleUntilItIsRepaired() throws {
@@ -67,7 +67,7 @@ import Testing
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["a1"])
         func lapse() {
-            cluster.tell(agent, .guardianTold("app", .fenceLapsed))
+            cluster.deliver(agent, .leaseHolderEvent("app", .fenceLapsed))
             cluster.run(for: .seconds(30))
         }
         func recorded() -> Int {
@@ -96,7 +96,7 @@ import Testing
     @Test func theTargetOpensOnlyAfterItsPromotion() throws {
         let cluster = Cluster.withPostgres()
         let (agent, hook) = (try #require(cluster.agents["b1"]), DatabaseEngine.postgres.hook(.promote, for: "main"))
-        cluster.tell(agent, .promotionsChanged(["app": [hook]]))
+        cluster.deliver(agent, .promotionsChanged(["app": [hook]]))
         agent.openHook = .running
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(60)) { cluster.deeds.contains { $0.contains("\(hook) on b1") } })
@@ -104,7 +104,7 @@ import Testing
         #expect(!agent.isFenced, "it holds a lease")
         agent.openHook = nil
         let ended = HookStatus(key: try #require(agent.lastHook), state: agent.hookEnding, printed: [])
-        cluster.tell(agent, .hookEnded(ended))
+        cluster.deliver(agent, .hookEnded(ended))
         #expect(cluster.run(atMost: .seconds(60)) { agent.isActive(at: cluster.now) } != nil)
     }
 }

@@ -74,7 +74,7 @@ import Testing
         return view.reviews.first?.changes
     }
 
-    @Test func peopleAreRemindedOnceOfAPlanWhoseRegionsOrRecordsHaveChanged() {
+    @Test func operatorsAreRemindedOnceOfAPlanWhoseRegionsOrRecordsHaveChanged() {
         var plan = Plan.example()
         plan.reviews = Self.day * 90
         let record = DNSRecordPlan(name: "app.example.com", type: .a, ttl: .seconds(5), values: ["a": ["192.0.2.1"]])

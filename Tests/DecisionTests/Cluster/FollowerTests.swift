@@ -44,13 +44,13 @@ import Testing
     }
 
     /// The store may have been away, or may have lost sight of the controller for a while.
-    @Test func opinionsMissingOnTheBoardArePublishedAgain() {
+    @Test func opinionsMissingOnTheSnapshotArePublishedAgain() {
         let cluster = Cluster.healthy()
         var machine = cluster.controller
         var snapshot = cluster.store.snapshot
         func published(after delay: Duration) -> [Publication] {
             let now = Moment(instant: cluster.now + delay, wall: cluster.wall + delay)
-            _ = machine.handle(.boardChanged(snapshot), at: now)
+            _ = machine.handle(.snapshotChanged(snapshot), at: now)
             return machine.handle(.ticked, at: now).immediate.compactMap {
                 if case .publish(let publication) = $0 { publication } else { nil }
             }
@@ -74,7 +74,7 @@ import Testing
         snapshot.publications = [:]
         func tick(after delay: Duration) -> [JournalEvent] {
             let now = Moment(instant: cluster.now + delay, wall: cluster.wall + delay)
-            _ = machine.handle(.boardChanged(snapshot), at: now)
+            _ = machine.handle(.snapshotChanged(snapshot), at: now)
             return machine.handle(.ticked, at: now).records
         }
         _ = tick(after: .zero)

@@ -22,7 +22,7 @@ import Testing
         return cluster
     }
 
-    @Test func aGaugeThatTellsALittleLagHoldsNothing() {
+    @Test func aGaugeThatReportsALittleLagHoldsNothing() {
         let cluster = Self.cluster()
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 } != nil)
@@ -40,7 +40,7 @@ import Testing
         #expect(cluster.run(atMost: .seconds(10)) { cluster.epoch == 2 } != nil, "it speaks again")
     }
 
-    @Test func peopleAreToldOfAnUnknownLossEvenIfAnyLossIsAccepted() {
+    @Test func operatorsAreNotifiedOfAnUnknownLossEvenIfAnyLossIsAccepted() {
         var plan = Plan.measured()
         plan.objectives.rpo = nil
         let cluster = Self.neverHeard(plan)
@@ -53,12 +53,12 @@ import Testing
     /// An unknown loss may be more than 22 minutes.
     @Test func anUnknownLossIsAcceptedByItsNameOnly() {
         let cluster = Self.neverHeard()
-        var order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
-        order.acceptedLoss = .seconds(22 * 60)
-        order.overrides = [.readiness, .targetHealth]
-        #expect(cluster.ask(.move(order))?.outcome == .refused)
-        order.overrides = [.unknownLoss]
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        var request = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
+        request.acceptedLoss = .seconds(22 * 60)
+        request.overrides = [.readiness, .targetHealth]
+        #expect(cluster.ask(.move(request))?.outcome == .refused)
+        request.overrides = [.unknownLoss]
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         #expect(cluster.run(atMost: .seconds(10)) { cluster.epoch == 2 } != nil)
     }
 
@@ -66,11 +66,11 @@ import Testing
         let cluster = Self.cluster()
         cluster.gauges = ["b": 3600]
         cluster.run(for: .seconds(5))
-        var order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
-        order.overrides = [.unknownLoss]
-        #expect(cluster.ask(.move(order))?.outcome == .refused)
-        order.acceptedLoss = .seconds(7200)
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        var request = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
+        request.overrides = [.unknownLoss]
+        #expect(cluster.ask(.move(request))?.outcome == .refused)
+        request.acceptedLoss = .seconds(7200)
+        #expect(cluster.ask(.move(request))?.outcome == .done)
     }
 
     /// A loss accepted on the basis of an outdated figure would be refused.

@@ -21,7 +21,7 @@ import Testing
     }
 
     /// When a proposal is given up, the lease holders that it had fenced are fenced for a moment without one.
-    @Test func guardiansThatAreStillFencedMoveNothing() throws {
+    @Test func leaseHoldersThatAreStillFencedMoveNothing() throws {
         var plan = Plan.example()
         plan.detection.recover = .seconds(120)
         let cluster = Cluster.healthy(plan)
@@ -33,8 +33,8 @@ import Testing
         #expect(cluster.verdict("a") == .unreachable, "not well for long enough yet")
         _ = cluster.ask(.unfreeze(application: nil, reason: "done"))
         cluster.run(for: .seconds(5))
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.writableRegions.isEmpty })
         _ = cluster.ask(.freeze(application: nil, reason: "stop", duration: .seconds(60)))
         let isGivenUp = { cluster.happened { if case .failover(.proposalClosed) = $0 { true } else { false } } }

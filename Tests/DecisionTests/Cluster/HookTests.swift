@@ -58,7 +58,7 @@ import Testing
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(20)) { !agent.hookParameters.isEmpty })
         let key = HookKey(execution: "app-1", step: "deploy", attempt: 1)
-        cluster.handle(.agentSaid("b1", "b", .hookOutput(HookOutput(key: key, text: "one\ntwo\n"))))
+        cluster.handle(.agentMessageReceived("b1", "b", .hookOutput(HookOutput(key: key, text: "one\ntwo\n"))))
         _ = try #require(cluster.run(atMost: .seconds(5)) { cluster.dnsRegion == "b" })
         let kept = cluster.journal.compactMap { record -> [String]? in
             guard case .execution(.stepEnded(_, _, _, _, _, let lines)) = record.event else { return nil }
@@ -95,7 +95,7 @@ import Testing
         #expect(agents.prefix(3) == [["b2"], [nil], [nil]])
     }
 
-    @Test func aHookWhoseAgentIsGoneStaysInDoubtAndAPersonIsAskedSoon() throws {
+    @Test func aHookWhoseAgentIsGoneStaysInDoubtAndAnOperatorIsAskedSoon() throws {
         let cluster = Cluster.healthy()
         try Self.crashDuringHook(cluster)
         cluster.kill(agent: "b1")
@@ -127,7 +127,7 @@ import Testing
         #expect(cluster.deeds.count { $0.hasPrefix("run hook") } == 1)
     }
 
-    @Test func aHookWhoseEndItsAgentCannotTellIsShownToAPersonSoon() throws {
+    @Test func aHookWhoseEndItsAgentCannotTellIsShownToAnOperatorSoon() throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
         agent.openHook = .interrupted
@@ -171,7 +171,7 @@ import Testing
 
     /// The agent is back in time with a new disk: it has never heard of the hook, and that does not mean that it has not run.
     @Test(arguments: [false, true])
-    func aHookOfWhichOnlyALostDiskKnewIsShownToAPerson(byAnotherController: Bool) throws {
+    func aHookOfWhichOnlyALostDiskKnewIsShownToAnOperator(byAnotherController: Bool) throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
         if byAnotherController {

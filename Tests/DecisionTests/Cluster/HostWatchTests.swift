@@ -4,8 +4,8 @@ import Testing
 
 /// Resource shortages on hosts are paged before a failover needs the resource.
 @Suite struct HostWatchTests {
-    private static func titles(_ cluster: Cluster, _ severity: Notification.Severity, _ words: String) -> [String] {
-        cluster.pages.filter { $0.severity == severity && $0.title.contains(words) }.map(\.title)
+    private static func titles(_ cluster: Cluster, _ severity: Notification.Severity, _ message: String) -> [String] {
+        cluster.pages.filter { $0.severity == severity && $0.title.contains(message) }.map(\.title)
     }
 
     private static func open(_ cluster: Cluster) throws -> Int? {
@@ -82,7 +82,9 @@ import Testing
         plan.communications.channels.append(Channel(id: "pager", uses: "webhook"))
         cluster.apply(plan)
         cluster.run(for: .seconds(5))
-        #expect(Self.titles(cluster, .page, "the disk of /srv").count == 2 && cluster.toldChannels == ["ops", "pager"])
+        #expect(
+            Self.titles(cluster, .page, "the disk of /srv").count == 2 && cluster.pagedChannelIDs == ["ops", "pager"]
+        )
         #expect(cluster.pages.last?.details.first?.hasSuffix("nothing is left") == true)
     }
 
@@ -103,28 +105,31 @@ import Testing
         let agent = try #require(cluster.agents["b1"])
         func say(_ shortages: [Shortage]) {
             agent.shortages = shortages
-            cluster.handle(.agentSaid(agent.id, agent.region, .hello(agent.hello)))
+            cluster.handle(.agentMessageReceived(agent.id, agent.region, .hello(agent.hello)))
             cluster.run(for: .seconds(1))
         }
-        let words = "the disk of /srv on the host of agent b1"
+        let message = "the disk of /srv on the host of agent b1"
         say([Shortage("the disk of /srv", "less than 10 % is left: make room")])
-        #expect(Self.titles(cluster, .page, words) == ["b: \(words) runs out"])
+        #expect(Self.titles(cluster, .page, message) == ["b: \(message) runs out"])
         say([Shortage("the disk of /srv", "less than 5 % is left: make room")])
         cluster.restartController()
         cluster.run(for: .seconds(100))
-        #expect(Self.titles(cluster, .page, words).count == 1, "once")
+        #expect(Self.titles(cluster, .page, message).count == 1, "once")
         guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
-        #expect(views.first?.notes?.contains("\(words): less than 5 % is left: make room") == true, "\(views)")
+        #expect(views.first?.notes?.contains("\(message): less than 5 % is left: make room") == true, "\(views)")
         say([])
-        _ = try #require(cluster.run(atMost: .seconds(15)) { Self.titles(cluster, .resolved, words).count == 1 })
+        _ = try #require(cluster.run(atMost: .seconds(15)) { Self.titles(cluster, .resolved, message).count == 1 })
         for _ in 1...3 {
             cluster.run(for: .seconds(600))
             say([Shortage("the disk of /srv", "less than 5 % is left: make room")])
             say([])
         }
-        #expect(Self.titles(cluster, .page, words).count == 2, "what has come back, and comes and goes, is one trouble")
-        _ = try #require(cluster.run(atMost: .seconds(1900)) { Self.titles(cluster, .resolved, words).count == 2 })
+        #expect(
+            Self.titles(cluster, .page, message).count == 2,
+            "what has come back, and comes and goes, is one trouble"
+        )
+        _ = try #require(cluster.run(atMost: .seconds(1900)) { Self.titles(cluster, .resolved, message).count == 2 })
         say([Shortage("the disk of /srv", "nothing is left: make room")])
-        #expect(Self.titles(cluster, .page, words).count == 3)
+        #expect(Self.titles(cluster, .page, message).count == 3)
     }
 }

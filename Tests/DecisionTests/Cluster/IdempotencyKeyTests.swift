@@ -24,7 +24,7 @@ import Testing
         #expect(cluster.ask(Self.promise, key: Self.key) == first && cluster.controller.cluster.actions.count == 1)
     }
 
-    @Test func aKeyBelongsToOneOrderOfOneCaller() {
+    @Test func aKeyBelongsToOneRequestOfOneCaller() {
         let cluster = Cluster.healthy()
         _ = cluster.ask(Self.promise, key: Self.key)
         #expect(
@@ -47,7 +47,7 @@ import Testing
         #expect(cluster.ask(unfreeze, key: Self.key)?.outcome == .done && cluster.controller.cluster.freeze == nil)
     }
 
-    @Test func anOrderThatIsStillUnderWayIsNotBegunAgain() {
+    @Test func aRequestThatIsStillUnderWayIsNotBegunAgain() {
         var plan = Plan.example()
         plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: ["zone": "example.com"], records: [])]
         let cluster = Cluster.healthy(plan)
@@ -60,7 +60,7 @@ import Testing
     }
 
     /// It is not asked to read what it can read already.
-    @Test func aMemberThatKnowsNoKeysHoldsUpOnlyOrdersWithOne() {
+    @Test func aMemberThatKnowsNoKeysHoldsUpOnlyRequestsWithOne() {
         var bench = LeaderBench()
         bench.join("c3", reading: JournalKinds.people, lacking: [])
         #expect(bench.ask(Self.promise)?.outcome == .done)

@@ -15,7 +15,7 @@ struct LeaderBench {
     /// The notifications sent without the store.
     private(set) var cries: [Notification] = []
     /// The versions of the controller set before which nothing is granted any more, as reported to the store.
-    private(set) var endsTold: [ControllerSetVersion] = []
+    private(set) var reportedEnds: [ControllerSetVersion] = []
     private(set) var published: Publication?
     private var answers: [OperatorAnswer] = []
     private var reports: UInt64 = 1
@@ -43,7 +43,7 @@ struct LeaderBench {
         snapshot.applications["app"] = ApplicationSnapshot(
             assignment: Assignment(epoch: 1, region: "a", activatedEpoch: 1)
         )
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
     }
 
     private var moment: Moment {
@@ -56,7 +56,7 @@ struct LeaderBench {
         for effect in outcome.immediate + outcome.afterCommit {
             if case .notifyWithoutQuorum(let pending) = effect { cries.append(pending.notification) }
             if case .notify(let pending) = effect { pages.append(pending.notification) }
-            if case .recordOldGrantsEnded(let version) = effect { endsTold.append(version) }
+            if case .recordOldGrantsEnded(let version) = effect { reportedEnds.append(version) }
             if case .publish(let publication) = effect { published = publication }
             if case .answer(_, let answer) = effect { answers.append(answer) }
             if case .tryChannel(let application, let channel) = effect {
@@ -69,7 +69,7 @@ struct LeaderBench {
     /// From now on these controllers publish that they cannot do this; with nothing, they have not tried everything.
     mutating func lack(_ shortfalls: [ControllerID: [Shortfall]?]) {
         snapshot.publications = shortfalls.mapValues { Publication(number: 1, opinions: [], shortfalls: $0) }
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
         run(for: .milliseconds(200))
     }
 
@@ -81,14 +81,14 @@ struct LeaderBench {
             shortfalls: shortfalls,
             journalKinds: kinds
         )
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
         run(for: .milliseconds(200))
     }
 
     /// Someone has acknowledged an incident by a link at this controller.
     mutating func publish(_ acknowledgement: LinkAcknowledgement, by controller: ControllerID) {
         snapshot.publications[controller] = Publication(number: 2, opinions: [], acknowledgements: [acknowledgement])
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
         run(for: .milliseconds(200))
     }
 
@@ -98,7 +98,7 @@ struct LeaderBench {
             let opinion = VerdictOpinion(application: "app", planVersion: version, region: "a", verdict: $0)
             return Publication(number: 1, opinions: [opinion])
         }
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
     }
 
     mutating func ask(_ command: OperatorCommand) -> OperatorAnswer? {
@@ -111,25 +111,25 @@ struct LeaderBench {
     mutating func change(to set: ControllerSetDescription, ended: Set<ControllerID>) {
         snapshot.controllerSet = set
         snapshot.oldGrantsEnded = ended
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
     }
 
     /// The store has records up to here.
     mutating func showJournal(upTo position: JournalPosition) {
         snapshot.position = position
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
     }
 
     /// Where each controller has said that it stands.
     mutating func stand(_ regions: [ControllerID: RegionID]) {
         snapshot.places = regions.mapValues { ControllerPlace(region: $0) }
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
     }
 
     /// The store answers for a while, as often as the shell asks it, and shows this leader.
     mutating func answer(for duration: Duration, leader: ControllerID?) {
         snapshot.leader = leader
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
         let end = now + duration
         while now < end {
             handle(.storeAnswered(ago: .zero))
@@ -156,7 +156,7 @@ struct LeaderBench {
             deadline: Timestamp(milliseconds: 2_000_000)
         )
         snapshot.applications["app"]?.lastProposal = number
-        handle(.boardChanged(snapshot))
+        handle(.snapshotChanged(snapshot))
     }
 
     /// An agent of the active region is there and holds a lease by grants of these controllers.
@@ -171,9 +171,17 @@ struct LeaderBench {
             held: held
         )
         handle(.agentConnected(agent, "a"))
-        handle(.agentSaid(agent, "a", .hello(AgentHello(process: 1, version: "test", hooks: [], fences: []))))
+        handle(
+            .agentMessageReceived(agent, "a", .hello(AgentHello(process: 1, version: "test", hooks: [], fences: [])))
+        )
         reports += 1
-        handle(.agentSaid(agent, "a", .report(AgentReport(process: 1, number: ReportNumber(reports), leases: [lease]))))
+        handle(
+            .agentMessageReceived(
+                agent,
+                "a",
+                .report(AgentReport(process: 1, number: ReportNumber(reports), leases: [lease]))
+            )
+        )
     }
 
     /// Of the open ones.

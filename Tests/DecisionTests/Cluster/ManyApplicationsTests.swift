@@ -82,19 +82,19 @@ import Testing
     }
 
     /// Older agents run few checks, for all plans together.
-    @Test func aPlanThatAgentsHaveNoRoomForIsToldBeforeItIsNeeded() throws {
+    @Test func aPlanThatAgentsHaveNoCapacityForIsReportedBeforeItIsNeeded() throws {
         let cluster = Self.cluster(checksOfAnAgent: AgentReport.guaranteedChecks)
-        var told: Set<ApplicationID> = []
+        var reported: Set<ApplicationID> = []
         for letter in "abcdefghijklmnop" {
             var plan = Self.plan(0)
             plan.application = ApplicationID("more-\(letter)")
             let findings = Lint.findings(in: plan, facts: cluster.controller.lintFacts(for: plan.application))
-            if findings.contains(where: { $0.code == .tooManyChecks }) { told.insert(plan.application) }
+            if findings.contains(where: { $0.code == .tooManyChecks }) { reported.insert(plan.application) }
             cluster.apply(plan)
         }
         cluster.run(for: .seconds(15))
         let unwatched = try #require(Self.unwatched(cluster))
-        #expect(!unwatched.isEmpty && told.isSuperset(of: unwatched) && told.count < 16, "\(told)")
+        #expect(!unwatched.isEmpty && reported.isSuperset(of: unwatched) && reported.count < 16, "\(reported)")
 
         // Now the agents are upgraded, and what the assignment of this plan's version leaves out is added.
         for agent in cluster.agents.values { agent.mostChecks = AgentReport.mostChecks }

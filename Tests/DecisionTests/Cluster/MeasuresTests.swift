@@ -27,7 +27,7 @@ import Testing
         #expect(!names.contains("holdfast_application_served") && !names.contains("holdfast_application_loss_seconds"))
     }
 
-    @Test func controllerThatHasStoppedLeadingTellsTheSameAboutApplications() {
+    @Test func controllerThatHasStoppedLeadingReportsTheSameAboutApplications() {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.freeze(application: nil, reason: "audit", duration: nil))
         var follower = cluster.controller

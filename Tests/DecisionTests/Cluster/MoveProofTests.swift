@@ -22,8 +22,8 @@ import Testing
     }
 
     private static func move(_ cluster: Cluster) throws -> ExecutionID {
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: false)
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: false)
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("http.verify") } })
         cluster.run(for: .seconds(5))
         return "app-1"

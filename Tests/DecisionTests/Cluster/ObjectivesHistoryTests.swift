@@ -43,8 +43,8 @@ import Testing
 
         cluster.endHour()
         #expect(hours(cluster).count == 1)
-        let told = try #require(try history(cluster).days.first)
-        #expect(told.worst == seen.worst && told.exceeded == seen.exceeded)
+        let reported = try #require(try history(cluster).days.first)
+        #expect(reported.worst == seen.worst && reported.exceeded == seen.exceeded)
     }
 
     /// It has looked all the time, as every controller does.
@@ -61,7 +61,7 @@ import Testing
         #expect(try #require(try history(cluster).days.first?.watched) >= seen)
     }
 
-    @Test func aRegionInTroubleIsNotLookedAt() throws {
+    @Test func anUnhealthyRegionIsNotProbed() throws {
         let cluster = Self.cluster()
         #expect(cluster.ask(.freeze(application: nil, reason: "hands off", duration: nil))?.outcome == .done)
         cluster.kill("a")
@@ -90,11 +90,11 @@ import Testing
         #expect(recovery.took <= took && recovery.took > took - .seconds(3))
     }
 
-    @Test func aPlannedMoveCountsFromItsOrder() throws {
+    @Test func aPlannedMoveCountsFromItsRequest() throws {
         let cluster = Self.cluster()
         let ordered = cluster.wall
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         let took = try #require(cluster.run(atMost: .seconds(60)) { cluster.isSettled(in: "b") })
         let recovery = try #require(try history(cluster).recoveries.first)
         #expect(recovery.kind == .manual && recovery.began == ordered)

@@ -39,8 +39,8 @@ import Testing
 
     @Test func theNextMoveIsExpectedToTakeAsLongAsTheLast() throws {
         let cluster = Cluster.healthy()
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
-        #expect(cluster.ask(.move(order))?.outcome == .done)
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
+        #expect(cluster.ask(.move(request))?.outcome == .done)
         let isOver = cluster.run(atMost: .seconds(60)) {
             cluster.epoch == 2 && cluster.controller.cluster.openExecutions.isEmpty
         }

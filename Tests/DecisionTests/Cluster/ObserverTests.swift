@@ -15,15 +15,15 @@ import Testing
 
     /// The agents of region b that probe other regions in every round: twice a second. The rest does so every third time.
     private static func observers(_ cluster: Cluster) -> Set<AgentID> {
-        cluster.outsideLooks = [:]
+        cluster.outsideProbes = [:]
         cluster.run(for: .seconds(12))
-        return Set(cluster.outsideLooks.filter { $0.key.rawValue.hasPrefix("b") && $0.value > 16 }.keys)
+        return Set(cluster.outsideProbes.filter { $0.key.rawValue.hasPrefix("b") && $0.value > 16 }.keys)
     }
 
-    @Test func fifteenOfManyLookEachTimeAndTheOthersSeldom() {
+    @Test func fifteenOfManyProbeEachTimeAndTheOthersSeldom() {
         let cluster = Self.large()
         #expect(Self.observers(cluster).count == 15)
-        #expect(cluster.outsideLooks.filter { $0.key.rawValue.hasPrefix("b") }.count == 46)
+        #expect(cluster.outsideProbes.filter { $0.key.rawValue.hasPrefix("b") }.count == 46)
         #expect(Self.observers(.healthy()) == ["b1", "b2"])
     }
 
@@ -84,7 +84,7 @@ import Testing
     }
 
     /// An agent that probes rarely reports one failed probe for minutes; that must not page anyone.
-    @Test func onlyObserversTellOfTroubleWithOthers() {
+    @Test func onlyObserversReportFaultsOfOthers() {
         var view = AgentView(id: "b1", region: "b", waitingSince: .at(0))
         let check = CheckReport(
             application: "app",

@@ -56,17 +56,17 @@ import Testing
     @Test func aPlannedMoveAwayFromALostRegionIsRefusedAndNamesTheFailover() throws {
         let plan = Plan.example(mode: .approval).switchingOver(by: "postgres.fence")
         let cluster = Cluster.healthy(plan, more: ["a1": [DatabaseEngine.postgres.hook(.fence, for: "main")]])
-        func order(_ kind: MoveRequest.Kind) -> OperatorAnswer? {
+        func submit(_ kind: MoveRequest.Kind) -> OperatorAnswer? {
             cluster.ask(.move(MoveRequest(kind: kind, application: "app", target: "b", reason: "test", dryRun: true)))
         }
-        #expect(order(.switchover)?.outcome == .done)
+        #expect(submit(.switchover)?.outcome == .done)
         // Without power it ends no connection.
         for agent in cluster.agents.values where agent.region == "a" { agent.kill() }
         cluster.serving.remove("a")
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.verdict("a") == .failed })
-        let refusal = try #require(order(.switchover))
+        let refusal = try #require(submit(.switchover))
         #expect(refusal.outcome == .refused && refusal.message.contains("holdfast failover app"), "\(refusal.message)")
-        #expect(order(.failover)?.outcome == .done)
+        #expect(submit(.failover)?.outcome == .done)
     }
 
     /// A failover needs less than a planned move.
@@ -177,7 +177,7 @@ import Testing
         #expect(later.isReady && later.notes?.contains { $0.contains("the end of the cool-down") } == true, "\(later)")
     }
 
-    @Test func aFreezeIsToldAndWorkUnderItCausesNoPage() throws {
+    @Test func aFreezeIsReportedAndWorkUnderItCausesNoPage() throws {
         let cluster = Cluster.healthy()
         cluster.kill("b")
         cluster.run(for: .seconds(60))
@@ -191,7 +191,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(180)) { cluster.pages.last?.title == Self.title })
     }
 
-    @Test func aPlanThatAsksAPersonFirstIsReady() throws {
+    @Test func aPlanThatAsksAnOperatorFirstIsReady() throws {
         let view = try Self.readiness(Cluster.healthy(.example(mode: .approval)))
         #expect(view.isReady && view.notes == ["region-failure asks an operator first (mode: approval)"])
     }
@@ -229,7 +229,7 @@ import Testing
 
     // MARK: What stops a move
 
-    @Test func aControllerThatWasAwayTellsThatItsLeasesEnded() {
+    @Test func aControllerThatWasAwayReportsThatItsLeasesEnded() {
         let cluster = Cluster.healthy()
         cluster.killController()
         cluster.run(for: .seconds(30))
@@ -242,12 +242,12 @@ import Testing
         #expect(cluster.writableRegions == ["a"])
     }
 
-    @Test func aMoveByPeopleNeedsAdoptedDNSAndAFailoverDoesNot() throws {
+    @Test func aMoveByOperatorsNeedsAdoptedDNSAndAFailoverDoesNot() throws {
         let cluster = Self.withDNS()
         let adopt = "holdfast dns adopt app public --reason …"
         #expect(try Self.readiness(cluster).obstacles.map(\.remedy) == [adopt])
-        let order = MoveRequest(kind: .switchover, application: "app", target: nil, reason: "test", dryRun: true)
-        let denied = try #require(cluster.ask(.move(order)))
+        let request = MoveRequest(kind: .switchover, application: "app", target: nil, reason: "test", dryRun: true)
+        let denied = try #require(cluster.ask(.move(request)))
         #expect(denied.outcome == .refused && denied.message.contains(adopt))
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "b" } != nil)

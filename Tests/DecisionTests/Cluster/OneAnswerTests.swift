@@ -46,7 +46,7 @@ import Testing
         return plan
     }
 
-    private static func order(
+    private static func submit(
         _ kind: MoveRequest.Kind,
         dryRun: Bool = true,
         overrides: [GateOverride] = []
@@ -89,17 +89,17 @@ import Testing
         if !one.plan.dns.isEmpty {
             cluster.adoptDNS("public")
         }
-        #expect(cluster.ask(Self.order(.switchover))?.outcome == .done)
+        #expect(cluster.ask(Self.submit(.switchover))?.outcome == .done)
         one.spoil(cluster)
         guard case .readiness(let views)? = cluster.ask(.ready)?.body else { return #expect(Bool(false)) }
         #expect(views.flatMap(\.obstacles).contains { $0.summary.contains(one.reason) }, "\(views)")
         for dryRun in [true, false] {
-            let refusal = try #require(cluster.ask(Self.order(.switchover, dryRun: dryRun)))
+            let refusal = try #require(cluster.ask(Self.submit(.switchover, dryRun: dryRun)))
             #expect(refusal.outcome == .refused && refusal.message.contains(one.reason), "\(refusal.message)")
         }
         #expect(cluster.writableRegions == ["a"])
-        let failover = try #require(cluster.ask(Self.order(.failover)))
+        let failover = try #require(cluster.ask(Self.submit(.failover)))
         #expect(failover.outcome == .done && failover.message.contains(one.reason), "\(failover.message)")
-        #expect(cluster.ask(Self.order(.switchover, overrides: [.readiness]))?.outcome == .done)
+        #expect(cluster.ask(Self.submit(.switchover, overrides: [.readiness]))?.outcome == .done)
     }
 }

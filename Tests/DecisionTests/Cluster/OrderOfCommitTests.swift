@@ -11,7 +11,7 @@ import Testing
         let offer = PlanOffer(plan: .example(), findings: [], source: "", reason: "test", dryRun: false)
         _ = machine.handle(.planOffered(1, by: "ada", offer), at: cluster.moment)
         let report = AgentMessage.report(AgentReport(process: 1, number: 1000))
-        let outcome = machine.handle(.agentSaid("b1", "b", report), at: cluster.moment)
+        let outcome = machine.handle(.agentMessageReceived("b1", "b", report), at: cluster.moment)
         #expect(!outcome.immediate.contains { $0.isAssignment })
         #expect(outcome.afterCommit.contains { $0.isAssignment })
     }
@@ -26,12 +26,12 @@ import Testing
         var machine = cluster.controller
         func checks(for number: ReportNumber) -> [CheckID]? {
             let report = AgentMessage.report(AgentReport(process: 1, number: number))
-            let outcome = machine.handle(.agentSaid("b1", "b", report), at: cluster.moment)
+            let outcome = machine.handle(.agentMessageReceived("b1", "b", report), at: cluster.moment)
             return (outcome.immediate + outcome.afterCommit).compactMap(\.assignedChecks).first
         }
         #expect(checks(for: 1000) == nil)
         _ = machine.handle(.agentConnected("b2", "b"), at: cluster.moment)
-        _ = machine.handle(.agentSaid("b2", "b", .hello(owner)), at: cluster.moment)
+        _ = machine.handle(.agentMessageReceived("b2", "b", .hello(owner)), at: cluster.moment)
         let assigned = try #require(checks(for: 1001))
         #expect(!assigned.isEmpty && !assigned.contains("db"))
     }
@@ -43,7 +43,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("run hook") } })
         var machine = cluster.controller
         let hello = try #require(cluster.agents["b1"]).hello
-        let outcome = machine.handle(.agentSaid("b1", "b", .hello(hello)), at: cluster.moment)
+        let outcome = machine.handle(.agentMessageReceived("b1", "b", .hello(hello)), at: cluster.moment)
         #expect(!outcome.immediate.contains { $0.isInspection })
         #expect(outcome.afterCommit.contains { $0.isInspection })
     }
@@ -57,6 +57,6 @@ extension ControllerMachine.Effect {
     }
 
     fileprivate var isInspection: Bool {
-        if case .send(.hookOrder(let order), _) = self { order.purpose == .inspect } else { false }
+        if case .send(.hookOrder(let request), _) = self { request.purpose == .inspect } else { false }
     }
 }

@@ -47,13 +47,13 @@ import Testing
 
     @Test func planThatMakesARecoveryWorseNeedsAnOverrideDuringAnOutage() {
         let (cluster, plan) = Self.held()
-        for (words, harm) in Self.harms {
+        for (message, harm) in Self.harms {
             var worse = plan
             harm(&worse)
             cluster.apply(worse)
             let answer = cluster.answers.last
             #expect(
-                answer?.outcome == .refused && answer?.message.contains("it \(words). ") == true,
+                answer?.outcome == .refused && answer?.message.contains("it \(message). ") == true,
                 "\(answer?.message ?? "")"
             )
         }

@@ -30,9 +30,9 @@ import Testing
     }
 
     @discardableResult
-    private static func order(_ cluster: Cluster, dryRun: Bool = false) throws -> MoveView {
-        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: dryRun)
-        let answer = try #require(cluster.ask(.move(order)))
+    private static func submit(_ cluster: Cluster, dryRun: Bool = false) throws -> MoveView {
+        let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: dryRun)
+        let answer = try #require(cluster.ask(.move(request)))
         #expect(answer.outcome == .done, "\(answer.message)")
         guard case .move(let view)? = answer.body else { throw Missing() }
         return view
@@ -59,7 +59,7 @@ import Testing
 
     @Test func theOldRegionWritesUntilTheTargetIsPrepared() throws {
         let cluster = Self.cluster()
-        let view = try Self.order(cluster)
+        let view = try Self.submit(cluster)
         #expect(view.preparation == "app-1" && view.proposal == nil && view.stepsBeforeFence == ["deploy"])
         while Self.ending(cluster, "app-1") == nil {
             #expect(cluster.writableRegions == ["a"] && !Self.hasProposed(cluster))
@@ -78,9 +78,9 @@ import Testing
         #expect(cluster.pages.map(\.title) == ["app runs in b (app-2, succeeded)"])
     }
 
-    @Test func aDryRunTellsWhatRunsBeforeTheFence() throws {
+    @Test func aDryRunReportsWhatRunsBeforeTheFence() throws {
         let cluster = Self.cluster()
-        let view = try Self.order(cluster, dryRun: true)
+        let view = try Self.submit(cluster, dryRun: true)
         #expect(view.stepsBeforeFence == ["deploy"] && view.preparation == nil)
         cluster.run(for: .seconds(5))
         #expect(cluster.deeds.isEmpty)
@@ -97,7 +97,7 @@ import Testing
     @Test func aBrokenDeploymentLeavesTheOldRegionActiveUntilItIsRepaired() throws {
         let cluster = Self.cluster()
         for agent in cluster.agents.values { agent.hookEnding = .failed(exitCode: 3, summary: "disk full") }
-        try Self.order(cluster)
+        try Self.submit(cluster)
         cluster.run(for: .seconds(30))
         #expect(cluster.writableRegions == ["a"] && cluster.epoch == 1 && !Self.hasProposed(cluster))
         let page = try #require(cluster.pages.first { $0.title == "app-1: deploy needs an operator" })
@@ -114,7 +114,7 @@ import Testing
 
     @Test func anAbortedPreparationNamesTheNextCommand() throws {
         let cluster = Self.cluster(Self.asking())
-        try Self.order(cluster)
+        try Self.submit(cluster)
         cluster.run(for: .seconds(2))
         #expect(cluster.ask(.abort("app-1", reason: "not today"))?.outcome == .done)
         cluster.run(for: .seconds(5))
@@ -127,7 +127,7 @@ import Testing
 
     @Test func aGateThatClosesDuringThePreparationKeepsTheOldRegion() throws {
         let cluster = Self.cluster(Self.asking())
-        try Self.order(cluster)
+        try Self.submit(cluster)
         cluster.unready = ["b"]
         cluster.run(for: .seconds(10))
         try Self.answerQuestion(cluster)
@@ -152,7 +152,7 @@ import Testing
 
     @Test func theLossOfTheOldRegionTakesOver() throws {
         let cluster = Self.cluster(Self.asking())
-        try Self.order(cluster)
+        try Self.submit(cluster)
         cluster.run(for: .seconds(2))
         cluster.kill("a")
         let took = try #require(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 })
@@ -165,9 +165,9 @@ import Testing
     }
 
     /// They see what no check sees, and must not have to end a preparation first.
-    @Test func aFailoverThatAPersonOrdersTakesOver() throws {
+    @Test func aFailoverThatAnOperatorRequestsTakesOver() throws {
         let cluster = Self.cluster(Self.asking())
-        try Self.order(cluster)
+        try Self.submit(cluster)
         cluster.run(for: .seconds(2))
         let failover = MoveRequest(kind: .failover, application: "app", target: "b", reason: "smoke in the hall")
         let answer = cluster.ask(.move(failover))
@@ -179,7 +179,7 @@ import Testing
 
     @Test func aSecondPlannedMoveIsRefusedMeanwhile() throws {
         let cluster = Self.cluster(Self.asking())
-        try Self.order(cluster)
+        try Self.submit(cluster)
         let again = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(again))?.outcome == .refused)
         #expect(Self.ending(cluster, "app-1") == nil)
@@ -187,7 +187,7 @@ import Testing
 
     @Test func aRepairOfTheOldRegionGoesFirst() throws {
         let cluster = Self.cluster(Self.asking(DegradedScenarioTests.plan))
-        try Self.order(cluster)
+        try Self.submit(cluster)
         cluster.unready = ["a"]
         _ = try #require(cluster.run(atMost: .seconds(30)) { Self.ending(cluster, "app-2") == .succeeded })
         #expect(Self.execution(cluster, "app-2")?.header.scenario == "mend")

@@ -18,7 +18,7 @@ import Testing
         cluster.pages.filter { $0.title.hasPrefix("open for") }
     }
 
-    @Test func peopleHearEveryFifteenMinutesUntilItIsOver() {
+    @Test func operatorsHearEveryFifteenMinutesUntilItIsOver() {
         let cluster = Self.outage(updates: .seconds(900))
         #expect(Self.news(cluster).isEmpty)
         cluster.run(for: .seconds(3600))
@@ -48,7 +48,7 @@ import Testing
         let cluster = Cluster.healthy(plan)
         cluster.kill("a")
         cluster.run(for: .seconds(3600))
-        #expect(cluster.toldChannels == ["ops"])
+        #expect(cluster.pagedChannelIDs == ["ops"])
     }
 
     @Test func updatesGoOnlyToTheChannelsThatAreNamed() {
@@ -58,7 +58,7 @@ import Testing
         let cluster = Cluster.healthy(plan)
         cluster.kill("a")
         cluster.run(for: .seconds(1000))
-        #expect(cluster.told.filter { $0.notification.title.hasPrefix("open for") }.map(\.channel) == ["chat"])
+        #expect(cluster.notified.filter { $0.notification.title.hasPrefix("open for") }.map(\.channel) == ["chat"])
     }
 
     @Test(arguments: [Duration.seconds(3 * 86_400), nil])

@@ -29,7 +29,7 @@ struct QuorumWatchTests {
         #expect(bench.cries.first?.details.first?.contains("the coordination store does not answer") == true)
     }
 
-    @Test func theStoresOwnReasonIsTold() {
+    @Test func theStoresOwnReasonIsReported() {
         var bench = bench()
         bench.refuse(because: "no space on the disk of /srv")
         bench.run(for: .seconds(60))
@@ -61,9 +61,9 @@ struct QuorumWatchTests {
         var bench = bench()
         bench.run(for: .seconds(40))
         bench.answer(for: .seconds(1), leader: "c1")
-        let told = incidents(bench)
-        #expect(told.count { $0.contains("no decisions possible") } == 1, "\(told)")
-        #expect(told.contains { $0.contains("on-call was paged without the store") })
+        let reported = incidents(bench)
+        #expect(reported.count { $0.contains("no decisions possible") } == 1, "\(reported)")
+        #expect(reported.contains { $0.contains("on-call was paged without the store") })
         #expect(bench.cries.map(\.severity) == [.page, .resolved])
     }
 
@@ -116,10 +116,10 @@ struct QuorumWatchTests {
         var bench = bench()
         bench.loseLeadership()
         bench.answer(for: .seconds(10), leader: "c2")
-        let order = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
-        #expect(bench.ask(order)?.message == "c1 does not lead; ask c2, which leads")
+        let request = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
+        #expect(bench.ask(request)?.message == "c1 does not lead; ask c2, which leads")
         bench.run(for: .seconds(6))
-        let message = bench.ask(order)?.message ?? ""
+        let message = bench.ask(request)?.message ?? ""
         #expect(message.contains("the coordination store does not answer, since"), "\(message)")
         #expect(message.contains("last leader: c2"), "\(message)")
     }

@@ -54,7 +54,7 @@ import Testing
 
     // MARK: Other controllers
 
-    @Test func theLeaderTellsWhatOthersLackAndAgainWhenItIsMore() {
+    @Test func theLeaderReportsWhatOthersLackAndAgainWhenItIsMore() {
         var bench = LeaderBench()
         bench.lack(["c2": []])
         #expect(bench.pages.isEmpty)
@@ -81,9 +81,9 @@ import Testing
         )
         var bench = LeaderBench()
         bench.join("c2", reading: JournalKinds.newest, lacking: [Self.key])
-        let told = bench.pages.count
+        let reported = bench.pages.count
         bench.join("c3", reading: nil, lacking: [Self.key])
-        #expect(told == 1 && bench.pages.count == 1, "it would open an incident of a new kind")
+        #expect(reported == 1 && bench.pages.count == 1, "it would open an incident of a new kind")
         let refused = bench.ask(promise)
         #expect(refused?.outcome == .refused && refused?.message.contains("c3 is of an older version") == true)
         bench.join("c3", reading: JournalKinds.newest, lacking: [Self.key])
@@ -91,7 +91,7 @@ import Testing
     }
 
     /// The channel fails at the leader, so the others are the other way.
-    @Test func anotherControllerNotifiesPeopleIfTheLeaderCannot() {
+    @Test func anotherControllerNotifiesOperatorsIfTheLeaderCannot() {
         var bench = LeaderBench()
         bench.answer(for: .seconds(1), leader: "c2")
         bench.loseLeadership()

@@ -123,12 +123,12 @@ struct RollingRestartTests {
             cluster: ClusterState(),
             startedAt: .boot
         )
-        let outcome = machine.handle(.stopOrdered, at: Moment(instant: .boot, wall: Timestamp(milliseconds: 0)))
+        let outcome = machine.handle(.stopRequested, at: Moment(instant: .boot, wall: Timestamp(milliseconds: 0)))
         let leaves = outcome.immediate.compactMap { if case .leave(let again) = $0 { again } else { nil } }
         #expect(leaves == [left])
     }
 
-    @Test func guardiansWithNoGrantToSpareArePagedAboutOnceAndSettled() {
+    @Test func leaseHoldersWithNoGrantToSpareArePagedAboutOnceAndSettled() {
         var bench = bench(holding: ["c1", "c2"])
         bench.reportLease(by: "a-2", holding: ["c1", "c2"])
         bench.answer(for: .seconds(10), leader: "c1")

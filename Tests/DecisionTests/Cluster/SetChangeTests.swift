@@ -32,15 +32,15 @@ struct SetChangeTests {
             (.cancel, "no change of the controllers is under way"),
         ] as [(ControllerChange, String)]
     )
-    func impossibleChangesAreRefusedWithTheirReason(change: ControllerChange, words: String) {
+    func impossibleChangesAreRefusedWithTheirReason(change: ControllerChange, message: String) {
         var bench = bench()
         let answer = bench.ask(.changeControllers(change, reason: "test"))
         #expect(answer?.outcome == .refused)
-        #expect(answer?.message.contains(words) == true, "\(answer?.message ?? "no answer")")
+        #expect(answer?.message.contains(message) == true, "\(answer?.message ?? "no answer")")
         #expect(sets(bench).isEmpty)
     }
 
-    @Test func nothingBeginsThatWouldFenceAGuardian() {
+    @Test func nothingBeginsThatWouldFenceALeaseHolder() {
         var bench = bench(granting: ["c1", "c2", "c3"])
         let answer = bench.ask(.changeControllers(.add(["c4", "c5"]), reason: "test"))
         #expect(answer?.outcome == .done, "three of five are a majority")
@@ -85,7 +85,7 @@ struct SetChangeTests {
         #expect(sets(bench) == [ControllerSetDescription(version: 3, members: ["c1", "c3", "c4"])])
     }
 
-    @Test func aPersonGivesTheChangeUp() {
+    @Test func anOperatorGivesTheChangeUp() {
         var bench = bench()
         bench.change(
             to: ControllerSetDescription(version: 2, members: ["c1"], outgoing: ["c1", "c2", "c3"]),
@@ -102,11 +102,11 @@ struct SetChangeTests {
         let joint = ControllerSetDescription(version: 2, members: ["c2", "c3", "c4"], outgoing: ["c1", "c2", "c3"])
         bench.change(to: joint, ended: [])
         bench.run(for: .seconds(3))
-        #expect(bench.endsTold.count >= 2)
-        #expect(Set(bench.endsTold) == [2])
-        let told = bench.endsTold.count
+        #expect(bench.reportedEnds.count >= 2)
+        #expect(Set(bench.reportedEnds) == [2])
+        let reported = bench.reportedEnds.count
         bench.change(to: joint, ended: ["c1"])
         bench.run(for: .seconds(3))
-        #expect(bench.endsTold.count == told)
+        #expect(bench.reportedEnds.count == reported)
     }
 }

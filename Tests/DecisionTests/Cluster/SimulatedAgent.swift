@@ -80,11 +80,11 @@ final class SimulatedAgent {
         life += 1
         isUp = true
         mayWrite = false
-        let recollection = SavedLeaseState(
+        let savedState = SavedLeaseState(
             process: process,
             seen: seen.values.sorted { $0.application < $1.application }
         )
-        machine = AgentMachine(AgentSettings(id: id, region: region, fences: fences, recollection: recollection))
+        machine = AgentMachine(AgentSettings(id: id, region: region, fences: fences, savedState: savedState))
     }
 
     func kill() {
@@ -102,21 +102,23 @@ final class SimulatedAgent {
     /// The next process is on another disk.
     func loseDisk() { (runs, seen, ledger) = ([:], [:], "second") }
 
-    func begin(_ order: HookRequest) {
-        guard order.purpose == .run, order.isRemembered(in: ledger) else { return }
-        (lastHook, hookParameters) = (order.key, order.parameters)
-        runs[order.key] = runs[order.key] ?? hookEnding
+    func begin(_ request: HookRequest) {
+        guard request.purpose == .run, request.isRemembered(in: ledger) else { return }
+        (lastHook, hookParameters) = (request.key, request.parameters)
+        runs[request.key] = runs[request.key] ?? hookEnding
     }
 
-    func state(of order: HookRequest) -> HookStatus.State {
-        guard let known = runs[order.key] else { return order.isRemembered(in: ledger) ? .notStarted : .interrupted }
+    func state(of request: HookRequest) -> HookStatus.State {
+        guard let known = runs[request.key] else {
+            return request.isRemembered(in: ledger) ? .notStarted : .interrupted
+        }
         return openHook ?? known
     }
 
     func isActive(at now: Instant) -> Bool {
         guard isUp, let application else { return false }
-        return machine?.guardians[application]?.isActive(at: now) ?? false
+        return machine?.leaseHolders[application]?.isActive(at: now) ?? false
     }
 
-    var isFenced: Bool { application.flatMap { machine?.guardians[$0]?.fenceState.fencedSince } != nil }
+    var isFenced: Bool { application.flatMap { machine?.leaseHolders[$0]?.fenceState.fencedSince } != nil }
 }

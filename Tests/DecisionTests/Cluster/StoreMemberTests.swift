@@ -154,10 +154,10 @@ struct StoreMemberTests {
         let page = try #require(cluster.pages.first { $0.title == "no decisions possible" }).details.joined(
             separator: "\n"
         )
-        for words in [
+        for message in [
             Self.witnessIsDead, "etcd member c3 in a does not answer", "the active region a is failed", "holdfast-etcd",
         ] {
-            #expect(page.contains(words), "\(page)")
+            #expect(page.contains(message), "\(page)")
         }
         #expect(!page.contains("member c2"), "the survivor has no fault")
         let answer = try #require(

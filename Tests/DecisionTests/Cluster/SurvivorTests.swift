@@ -41,7 +41,7 @@ struct SurvivorTests {
         #expect(try cluster.readiness().obstacles.first?.remedy?.contains("10.2.0.6:7420") == true)
     }
 
-    @Test func guardianOfTheTargetNeedsAMajorityOfTheSurvivors() throws {
+    @Test func leaseHolderOfTheTargetNeedsAMajorityOfTheSurvivors() throws {
         let cluster = Cluster.ofThree()
         cluster.addAgent("b3", in: "b")
         cluster.addAgent("b4", in: "b", guarding: nil)
@@ -106,13 +106,13 @@ struct SurvivorTests {
                 report: report,
                 terms: terms
             )
-            cluster.changeBoard { $0.handOvers["c2"] = HandOver([entry]) }
+            cluster.changeSnapshot { $0.handOvers["c2"] = HandOver([entry]) }
         }
         cluster.peers["c2"]?.isOnline = isOnline
         leave(7)
         cluster.run(for: .seconds(30))
         leave(8)
-        cluster.run(for: terms.longestHold - .milliseconds(100))
+        cluster.run(for: terms.maxHold - .milliseconds(100))
         #expect(cluster.store.snapshot.handOvers["c2"] != nil, "newer grants count from the beginning")
         cluster.run(for: .seconds(1))
         #expect((cluster.store.snapshot.handOvers["c2"] != nil) == isOnline)

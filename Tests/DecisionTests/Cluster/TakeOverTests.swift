@@ -60,7 +60,7 @@ import Testing
         #expect(cluster.pages.contains { $0.title.contains("held") })
     }
 
-    @Test func aFailoverThatAPersonOrderedIsTheirs() throws {
+    @Test func aFailoverThatAnOperatorRequestedIsTheirs() throws {
         let cluster = Cluster.healthy()
         for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.openHook = .running }
         _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "fire")))
@@ -92,8 +92,8 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(60)) { Self.ending(cluster, "app-1") == .aborted })
         cluster.kill("a")
         cluster.run(for: .seconds(1))
-        let order = MoveRequest(kind: .failover, application: "app", target: "b", reason: "as the page says")
-        let answer = cluster.ask(.move(order))
+        let request = MoveRequest(kind: .failover, application: "app", target: "b", reason: "as the page says")
+        let answer = cluster.ask(.move(request))
         #expect(answer?.outcome == .done, "\(answer?.message ?? "")")
         guard case .move(let move)? = answer?.body else { throw CancellationError() }
         let steps = cluster.controller.cluster.executions["app-1"]?.state.header.runbook.map(\.id)
@@ -105,7 +105,7 @@ import Testing
         guard case .status(let status)? = cluster.ask(.status)?.body else { throw CancellationError() }
         let last = try #require(status.applications.first?.lastMove)
         #expect(last.source == "a" && last.execution == "app-2" && last.kind == .manual && last.outcome == .succeeded)
-        #expect(cluster.ask(.move(order))?.outcome == .refused, "it is active there")
+        #expect(cluster.ask(.move(request))?.outcome == .refused, "it is active there")
     }
 
     /// No server takes writes that the fenced database could follow: a rejoin would wait for ever.

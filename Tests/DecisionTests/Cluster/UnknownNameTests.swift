@@ -38,8 +38,8 @@ import Testing
         let cluster = Cluster.healthy()
         #expect(cluster.ask(Self.move("app", to: "b"))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(60)) { cluster.controller.cluster.executions["app-1"] != nil })
-        for (command, complaint) in Self.misspelt {
-            #expect(cluster.controller.cluster.unknownName(in: command) == complaint)
+        for (command, problem) in Self.misspelt {
+            #expect(cluster.controller.cluster.unknownName(in: command) == problem)
         }
     }
 
@@ -58,7 +58,7 @@ import Testing
     }
 
     @Test(arguments: [OperatorAnswer.Outcome.done, .failed, .usage, .refused, .noQuorumOrLeader])
-    func onlyRefusalsAreToldOfWrongNames(outcome: OperatorAnswer.Outcome) {
+    func onlyRefusalsAreNotifiedOfWrongNames(outcome: OperatorAnswer.Outcome) {
         let hasDNSIncident = ClusterState().unknownName(in: .acknowledge("INC-1"), outcome) != nil
         #expect(hasDNSIncident == [.usage, .refused].contains(outcome))
     }

@@ -4,58 +4,58 @@ import Testing
 
 /// Problems that agents find on their own hosts reach operators.
 @Suite struct UnwellHostTests {
-    private static func pages(_ cluster: Cluster, _ severity: Notification.Severity, _ words: String) -> Int {
-        cluster.pages.count { $0.severity == severity && $0.title.contains(words) }
+    private static func pages(_ cluster: Cluster, _ severity: Notification.Severity, _ message: String) -> Int {
+        cluster.pages.count { $0.severity == severity && $0.title.contains(message) }
     }
 
     @Test func aClosedFenceThatWasFoundOpenIsPagedEachTime() throws {
         let cluster = Cluster.healthy()
-        let words = "agent b1 in b was found open"
+        let message = "agent b1 in b was found open"
         cluster.findFenceOpen(of: "b1")
-        _ = try #require(cluster.run(atMost: .seconds(2)) { Self.pages(cluster, .page, words) == 1 })
+        _ = try #require(cluster.run(atMost: .seconds(2)) { Self.pages(cluster, .page, message) == 1 })
         cluster.run(for: .seconds(60))
-        #expect(Self.pages(cluster, .page, words) == 1, "once")
+        #expect(Self.pages(cluster, .page, message) == 1, "once")
         cluster.findFenceOpen(of: "b1")
-        _ = try #require(cluster.run(atMost: .seconds(2)) { Self.pages(cluster, .page, words) == 2 })
+        _ = try #require(cluster.run(atMost: .seconds(2)) { Self.pages(cluster, .page, message) == 2 })
         cluster.restartController()
         cluster.run(for: .seconds(30))
-        #expect(Self.pages(cluster, .page, words) == 2, "a controller that starts repeats nothing")
+        #expect(Self.pages(cluster, .page, message) == 2, "a controller that starts repeats nothing")
         #expect(cluster.activeRegion == "a" && cluster.epoch == 1)
     }
 
     /// A certificate that was copied to a second host with the rest of its disk.
     @Test func twoHostsThatTakeTurnsAsOneAgentArePagedOnce() throws {
         let cluster = Cluster.healthy()
-        let words = "two hosts work as agent b1"
+        let message = "two hosts work as agent b1"
         let old = try #require(cluster.agents["b1"]).hello
         var new = old
         new.process = old.process.next
-        func meet() { for hello in [new, old] { cluster.handle(.agentSaid("b1", "b", .hello(hello))) } }
+        func meet() { for hello in [new, old] { cluster.handle(.agentMessageReceived("b1", "b", .hello(hello))) } }
         meet()
         cluster.run(for: .seconds(1))
-        #expect(Self.pages(cluster, .page, words) == 0, "a process that ended may be heard late")
+        #expect(Self.pages(cluster, .page, message) == 0, "a process that ended may be heard late")
         for _ in 1...3 { meet() }
         cluster.run(for: .seconds(1))
-        #expect(Self.pages(cluster, .page, words) == 1)
+        #expect(Self.pages(cluster, .page, message) == 1)
     }
 
     /// Its region goes on, and customers who write to its host are turned away.
-    @Test func aGuardianThatIsGoneIsPagedOnceUntilItIsBack() throws {
+    @Test func aLeaseHolderThatIsGoneIsPagedOnceUntilItIsBack() throws {
         let cluster = Cluster.healthy()
-        let words = "fences closed after the loss of a1"
+        let message = "fences closed after the loss of a1"
         cluster.kill(agent: "a1")
         cluster.run(for: .seconds(15))
-        #expect(Self.pages(cluster, .page, words) == 0, "it may just be restarted")
+        #expect(Self.pages(cluster, .page, message) == 0, "it may just be restarted")
         cluster.run(for: .seconds(60))
-        #expect(Self.pages(cluster, .page, words) == 1 && cluster.verdict("a") == .healthy)
+        #expect(Self.pages(cluster, .page, message) == 1 && cluster.verdict("a") == .healthy)
         cluster.restartController()
         cluster.run(for: .seconds(60))
-        #expect(Self.pages(cluster, .page, words) == 1 && Self.pages(cluster, .resolved, words) == 0)
+        #expect(Self.pages(cluster, .page, message) == 1 && Self.pages(cluster, .resolved, message) == 0)
         cluster.revive(agent: "a1")
-        _ = try #require(cluster.run(atMost: .seconds(30)) { Self.pages(cluster, .resolved, words) == 1 })
+        _ = try #require(cluster.run(atMost: .seconds(30)) { Self.pages(cluster, .resolved, message) == 1 })
     }
 
-    @Test func aGuardianThatIsLostAgainIsPagedAgain() {
+    @Test func aLeaseHolderThatIsLostAgainIsPagedAgain() {
         let cluster = Cluster.healthy()
         for agent in ["a3", "a4"] as [AgentID] { cluster.addAgent(agent, in: "a", hooks: ["deploy"]) }
         cluster.run(for: .seconds(15))
@@ -69,7 +69,7 @@ import Testing
         #expect(again == 1, "\(cluster.pages.map(\.title))")
     }
 
-    @Test func aRegionThatDiesIsNotToldAgentByAgent() {
+    @Test func aRegionThatDiesIsNotReportedAgentByAgent() {
         let cluster = Cluster.healthy(.example(mode: .approval))
         cluster.kill("a")
         cluster.run(for: .seconds(120))
@@ -79,22 +79,22 @@ import Testing
     /// Such as the check of a database that is not marked as critical.
     @Test func aCheckThatCountsForNoVerdictIsPagedWhenItStaysDown() throws {
         let cluster = Cluster.healthy()
-        let words = "the check ready is down"
+        let message = "the check ready is down"
         cluster.unready = ["a", "b"]
         cluster.run(for: .seconds(55))
-        #expect(Self.pages(cluster, .page, words) == 0)
+        #expect(Self.pages(cluster, .page, message) == 0)
         cluster.run(for: .seconds(120))
-        #expect(Self.pages(cluster, .page, words) == 1 && cluster.verdict("a") == .healthy)
+        #expect(Self.pages(cluster, .page, message) == 1 && cluster.verdict("a") == .healthy)
         cluster.restartController()
         cluster.run(for: .seconds(120))
         cluster.apply(.example())
         cluster.run(for: .seconds(120))
         #expect(
-            Self.pages(cluster, .page, words) == 1 && Self.pages(cluster, .resolved, words) == 0,
+            Self.pages(cluster, .page, message) == 1 && Self.pages(cluster, .resolved, message) == 0,
             "it is the same trouble"
         )
         cluster.unready = []
-        _ = try #require(cluster.run(atMost: .seconds(10)) { Self.pages(cluster, .resolved, words) == 1 })
+        _ = try #require(cluster.run(atMost: .seconds(10)) { Self.pages(cluster, .resolved, message) == 1 })
     }
 
     @Test func aCheckThatCannotBeRunIsPagedOnceUntilItRunsAgain() throws {
@@ -112,14 +112,14 @@ import Testing
 
     @Test func aWarningIsPagedOnceAndMovesNothing() throws {
         let cluster = Cluster.healthy()
-        let words = "the check web warns"
+        let message = "the check web warns"
         cluster.warning = ["web"]
         cluster.run(for: .seconds(300))
-        #expect(Self.pages(cluster, .page, words) == 0)
+        #expect(Self.pages(cluster, .page, message) == 0)
         cluster.run(for: .seconds(320))
-        #expect(Self.pages(cluster, .page, words) == 1 && cluster.verdict("a") == .healthy && cluster.epoch == 1)
+        #expect(Self.pages(cluster, .page, message) == 1 && cluster.verdict("a") == .healthy && cluster.epoch == 1)
         cluster.warning = []
-        _ = try #require(cluster.run(atMost: .seconds(10)) { Self.pages(cluster, .resolved, words) == 1 })
+        _ = try #require(cluster.run(atMost: .seconds(10)) { Self.pages(cluster, .resolved, message) == 1 })
     }
 
     /// One agent of a region reports on its database. If none does, operators are paged.

@@ -71,7 +71,7 @@ import Testing
     }
 
     /// One that was off does not know what was then, and does not guess.
-    @Test func timeWithoutALookIsNeitherGoodNorBad() throws {
+    @Test func timeWithoutASampleIsNeitherGoodNorBad() throws {
         var memory = Memory(["app"])
         memory.look(for: .seconds(1200)) { _ in .seconds(2) }
         memory.pass(.seconds(1800))
@@ -85,9 +85,9 @@ import Testing
     @Test func anHourIsRecordedOnce() throws {
         var memory = Memory(["app"])
         memory.look(for: .hour * 3) { _ in .seconds(2) }
-        let (told, watched) = (memory.events, memory.day()?.watched)
-        #expect(told.count == 2)
-        for event in told { memory.cluster.apply(event, at: Timestamp(milliseconds: 0)) }
+        let (reported, watched) = (memory.events, memory.day()?.watched)
+        #expect(reported.count == 2)
+        for event in reported { memory.cluster.apply(event, at: Timestamp(milliseconds: 0)) }
         #expect(memory.day()?.watched == watched)
     }
 

@@ -7,7 +7,7 @@ import Testing
 /// The gates one by one (safety contract, 3.2): what closes each, and what a manual move overrides.
 @Suite struct GatesTests {
     /// Something that closes one gate and no other.
-    struct Hindrance: CustomTestStringConvertible, Sendable {
+    struct GateBlocker: CustomTestStringConvertible, Sendable {
         let gate: Denial.Gate
         let when: String
         let put: @Sendable (inout GateInputs) -> Void
@@ -54,7 +54,8 @@ import Testing
         )
     }
 
-    private static func order(accepting loss: Duration? = nil, _ overrides: [GateOverride] = []) -> FailoverCause {
+    private static func makeRequest(accepting loss: Duration? = nil, _ overrides: [GateOverride] = []) -> FailoverCause
+    {
         .failover(Attribution(by: "ada", reason: "storm", acceptedLoss: loss, overrides: overrides))
     }
 
@@ -102,45 +103,46 @@ import Testing
         )
     }
 
-    private static let hindrances: [Hindrance] = [
-        Hindrance(.restored, "no operator has declared the active region since a restore") { $0.hold = "say where" },
-        Hindrance(.freeze, "the application, or everything, is frozen") {
+    private static let hindrances: [GateBlocker] = [
+        GateBlocker(.restored, "no operator has declared the active region since a restore") { $0.hold = "say where" },
+        GateBlocker(.freeze, "the application, or everything, is frozen") {
             $0.freeze = Freeze(by: "ada", reason: "audit", since: Timestamp(milliseconds: 0), until: nil)
         },
-        Hindrance(.plan, "the plan has no runbook for the move, or the target is invalid") {
+        GateBlocker(.plan, "the plan has no runbook for the move, or the target is invalid") {
             $0.planDefect = "no runbook"
         },
-        Hindrance(.mode, "the scenario asks for approval, and there is none") { $0.mode = .approval },
-        Hindrance(.coolDown, "the last automatic attempt has just begun (S5)") {
+        GateBlocker(.mode, "the scenario asks for approval, and there is none") { $0.mode = .approval },
+        GateBlocker(.coolDown, "the last automatic attempt has just begun (S5)") {
             $0.attempts = AutomaticAttempts(last: now)
         },
-        Hindrance(.coolDown, "its `cool_down` is not quite over") {
+        GateBlocker(.coolDown, "its `cool_down` is not quite over") {
             $0.attempts = AutomaticAttempts(last: now + .milliseconds(1) + (.zero - $0.detection.coolDown))
         },
-        Hindrance(.otherExecution, "another recovery of the application is open") {
+        GateBlocker(.otherExecution, "another recovery of the application is open") {
             $0.otherExecution = "app-1 is open"
         },
-        Hindrance(.simultaneousFailovers, "`most_simultaneous_failovers` applications are being moved") {
+        GateBlocker(.simultaneousFailovers, "`most_simultaneous_failovers` applications are being moved") {
             $0.simultaneousFailovers = 3
         },
-        Hindrance(.simultaneousFailovers, "the places that are left are kept for applications with a higher priority") {
+        GateBlocker(.simultaneousFailovers, "the places that are left are kept for applications with a higher priority")
+        {
             $0.simultaneousFailovers = 2
             $0.reservedSlots = ["shop"]
         },
-        Hindrance(.targetHealth, "the target is not `healthy`") { $0.target.verdict = .degraded },
-        Hindrance(.targetHealth, "the target is not judged yet") { $0.target.verdict = nil },
-        Hindrance(.targetHealth, "a third region sees the target down") { $0.target.votes = [.up, .down] },
-        Hindrance(.targetHealth, "no third region sees the target up") { $0.target.votes = [.abstains] },
-        Hindrance(.targetHealth, "no agent of the target can hold the lease") { $0.target.hasLeaseHolder = false },
-        Hindrance(.targetHealthier, "the source is healthy too") { $0.sourceVerdict = .healthy },
-        Hindrance(.dataLoss, "the loss would be above the RPO") { $0.recoveryPoint = .seconds(59) },
-        Hindrance(.dataLoss, "the loss is not known, though a check measures it") { $0.loss = nil },
-        Hindrance(.readiness, "a check of the target is down") { $0.target.failingChecks = ["ready"] },
-        Hindrance(.readiness, "clients can bypass a fence of the source, and the move does not fence its server") {
+        GateBlocker(.targetHealth, "the target is not `healthy`") { $0.target.verdict = .degraded },
+        GateBlocker(.targetHealth, "the target is not judged yet") { $0.target.verdict = nil },
+        GateBlocker(.targetHealth, "a third region sees the target down") { $0.target.votes = [.up, .down] },
+        GateBlocker(.targetHealth, "no third region sees the target up") { $0.target.votes = [.abstains] },
+        GateBlocker(.targetHealth, "no agent of the target can hold the lease") { $0.target.hasLeaseHolder = false },
+        GateBlocker(.targetHealthier, "the source is healthy too") { $0.sourceVerdict = .healthy },
+        GateBlocker(.dataLoss, "the loss would be above the RPO") { $0.recoveryPoint = .seconds(59) },
+        GateBlocker(.dataLoss, "the loss is not known, though a check measures it") { $0.loss = nil },
+        GateBlocker(.readiness, "a check of the target is down") { $0.target.failingChecks = ["ready"] },
+        GateBlocker(.readiness, "clients can bypass a fence of the source, and the move does not fence its server") {
             $0.fenceGap = FenceGap(agent: "a1", region: "a", text: "role shop bypasses the fence")
         },
-        Hindrance(.readiness, "the target's database is no standby") { $0.target.databasesWithoutSource = ["main"] },
-        Hindrance(.readiness, "the database that a planned move would fence takes no writes") {
+        GateBlocker(.readiness, "the target's database is no standby") { $0.target.databasesWithoutSource = ["main"] },
+        GateBlocker(.readiness, "the database that a planned move would fence takes no writes") {
             $0.unfenceableDatabases = ["main"]
         },
     ]
@@ -149,14 +151,14 @@ import Testing
         #expect(Gates.denials(Self.open()).isEmpty)
     }
 
-    @Test(arguments: hindrances) func eachGateIsClosedByItsOwnHindrance(hindrance: Hindrance) {
+    @Test(arguments: hindrances) func eachGateIsClosedByItsOwnHindrance(blocker: GateBlocker) {
         var inputs = Self.open()
-        hindrance.put(&inputs)
-        #expect(Gates.denials(inputs).map(\.gate) == [hindrance.gate])
+        blocker.put(&inputs)
+        #expect(Gates.denials(inputs).map(\.gate) == [blocker.gate])
     }
 
     /// Just after an old primary has rejoined, a moment's wait is better than an override.
-    @Test func checksThatPassAgainAreToldSo() {
+    @Test func checksThatPassAgainAreReported() {
         var inputs = Self.open()
         inputs.target.failingChecks = ["db"]
         #expect(Gates.denials(inputs).first?.reason.contains("try again") == false)
@@ -164,65 +166,65 @@ import Testing
         #expect(Gates.denials(inputs).first?.reason.contains("db, but pass again: try again in a moment") == true)
     }
 
-    @Test func everyGateIsTriedAndAllDenialsAreToldInTheirOrder() {
+    @Test func everyGateIsTriedAndAllDenialsAreReportedInTheirOrder() {
         var inputs = Self.open()
-        for hindrance in Self.hindrances { hindrance.put(&inputs) }
+        for blocker in Self.hindrances { blocker.put(&inputs) }
         #expect(Gates.denials(inputs).map(\.gate) == Denial.Gate.allCases)
     }
 
     /// Mode, cool-down, the cap and the comparison with the source are about what happens by itself.
-    @Test(arguments: hindrances) func aPersonsOrderPassesWhatIsAboutAutomaticMovesOnly(hindrance: Hindrance) {
-        var inputs = Self.open(Self.order())
-        hindrance.put(&inputs)
+    @Test(arguments: hindrances) func anOperatorsRequestPassesWhatIsAboutAutomaticMovesOnly(blocker: GateBlocker) {
+        var inputs = Self.open(Self.makeRequest())
+        blocker.put(&inputs)
         let passed: Set<Denial.Gate> = [.mode, .coolDown, .simultaneousFailovers, .targetHealthier]
-        #expect(Gates.denials(inputs).map(\.gate) == (passed.contains(hindrance.gate) ? [] : [hindrance.gate]))
+        #expect(Gates.denials(inputs).map(\.gate) == (passed.contains(blocker.gate) ? [] : [blocker.gate]))
     }
 
     /// Freeze, plan and open executions are never passed over; each other gate by its own word only.
     @Test(arguments: hindrances, GateOverride.allCases)
-    func anOverridePassesWhatItNames(hindrance: Hindrance, override: GateOverride) {
-        var inputs = Self.open(Self.order([override]))
-        hindrance.put(&inputs)
+    func anOverridePassesWhatItNames(blocker: GateBlocker, override: GateOverride) {
+        var inputs = Self.open(Self.makeRequest([override]))
+        blocker.put(&inputs)
         let passed: Set<Denial.Gate> = [.mode, .coolDown, .simultaneousFailovers, .targetHealthier]
         let isNamed =
             switch override {
-            case .targetHealth: hindrance.gate == .targetHealth
-            case .readiness: hindrance.gate == .readiness && inputs.target.databasesWithoutSource.isEmpty
+            case .targetHealth: blocker.gate == .targetHealth
+            case .readiness: blocker.gate == .readiness && inputs.target.databasesWithoutSource.isEmpty
             case .oldPrimary: !inputs.target.databasesWithoutSource.isEmpty
-            case .unknownLoss: hindrance.gate == .dataLoss && inputs.loss == nil
+            case .unknownLoss: blocker.gate == .dataLoss && inputs.loss == nil
             }
-        #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(hindrance.gate)))
+        #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(blocker.gate)))
     }
 
     /// The console offers the option as a link.
-    @Test(arguments: hindrances) func denialCarriesTheOptionThatItsReasonOffers(hindrance: Hindrance) throws {
+    @Test(arguments: hindrances) func denialCarriesTheOptionThatItsReasonOffers(blocker: GateBlocker) throws {
         var inputs = Self.open()
-        hindrance.put(&inputs)
+        blocker.put(&inputs)
         let denial = try #require(Gates.denials(inputs).first)
         #expect(denial.reason.contains("--override") == (denial.override != nil))
         #expect(denial.reason.contains("--accept-loss") == (denial.acceptLoss != nil))
         guard
-            let cause = denial.override.map({ Self.order([$0]) })
-                ?? denial.acceptLoss.map({ Self.order(accepting: $0) })
+            let cause = denial.override.map({ Self.makeRequest([$0]) })
+                ?? denial.acceptLoss.map({ Self.makeRequest(accepting: $0) })
         else { return }
         var accepted = Self.open(cause)
-        hindrance.put(&accepted)
+        blocker.put(&accepted)
         #expect(Gates.denials(accepted).isEmpty)
     }
 
     @Test func theHandbookHasTheTableOfGates() throws {
         let drill = FailoverCause.switchover(Attribution(by: "holdfast", reason: "", drill: "yearly"))
-        let orders =
-            [("not checked", Self.order()), ("`--accept-loss`", Self.order(accepting: .seconds(3600)))]
-            + GateOverride.allCases.map { ("`--override \($0.rawValue)`", Self.order([$0])) }
-        let rows = Self.hindrances.map { hindrance in
+        let requests =
+            [("not checked", Self.makeRequest()), ("`--accept-loss`", Self.makeRequest(accepting: .seconds(3600)))]
+            + GateOverride.allCases.map { ("`--override \($0.rawValue)`", Self.makeRequest([$0])) }
+        let rows = Self.hindrances.map { blocker in
             func passes(_ cause: FailoverCause) -> Bool {
                 var inputs = Self.open(cause)
-                hindrance.put(&inputs)
+                blocker.put(&inputs)
                 return Gates.denials(inputs).isEmpty
             }
-            let order = orders.first { passes($0.1) }?.0 ?? "checked"
-            return ["`\(hindrance.gate.name)`", hindrance.when, passes(drill) ? "not checked" : "checked", order]
+            let request = requests.first { passes($0.1) }?.0 ?? "checked"
+            return ["`\(blocker.gate.name)`", blocker.when, passes(drill) ? "not checked" : "checked", request]
         }
         try Golden(below: "../../../Sources/Core/Decision/Decision.docc")
             .check(table: ["Gate", "Closed while", "A drill", "A person's order"], rows, in: "SafetyContract.md")
@@ -230,7 +232,7 @@ import Testing
 
     @Test func anAcceptedLossIsTheMostThatMayBeLost() {
         for (accepted, isHeld) in [(59, true), (60, false), (3600, false)] {
-            var inputs = Self.open(Self.order(accepting: .seconds(accepted)))
+            var inputs = Self.open(Self.makeRequest(accepting: .seconds(accepted)))
             inputs.recoveryPoint = .seconds(15)
             #expect(Gates.denials(inputs).isEmpty != isHeld, "\(accepted) s")
         }

@@ -11,7 +11,7 @@ import Testing
         private var primary = AgentView(id: "a1", region: "a", waitingSince: .boot)
         private var standby = AgentView(id: "b1", region: "b", waitingSince: .boot)
         /// It probes the primary too, and guards nothing.
-        private var lookout = AgentView(id: "a2", region: "a", waitingSince: .boot)
+        private var observer = AgentView(id: "a2", region: "a", waitingSince: .boot)
         private var reports: ReportNumber = 0
         private var assignment: UInt64 = 0
 
@@ -59,11 +59,11 @@ import Testing
             standby.take(report, as: "c1", at: .at(second)) { _ in true }
         }
 
-        mutating func lookoutSeesFence(endOf log: UInt64, second: Double) {
+        mutating func observerSeesFence(endOf log: UInt64, second: Double) {
             let figures: [ReplicationFigure: Double] = [.timeline: 1, .fenced: 1, .end: Double(log)]
             let named = Dictionary(figures.map { ($0.key.rawValue, $0.value) }) { first, _ in first }
             let report = AgentReport(process: 1, number: ReportNumber(UInt64(second)), checks: [check("a", named)])
-            lookout.take(report, as: "c1", at: .at(second)) { _ in true }
+            observer.take(report, as: "c1", at: .at(second)) { _ in true }
         }
 
         mutating func drainStandby() { standby.isDrained = true }
@@ -80,7 +80,7 @@ import Testing
                 by: gauges,
                 from: "a",
                 in: "b",
-                agents: [primary, standby, lookout],
+                agents: [primary, standby, observer],
                 silence: .seconds(3600),
                 mayWriteFor: .zero,
                 writesEnded: writesEnded,
@@ -167,7 +167,7 @@ import Testing
     /// The region dies while a spare takes the place of its primary: what the standby lacks of that one is known all the same.
     @Test func anAgentThatSeesOnlyTheFenceHidesNoKnownLoss() throws {
         var databases = databases(until: 20)
-        databases.lookoutSeesFence(endOf: 2000, second: 21)
+        databases.observerSeesFence(endOf: 2000, second: 21)
         databases.standby(has: 2000, second: 21)
         #expect(try #require(databases.loss(at: 60)).loss == .seconds(41))
     }

@@ -2,7 +2,7 @@ import Domain
 
 /// What one agent of the bench does and sees.
 struct AgentConduct {
-    enum Sight: Hashable, Sendable {
+    enum Visibility: Hashable, Sendable {
         case up
         /// Down, since this second.
         case down(since: Double)
@@ -11,13 +11,13 @@ struct AgentConduct {
         case undecided
     }
 
-    var sights: [RegionID: Sight] = [:]
+    var visibilities: [RegionID: Visibility] = [:]
     /// What has never been up since the plan was applied.
     var neverUp: Set<RegionID> = []
     var isSilent = false
     var isFenced = false
     /// It has a fence for the application.
-    var isGuardian = true
+    var isLeaseHolder = true
     /// The assignment that it has.
     var assignment: UInt64 = 0
     var loopLag = Duration.zero
@@ -33,22 +33,23 @@ struct AgentConduct {
             remaining: nil,
             margin: 0
         )
-        let results = sights.sorted { $0.key < $1.key }.flatMap { region, sight in
-            checks.map { check in result(sight, of: region, by: check.id, at: now) }
+        let results = visibilities.sorted { $0.key < $1.key }.flatMap { region, visibility in
+            checks.map { check in result(visibility, of: region, by: check.id, at: now) }
         }
         return AgentReport(
             process: 1,
             number: ReportNumber(UInt64(now)),
             checks: results,
-            leases: isGuardian ? [lease] : [],
+            leases: isLeaseHolder ? [lease] : [],
             host: HostReport(loopLag: loopLag),
             assignmentVersion: assignment
         )
     }
 
-    private func result(_ sight: Sight, of region: RegionID, by check: CheckID, at now: Double) -> CheckReport {
+    private func result(_ visibility: Visibility, of region: RegionID, by check: CheckID, at now: Double) -> CheckReport
+    {
         let (status, outcome, badFor): (CheckStatus, Observation.Outcome, Duration?) =
-            switch sight {
+            switch visibility {
             case .up: (.up, .passed, nil)
             case .down(let since): (.down, .failed, .seconds(now - since))
             case .recovering: (.down, .passed, nil)

@@ -5,7 +5,7 @@ import Testing
 
 /// Which agents can take requests, and which may be about to reconnect.
 struct AwaitedAgentTests {
-    private static let patience = Duration.seconds(3)
+    private static let gracePeriod = Duration.seconds(3)
     private static let hello = AgentHello(process: 1, version: "test", hooks: ["restart"], fences: [])
 
     private func agent(helloAt second: Int?, isConnected: Bool = true) -> AgentView {
@@ -16,10 +16,10 @@ struct AwaitedAgentTests {
     }
 
     private func awaited(_ agent: AgentView, at second: Double) -> Instant? {
-        agent.awaitedUntil(Self.patience, at: .at(second))
+        agent.awaitedUntil(Self.gracePeriod, at: .at(second))
     }
 
-    @Test func oneThatHasJustComeCanBeGivenOrders() {
+    @Test func oneThatHasJustComeCanTakeRequests() {
         #expect(awaited(agent(helloAt: 100), at: 100) == nil)
         #expect(awaited(agent(helloAt: nil), at: 11) == .at(13), "it has not said what it can do")
     }

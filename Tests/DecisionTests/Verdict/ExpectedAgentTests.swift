@@ -106,7 +106,7 @@ struct ExpectedAgentTests {
         #expect(bench.judge.standing == .degraded)
     }
 
-    @Test func aFencedGuardianDegradesTheActiveRegionOnlyWithoutAProposalAndAfterConfirm() {
+    @Test func aFencedLeaseHolderDegradesTheActiveRegionOnlyWithoutAProposalAndAfterConfirm() {
         var bench = healthy()
         bench.subject.hasOpenProposal = true
         bench.change(east, first: 1) { $0.isFenced = true }
@@ -118,15 +118,15 @@ struct ExpectedAgentTests {
     }
 
     /// Its fence closes when its lease ends, and no other host there may write.
-    @Test func aSilentGuardianDegradesTheActiveRegionWhereItIsTheLast() {
-        for guardians in 1...2 {
+    @Test func aSilentLeaseHolderDegradesTheActiveRegionWhereItIsTheLast() {
+        for leaseHolders in 1...2 {
             var bench = healthy(agentsEach: 3)
-            bench.change(east) { $0.isGuardian = false }
-            bench.change(east, first: guardians) { $0.isGuardian = true }
+            bench.change(east) { $0.isLeaseHolder = false }
+            bench.change(east, first: leaseHolders) { $0.isLeaseHolder = true }
             bench.run(to: 12)
             bench.silence(east, first: 1)
             bench.run(to: 30)
-            #expect(bench.judge.standing == (guardians == 1 ? .degraded : .healthy))
+            #expect(bench.judge.standing == (leaseHolders == 1 ? .degraded : .healthy))
         }
     }
 }

@@ -21,8 +21,9 @@ struct FlappingTests {
     private func flap(_ bench: inout VerdictBench, to end: Int, seenFrom regions: [RegionID]) {
         for second in Int(bench.now)..<end {
             let cycle = second % 3
-            let sight: AgentConduct.Sight = cycle == 2 ? .recovering : .down(since: Double(second - cycle + 1))
-            for region in regions { bench.see(sight, of: east, from: region) }
+            let visibility: AgentConduct.Visibility =
+                cycle == 2 ? .recovering : .down(since: Double(second - cycle + 1))
+            for region in regions { bench.see(visibility, of: east, from: region) }
             bench.run(to: Double(second + 1))
         }
     }
@@ -80,8 +81,8 @@ struct FlappingTests {
         let errors = CheckDefinition(id: "errors", uses: "http", isCritical: true)
         bench.plan.checks.append(errors)
         let id = try #require(bench.agents(of: east).first)
-        var report = AgentConduct(sights: [east: .down(since: 10)]).report(at: 11, checks: [bench.plan.checks[0]])
-        report.checks += AgentConduct(sights: [east: .recovering]).report(at: 11, checks: [errors]).checks
+        var report = AgentConduct(visibilities: [east: .down(since: 10)]).report(at: 11, checks: [bench.plan.checks[0]])
+        report.checks += AgentConduct(visibilities: [east: .recovering]).report(at: 11, checks: [errors]).checks
         bench.silence(east)
         let plan = bench.plan
         bench.agents[id]?.take(report, as: "c1", at: .at(11)) { plan.isFresh($0) }
@@ -92,8 +93,8 @@ struct FlappingTests {
 
     @Test func aShortFailureWithItsWholeRecoveryIsNothing() {
         var bench = healthy()
-        for sight: AgentConduct.Sight in [.down(since: 10), .down(since: 10), .recovering, .recovering, .up] {
-            for region in [east, west, eu] { bench.see(sight, of: east, from: region) }
+        for visibility: AgentConduct.Visibility in [.down(since: 10), .down(since: 10), .recovering, .recovering, .up] {
+            for region in [east, west, eu] { bench.see(visibility, of: east, from: region) }
             bench.run(to: bench.now + 1)
         }
         bench.run(to: 60)

@@ -92,9 +92,9 @@ struct VantageVoteTests {
         bench.plan.checks.append(CheckDefinition(id: "typo", uses: "http", isCritical: true, from: [.vantage]))
         for region in [west, eu] {
             let id = try #require(bench.agents(of: region).first)
-            var report = AgentConduct(sights: [east: .down(since: 10), west: .up, eu: .up])
+            var report = AgentConduct(visibilities: [east: .down(since: 10), west: .up, eu: .up])
                 .report(at: 11, checks: [bench.plan.checks[0]])
-            var typo = AgentConduct(sights: [east: .down(since: 0)], neverUp: [east])
+            var typo = AgentConduct(visibilities: [east: .down(since: 0)], neverUp: [east])
                 .report(at: 11, checks: [bench.plan.checks[1]])
             report.checks += typo.checks
             typo.checks = []
@@ -123,7 +123,7 @@ struct VantageVoteTests {
     }
 
     @Test(arguments: [(VerdictBench.west, false), (VerdictBench.east, false), ("elsewhere", true)])
-    func withNoThirdRegionToLookAtItsReportsHaveToCrossABorder(controller: RegionID, votes: Bool) {
+    func withNoThirdRegionToProbeItsReportsHaveToCrossABorder(controller: RegionID, votes: Bool) {
         var bench = VerdictBench(regions: [east, west], controllerRegion: controller)
         bench.run(to: 10)
         bench.see(.down(since: 10), of: east, from: west)
@@ -138,10 +138,10 @@ struct VantageVoteTests {
         expectAbstention(bench, "runs no vantage check of it")
     }
 
-    @Test(arguments: [AgentConduct.Sight.undecided, .recovering])
-    func itAbstainsWhileItsChecksAreNotDecided(sight: AgentConduct.Sight) {
+    @Test(arguments: [AgentConduct.Visibility.undecided, .recovering])
+    func itAbstainsWhileItsChecksAreNotDecided(visibility: AgentConduct.Visibility) {
         var bench = doubtful()
-        bench.see(sight, of: east, from: west)
+        bench.see(visibility, of: east, from: west)
         bench.run(to: 12)
         expectAbstention(bench, "checks not decided")
     }

@@ -50,7 +50,7 @@ struct VerdictBench {
 
     private mutating func enrol(_ id: AgentID, in home: RegionID, seeing regions: [RegionID]) {
         agents[id] = AgentView(id: id, region: home, waitingSince: .at(0))
-        conducts[id] = AgentConduct(sights: Dictionary(uniqueKeysWithValues: regions.map { ($0, .up) }))
+        conducts[id] = AgentConduct(visibilities: Dictionary(uniqueKeysWithValues: regions.map { ($0, .up) }))
     }
 
     /// The agents of a region, in order.
@@ -66,9 +66,13 @@ struct VerdictBench {
     }
 
     /// What agents of a region see of another, or of their own, from now on.
-    mutating func see(_ sight: AgentConduct.Sight, of subject: RegionID, from region: RegionID, first count: Int = .max)
-    {
-        change(region, first: count) { $0.sights[subject] = sight }
+    mutating func see(
+        _ visibility: AgentConduct.Visibility,
+        of subject: RegionID,
+        from region: RegionID,
+        first count: Int = .max
+    ) {
+        change(region, first: count) { $0.visibilities[subject] = visibility }
     }
 
     mutating func silence(_ region: RegionID, first count: Int = .max) {

@@ -89,7 +89,7 @@ struct VerdictTimingTests {
         #expect(bench.history.last == "16.5 failed")
     }
 
-    @Test func theFirstBadResultsOfTheVantageRegionsCountNotTheLooksAtThem() {
+    @Test func theFirstBadResultsOfTheVantageRegionsCountNotTheirEvaluations() {
         var bench = healthy()
         bench.run(to: 12)
         for region in [west, eu] { bench.see(.down(since: 10.5), of: east, from: region) }
@@ -104,7 +104,9 @@ struct VerdictTimingTests {
         bench.run(to: 20)
         #expect(bench.history == ["1.0 healthy"])
         bench.change(east, first: 2) { conduct in
-            if conduct.sights[VerdictBench.east] == .up { conduct.sights[VerdictBench.east] = .down(since: 20) }
+            if conduct.visibilities[VerdictBench.east] == .up {
+                conduct.visibilities[VerdictBench.east] = .down(since: 20)
+            }
         }
         bench.run(to: 40)
         #expect(bench.history.last == "24.0 degraded")

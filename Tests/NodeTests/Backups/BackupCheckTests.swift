@@ -13,7 +13,7 @@ struct BackupCheckTests {
 
     init() throws { scratch = try Scratch() }
 
-    private func look(_ parameters: Parameters = [:], pattern: String? = nil) async -> Observation {
+    private func probe(_ parameters: Parameters = [:], pattern: String? = nil) async -> Observation {
         let definition = BackupDefinition(directory: ConfiguredPath(scratch.file("backups")), names: pattern)
         let check = AssignedCheck.sample(
             "backup",
@@ -39,25 +39,25 @@ struct BackupCheckTests {
     }
 
     @Test func missingBackupsFailTheCheck() async throws {
-        let missing = await look()
+        let missing = await probe()
         #expect(missing.outcome == .failed && missing.summary.hasSuffix("(is it mounted?)"), "\(missing.summary)")
         try FileManager.default.createDirectory(atPath: scratch.file("backups"), withIntermediateDirectories: true)
-        let empty = await look()
+        let empty = await probe()
         #expect(empty.outcome == .failed && empty.summary == "there is no backup")
         #expect(empty.figures["backup_loss_seconds"] == nil, "the loss is unknown")
-        let unnamed = await look(["backup": "other"])
+        let unnamed = await probe(["backup": "other"])
         #expect(unnamed.outcome == .notRun && unnamed.summary == "agent.yaml on this host defines no backups other")
     }
 
     @Test func newestFileCounts() async throws {
         try write("a.dump", minutesAgo: 50)
         try write("b.dump", minutesAgo: 20)
-        let good = await look(["age_above": "30m"])
+        let good = await probe(["age_above": "30m"])
         #expect(good.outcome == .passed, "\(good.summary)")
         #expect(good.figures["backups"] == 2 && good.figures["newest_bytes"] == 1000)
         let loss = try #require(good.figures["backup_loss_seconds"])
         #expect((1200..<1260).contains(loss))
-        #expect(await look(["age_above": "15m"]).outcome == .failed)
+        #expect(await probe(["age_above": "15m"]).outcome == .failed)
     }
 
     /// As `pg_basebackup` of PostgreSQL 17 writes it, as far as the check reads it.
@@ -89,13 +89,13 @@ struct BackupCheckTests {
         try writeBase("a", begun: 300, at: "0/2000028")
         try writeBase("b", begun: 200, at: "0/3000028", since: "0/2000028")
         try writeBase("c", begun: 100, at: "0/4000028", since: "0/3000028")
-        let all = await look(["age_above": "2h"])
+        let all = await probe(["age_above": "2h"])
         #expect(all.outcome == .passed && all.figures["backups"] == 3, "\(all.summary)")
         try scratch.remove("backups/b")
-        let torn = await look(["age_above": "2h"])
+        let torn = await probe(["age_above": "2h"])
         #expect(torn.outcome == .failed && torn.figures["backups"] == 1, "\(torn.summary)")
         try scratch.remove("backups/a")
-        let none = await look()
+        let none = await probe()
         #expect(
             none.summary
                 == "there is no backup; c, an incremental backup without its predecessor, is incomplete"
@@ -107,7 +107,7 @@ struct BackupCheckTests {
         try write("b.dump", minutesAgo: 0)
         try write("c.dump.part", minutesAgo: 10)
         try write(".d.dump.Xy12", minutesAgo: 10)
-        let seen = await look()
+        let seen = await probe()
         #expect(seen.figures["backups"] == 1 && seen.figures["unfinished_backups"] == 1, "\(seen.figures)")
         #expect(seen.figures["backup_loss_seconds"] ?? 0 >= 3000)
     }
@@ -117,15 +117,15 @@ struct BackupCheckTests {
         try write("one/PG_VERSION", minutesAgo: 60)
         try age("one", minutes: 60)
         try write("two/base.tar.gz", minutesAgo: 60)
-        let seen = await look()
+        let seen = await probe()
         #expect(seen.outcome == .failed && seen.summary == "there is no backup; two is incomplete", "\(seen.summary)")
     }
 
     @Test func onlyEntriesThatMatchThePatternAreCompared() async throws {
         try write("orders-1", minutesAgo: 50, bytes: 1_000_000)
         try write("users-1", minutesAgo: 20)
-        let mixed = await look()
+        let mixed = await probe()
         #expect(mixed.outcome == .failed && mixed.summary.hasPrefix("the newest backup, users-1, has 1000 bytes"))
-        #expect(await look(pattern: "orders-*").outcome == .passed)
+        #expect(await probe(pattern: "orders-*").outcome == .passed)
     }
 }

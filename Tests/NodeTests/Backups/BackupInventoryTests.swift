@@ -16,75 +16,75 @@ struct BackupInventoryTests {
         Backup(name: "b\(begun)", begin: Self.time(begun), end: Self.time(begun - took), bytes: bytes)
     }
 
-    private func complaints(_ sight: BackupInventory, _ limits: BackupLimits) -> [String] {
-        sight.complaints(by: limits, at: Self.time(0))
+    private func problems(_ makeInventory: BackupInventory, _ limits: BackupLimits) -> [String] {
+        makeInventory.problems(by: limits, at: Self.time(0))
     }
 
-    private func sight(_ whole: [Backup], _ log: BackupInventory.Log? = nil) -> BackupInventory {
+    private func makeInventory(_ whole: [Backup], _ log: BackupInventory.Log? = nil) -> BackupInventory {
         BackupInventory(whole: whole, unfinished: [], log: log)
     }
 
     @Test func restoreLosesEverythingSinceTheNewestBackupBegan() {
         let limits = BackupLimits(age: .seconds(15 * 60))
-        #expect(complaints(sight([backup(15, took: 14)]), limits).isEmpty)
+        #expect(problems(makeInventory([backup(15, took: 14)]), limits).isEmpty)
         #expect(
-            complaints(sight([backup(16, took: 14)]), limits) == ["a restore would lose 16m, the limit is 15m"]
+            problems(makeInventory([backup(16, took: 14)]), limits) == ["a restore would lose 16m, the limit is 15m"]
         )
     }
 
     @Test func archivedLogReducesTheLoss() {
         let limits = BackupLimits(age: .seconds(15 * 60))
         let old = backup(600)
-        #expect(complaints(sight([old], .init(reaches: Self.time(5), oldest: old)), limits).isEmpty)
-        #expect(sight([old], .init(reaches: Self.time(5), oldest: old)).loss(at: Self.time(0)) == .seconds(300))
+        #expect(problems(makeInventory([old], .init(reaches: Self.time(5), oldest: old)), limits).isEmpty)
+        #expect(makeInventory([old], .init(reaches: Self.time(5), oldest: old)).loss(at: Self.time(0)) == .seconds(300))
         let torn = BackupInventory.Log(reaches: Self.time(90), oldest: nil, gap: "000000010000000000000005")
         #expect(
-            complaints(sight([old], torn), limits)
+            problems(makeInventory([old], torn), limits)
                 == ["a restore would lose 1h30m, the limit is 15m; the WAL archive lacks 000000010000000000000005"]
         )
-        #expect(complaints(sight([old], .init()), limits).first?.hasSuffix("follows the newest backup") == true)
+        #expect(problems(makeInventory([old], .init()), limits).first?.hasSuffix("follows the newest backup") == true)
     }
 
     /// Rule C7: backups every 15 minutes for an objective of 15 minutes have no margin.
     @Test func backupsThatAreTooRareFailTheCheckAtAnyTime() {
         let limits = BackupLimits(age: .seconds(15 * 60))
-        let tight = sight([backup(47, took: 2), backup(32, took: 2), backup(17, took: 2), backup(2, took: 1)])
+        let tight = makeInventory([backup(47, took: 2), backup(32, took: 2), backup(17, took: 2), backup(2, took: 1)])
         #expect(
-            complaints(tight, limits)
+            problems(tight, limits)
                 == ["just before the next backup is complete a restore would lose 16m, the limit is 15m"]
         )
-        let late = sight([backup(60), backup(20), backup(10), backup(2)])
-        #expect(complaints(late, limits).isEmpty, "one was, once")
+        let late = makeInventory([backup(60), backup(20), backup(10), backup(2)])
+        #expect(problems(late, limits).isEmpty, "one was, once")
     }
 
     @Test func muchSmallerBackupFailsTheCheck() {
         let before = [backup(400, bytes: 90_000_000), backup(300, bytes: 100_000_000), backup(200, bytes: 110_000_000)]
-        #expect(complaints(sight(before + [backup(1, bytes: 50_000_000)]), BackupLimits()).isEmpty)
+        #expect(problems(makeInventory(before + [backup(1, bytes: 50_000_000)]), BackupLimits()).isEmpty)
         #expect(
-            complaints(sight(before + [backup(1, bytes: 49_000_000)]), BackupLimits())
+            problems(makeInventory(before + [backup(1, bytes: 49_000_000)]), BackupLimits())
                 == ["the newest backup, b1, has 49 MB, those before it 100 MB"]
         )
-        #expect(complaints(sight(before + [backup(1, bytes: 49_000_000)]), BackupLimits(size: 40)).isEmpty)
-        #expect(complaints(sight([backup(1, bytes: 0)]), BackupLimits()) == ["the newest backup, b1, is empty"])
+        #expect(problems(makeInventory(before + [backup(1, bytes: 49_000_000)]), BackupLimits(size: 40)).isEmpty)
+        #expect(problems(makeInventory([backup(1, bytes: 0)]), BackupLimits()) == ["the newest backup, b1, is empty"])
     }
 
     @Test func restoresMustReachBackAsFarAsThePlanSays() {
         let (week, limits) = (7 * 24 * 60, BackupLimits(depth: .seconds(7 * 86_400)))
         let (old, young) = (backup(week + 1, took: 1), backup(week))
-        #expect(complaints(sight([old, young]), limits).isEmpty)
-        #expect(complaints(sight([young]), limits) == ["restores reach back only 6d23h, not 7d"])
+        #expect(problems(makeInventory([old, young]), limits).isEmpty)
+        #expect(problems(makeInventory([young]), limits) == ["restores reach back only 6d23h, not 7d"])
         // The log of the old one has a gap.
         let log = BackupInventory.Log(reaches: Self.time(1), oldest: young, gap: "00000001000000000000000A")
         #expect(
-            complaints(sight([old, young], log), limits)
+            problems(makeInventory([old, young], log), limits)
                 == ["restores reach back only 6d23h, not 7d: the WAL archive lacks 00000001000000000000000A"]
         )
-        #expect(complaints(sight([old], .init()), limits) == ["no restore to an earlier time is possible"])
+        #expect(problems(makeInventory([old], .init()), limits) == ["no restore to an earlier time is possible"])
     }
 
     @Test func noBackupAlwaysFailsTheCheck() {
-        #expect(complaints(sight([]), BackupLimits()) == ["there is no backup"])
+        #expect(problems(makeInventory([]), BackupLimits()) == ["there is no backup"])
         let begun = BackupInventory(whole: [], unfinished: ["b1"])
-        #expect(complaints(begun, BackupLimits()) == ["there is no backup; b1 is incomplete"])
+        #expect(problems(begun, BackupLimits()) == ["there is no backup; b1 is incomplete"])
     }
 }

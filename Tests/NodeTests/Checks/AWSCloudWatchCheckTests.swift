@@ -9,7 +9,7 @@ import Testing
 struct AWSCloudWatchCheckTests {
     private static let aws = Result { try LocalAWS() }
 
-    private static func look(
+    private static func probe(
         _ more: Parameters,
         by kind: String = "cloudwatch.alarm",
         secret: String? = nil
@@ -28,12 +28,12 @@ struct AWSCloudWatchCheckTests {
         ("ALARM", .failed, "the alarm web-5xx&more-ALARM is on: 7 errors in a minute"),
         ("INSUFFICIENT_DATA", .notRun, "too little data"),
     ])
-    func theStateOfTheAlarmDecides(state: String, outcome: Observation.Outcome, words: String) async throws {
+    func theStateOfTheAlarmDecides(state: String, outcome: Observation.Outcome, message: String) async throws {
         let name = "web-5xx&more-\(state)"
         try Self.aws.get().setAlarm(name, state)
-        let observation = try await Self.look(["alarm": .text(name)])
+        let observation = try await Self.probe(["alarm": .text(name)])
         #expect(observation.outcome == outcome)
-        #expect(observation.summary.contains(words), "\(observation.summary)")
+        #expect(observation.summary.contains(message), "\(observation.summary)")
     }
 
     @Test func aDistributionPassesOnlyByTheNamesThatItHas() async throws {
@@ -50,27 +50,27 @@ struct AWSCloudWatchCheckTests {
             #"{"DistributionConfig": {\#(settings)}}"#
         )
         let id = String(try #require(made.firstMatch(of: /"Id": "([A-Z0-9]+)"/)?.1))
-        for (parameters, outcome, words) in [
+        for (parameters, outcome, message) in [
             (["distribution": .text(id), "alias": "www.example.com"], .passed, "the distribution \(id) is "),
             (["distribution": .text(id), "alias": "shop.example.com"], .failed, "does not answer to shop.example.com"),
             (["distribution": "ENONE"], .notRun, "there is no distribution ENONE"),
         ] as [(Parameters, Observation.Outcome, String)] {
-            let observation = try await Self.look(parameters, by: "cloudfront")
-            #expect(observation.outcome == outcome && observation.summary.contains(words), "\(observation.summary)")
+            let observation = try await Self.probe(parameters, by: "cloudfront")
+            #expect(observation.outcome == outcome && observation.summary.contains(message), "\(observation.summary)")
         }
     }
 
     @Test func whatCannotBeAskedHasNotFailed() async throws {
         try Self.aws.get().setAlarm("web", "ALARM")
-        for (parameters, secret, words) in [
+        for (parameters, secret, message) in [
             (["alarm": "wbe"], nil, "there is no alarm wbe in us-east-1"),
             (["alarm": "web", "aws_region": "eu-west-1"], nil, "there is no alarm web in eu-west-1"),
             (["alarm": "web"], "wrong", "the credentials are refused"),
             (["alarm": "web", "endpoint": .text("http://127.0.0.1:\(freePort())")], nil, "CloudWatch does not tell"),
         ] as [(Parameters, String?, String)] {
-            let observation = try await Self.look(parameters, secret: secret)
+            let observation = try await Self.probe(parameters, secret: secret)
             #expect(observation.outcome == .notRun)
-            #expect(observation.summary.contains(words), "\(observation.summary)")
+            #expect(observation.summary.contains(message), "\(observation.summary)")
         }
     }
 
@@ -89,7 +89,7 @@ struct AWSCloudWatchCheckTests {
     func aMetricIsComparedWithItsLimit(
         more: Parameters,
         outcome: Observation.Outcome,
-        words: String
+        message: String
     ) async throws {
         let time = Date(timeIntervalSinceNow: -150).ISO8601Format()
         let name = "Web-\(UUID())"
@@ -101,9 +101,9 @@ struct AWSCloudWatchCheckTests {
         let metric: Parameters = [
             "namespace": .text(name), "metric": "Errors", "dimensions": .table(["FunctionName": "web"]), "period": "1m",
         ]
-        let observation = try await Self.look(metric.merging(more) { $1 }, by: "cloudwatch.metric")
+        let observation = try await Self.probe(metric.merging(more) { $1 }, by: "cloudwatch.metric")
         #expect(observation.outcome == outcome)
-        #expect(observation.summary.contains(words), "\(observation.summary)")
+        #expect(observation.summary.contains(message), "\(observation.summary)")
     }
 
     @Test func matchesInALogAreCounted() async throws {
@@ -115,16 +115,16 @@ struct AWSCloudWatchCheckTests {
         let list = events.map { #"{"timestamp": \#(now - $0), "message": "\#($1)"}"# }.joined(separator: ", ")
         let place = #""logGroupName": "\#(group)", "logStreamName": "a""#
         try aws.call("logs", "put_log_events", #"{\#(place), "logEvents": [\#(list)]}"#)
-        for (most, outcome, words) in [
+        for (most, outcome, message) in [
             (0, .failed, "more than 0 matches of ERROR in 5m, such as: ERROR one"),
             (2, .passed, "2 matches of ERROR in 5m"),
         ] as [(Double, Observation.Outcome, String)] {
             let search: Parameters = ["group": .text(group), "pattern": "ERROR", "above": .number(most)]
-            let observation = try await Self.look(search, by: "cloudwatch.logs")
+            let observation = try await Self.probe(search, by: "cloudwatch.logs")
             #expect(observation.outcome == outcome)
-            #expect(observation.summary.hasSuffix(words), "\(observation.summary)")
+            #expect(observation.summary.hasSuffix(message), "\(observation.summary)")
         }
-        let missing = try await Self.look(["group": "none", "pattern": "ERROR"], by: "cloudwatch.logs")
+        let missing = try await Self.probe(["group": "none", "pattern": "ERROR"], by: "cloudwatch.logs")
         #expect(missing.outcome == .notRun && missing.summary.contains("there is no log group none"))
     }
 }

@@ -22,7 +22,7 @@ struct AWSSettingsCheckTests {
         try scratch.write("credentials", "[default]\n\(keys)")
     }
 
-    private func look(_ kind: String, _ service: String, _ parameters: Parameters = [:]) async throws -> Observation {
+    private func probe(_ kind: String, _ service: String, _ parameters: Parameters = [:]) async throws -> Observation {
         let access = #""region": "us-east-1", "endpoint": "\#(aws.endpoint)", "credentials_file": "credentials""#
         try scratch.write("agent.yaml", "{\(service.replacing("ACCESS", with: access))}")
         let definition = try ConfigurationFile.read(ServiceDefinition.self, from: scratch.file("agent.yaml"))
@@ -39,17 +39,17 @@ struct AWSSettingsCheckTests {
     @Test func aBucketNeedsVersionsAndWhereAskedACopy() async throws {
         let bucket = #""s3": {"bucket": "\#(name)", ACCESS}"#
         try aws.call("s3", "create_bucket", #"{"Bucket": "\#(name)"}"#)
-        #expect(try await look("s3.bucket", bucket).outcome == .failed)
+        #expect(try await probe("s3.bucket", bucket).outcome == .failed)
         let versions = #"{"Bucket": "\#(name)", "VersioningConfiguration": {"Status": "Enabled"}}"#
         try aws.call("s3", "put_bucket_versioning", versions)
-        #expect(try await look("s3.bucket", bucket).outcome == .passed)
-        let copied = try await look("s3.bucket", bucket, ["replicated": true])
+        #expect(try await probe("s3.bucket", bucket).outcome == .passed)
+        let copied = try await probe("s3.bucket", bucket, ["replicated": true])
         #expect(copied.outcome == .failed && copied.summary.contains("no rule"), "\(copied.summary)")
         try aws.makeBucketWithVersions("\(name)-copy")
         let rule = #"{"Status": "Enabled", "Destination": {"Bucket": "arn:aws:s3:::\#(name)-copy"}}"#
         let rules = #"{"Role": "arn:aws:iam::123456789012:role/copy", "Rules": [\#(rule)]}"#
         try aws.call("s3", "put_bucket_replication", #"{"Bucket": "\#(name)", "ReplicationConfiguration": \#(rules)}"#)
-        let found = try await look("s3.bucket", bucket, ["replicated": true])
+        let found = try await probe("s3.bucket", bucket, ["replicated": true])
         #expect(found.outcome == .passed, "\(found.summary)")
     }
 
@@ -97,14 +97,14 @@ struct AWSSettingsCheckTests {
         try aws.call("cloudformation", "create_stack", #"{"StackName": "\#(name)", "TemplateBody": \#(body)}"#)
         let place = #""repository": "\#(scratch.file("repository"))", "template": "printapp.yaml""#
         let stack = #""cloudformation": {"stack": "\#(name)", \#(place), ACCESS}"#
-        let same = try await look("cloudformation", stack)
+        let same = try await probe("cloudformation", stack)
         #expect(same.outcome == .passed, "\(same.summary)")
         try commit(template.replacing("Assets:", with: "Pictures:"))
-        let other = try await look("cloudformation", stack)
+        let other = try await probe("cloudformation", stack)
         #expect(other.outcome == .failed && other.summary.contains("in line 4"), "\(other.summary)")
-        let gone = try await look("cloudformation", stack.replacing("printapp.yaml", with: "other.yaml"))
+        let gone = try await probe("cloudformation", stack.replacing("printapp.yaml", with: "other.yaml"))
         #expect(gone.outcome == .notRun && gone.summary.contains("has no HEAD:other.yaml"), "\(gone.summary)")
-        let unknown = try await look("cloudformation", stack.replacing(name, with: "another"))
+        let unknown = try await probe("cloudformation", stack.replacing(name, with: "another"))
         #expect(
             unknown.outcome == .notRun && unknown.summary.contains("there is no stack another"),
             "\(unknown.summary)"

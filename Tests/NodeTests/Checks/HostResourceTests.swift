@@ -12,14 +12,14 @@ import Testing
         HostResource(subject: "the disk", percentLeft: percent, enough: enough, advice: "make room")
     }
 
-    @Test func peopleAreToldInAFewStepsThatDoNotComeAndGo() {
+    @Test func operatorsAreNotifiedInAFewStepsThatDoNotComeAndGo() {
         var watch = ResourceTracker()
-        let looks: [(Double, String?)] = [
+        let polls: [(Double, String?)] = [
             (40, nil), (10.1, nil), (9.9, "less than 10 % is left"), (10.5, "less than 10 % is left"),
             (6, "less than 10 % is left"), (4.9, "less than 5 % is left"), (5.5, "less than 5 % is left"),
             (7, "less than 10 % is left"), (0.2, "less than 1 % is left"), (0, "nothing is left"), (13, nil),
         ]
-        for (percent, text) in looks {
+        for (percent, text) in polls {
             let expected = text.map { [Shortage("the disk", "\($0): make room")] } ?? []
             #expect(watch.shortages(of: [supply(percent)]) == expected, "at \(percent)")
         }
@@ -33,12 +33,12 @@ import Testing
         try FileManager.default.createDirectory(atPath: scratch.file("state"), withIntermediateDirectories: false)
         try FileManager.default.createDirectory(atPath: scratch.file("run"), withIntermediateDirectories: false)
         let directories = AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
-        let supplies = ResourceMonitor(of: directories, databases: [:], environment: [:])
+        let resources = ResourceMonitor(of: directories, databases: [:], environment: [:])
         var watch = ResourceTracker()
-        let before = watch.shortages(of: await supplies.sample())
+        let before = watch.shortages(of: await resources.sample())
         #expect(before.isEmpty)
         try small.fill()
-        let found = watch.shortages(of: await supplies.sample())
+        let found = watch.shortages(of: await resources.sample())
         #expect(found.map(\.subject) == ["the disk of \(directories.state)"])
         #expect(found.first?.text.hasPrefix("nothing is left: ") == true, "\(found)")
     }

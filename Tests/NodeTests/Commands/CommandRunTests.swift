@@ -102,9 +102,9 @@ struct CommandRunTests {
         let script = "setsid sleep 600 & echo $! >\(scratch.file("daemon")); echo done"
         let before = clock.instant
         let run = CommandRun(Command(["sh", "-c", script]), limits: Self.patient)
-        let (end, lastWords) = await run.runQuietly()
+        let (end, lastOutput) = await run.runQuietly()
         #expect(end == .exited(0))
-        #expect(lastWords == "done")
+        #expect(lastOutput == "done")
         #expect(clock.instant - before < .seconds(300))
         #expect(isAlive(pidFile: scratch.file("daemon")))
         await sh(["sh", "-c", "kill $(cat \(scratch.file("daemon")))"])
@@ -141,12 +141,12 @@ struct CommandRunTests {
     }
 
     @Test func theInputReachesTheCommandUpToAPipesSize() async {
-        for (size, expected) in [(Command.longestInput, CommandEnd.exited(0)), (0, .exited(0))] {
+        for (size, expected) in [(Command.maxInputSize, CommandEnd.exited(0)), (0, .exited(0))] {
             let input = String(repeating: "x", count: size)
             let command = Command(["sh", "-c", "test $(wc -c) = \(size)"], input: input)
             #expect(await CommandRun(command, limits: Self.patient).run() == expected)
         }
-        let tooLong = Command(["cat"], input: String(repeating: "x", count: Command.longestInput + 1))
+        let tooLong = Command(["cat"], input: String(repeating: "x", count: Command.maxInputSize + 1))
         let end = await CommandRun(tooLong, limits: Self.patient).run()
         #expect(end == .notStarted("its input does not fit into a pipe"))
     }

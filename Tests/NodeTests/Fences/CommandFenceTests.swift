@@ -52,14 +52,14 @@ struct CommandFenceTests {
     private var isOpen: Bool { scratch.text("door") != nil }
     private var hardStops: Int { scratch.text("stops")?.split(separator: "\n").count ?? 0 }
 
-    private var toldMilliseconds: Int { scratch.text("door").flatMap { Int($0.trimmed) } ?? -1 }
+    private var reportedMilliseconds: Int { scratch.text("door").flatMap { Int($0.trimmed) } ?? -1 }
 
-    @Test func openingTellsTheDeadlineAndClosingEndsIt() async throws {
+    @Test func openingReportsTheDeadlineAndClosingEndsIt() async throws {
         let fence = try fence()
         #expect(await fence.open(until: soon(.seconds(300))))
-        #expect((1...300_000).contains(toldMilliseconds))
+        #expect((1...300_000).contains(reportedMilliseconds))
         #expect(await fence.extend(until: soon(.seconds(600))) == .inTime)
-        #expect(toldMilliseconds > 300_000)
+        #expect(reportedMilliseconds > 300_000)
         await fence.close()
         #expect(!isOpen)
         #expect(hardStops == 0)

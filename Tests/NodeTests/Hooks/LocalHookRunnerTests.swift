@@ -31,7 +31,7 @@ struct LocalHookRunnerTests {
         return try await LocalHookRunner(definitions: ["promote": hook], ledger: scratch.file("ledger"), log: testLog)
     }
 
-    private func order(
+    private func makeRequest(
         _ purpose: HookRequest.Purpose = .run,
         key: HookKey? = nil,
         hook: HookName = "promote",
@@ -65,20 +65,20 @@ struct LocalHookRunnerTests {
         try small.fill()
         let keys = (1...10).map { HookKey(execution: "printapp-7", step: StepID("step-\($0)"), attempt: 1) }
         for key in keys {
-            #expect(await first.carryOut(order(key: key)) { _ in }.state == .succeeded(outputs: [:]))
+            #expect(await first.carryOut(makeRequest(key: key)) { _ in }.state == .succeeded(outputs: [:]))
         }
         // The next process of the agent knows them.
         let second = try await runner(script)
         for key in keys {
-            #expect(await second.carryOut(order(key: key)) { _ in }.state == .succeeded(outputs: [:]))
+            #expect(await second.carryOut(makeRequest(key: key)) { _ in }.state == .succeeded(outputs: [:]))
         }
         #expect(outside.text("runs")?.split(separator: "\n").count == keys.count)
     }
 
-    @Test func theOrderReachesTheCommandAsEnvironment() async throws {
+    @Test func theRequestReachesTheCommandAsEnvironment() async throws {
         let runner = try await runner("env | grep HOLDFAST_ | sort")
         let lines = Mutex("")
-        let status = await runner.carryOut(order(parameters: ["replica-lag": "5 m\n$(id)"])) { piece in
+        let status = await runner.carryOut(makeRequest(parameters: ["replica-lag": "5 m\n$(id)"])) { piece in
             lines.withLock { $0 += piece.text }
         }
         #expect(status.state == .succeeded(outputs: [:]))
@@ -99,24 +99,24 @@ struct LocalHookRunnerTests {
 
     @Test func outputsAndTheReasonOfAFailureAreRead() async throws {
         let good = try await runner("echo '::output lsn=0/16B3740'; echo '::output lsn = 1 '; echo '::output bad'")
-        #expect(await good.carryOut(order()) { _ in }.state == .succeeded(outputs: ["lsn": "1"]))
+        #expect(await good.carryOut(makeRequest()) { _ in }.state == .succeeded(outputs: ["lsn": "1"]))
         let bad = try await runner("echo one; echo 'no space left' >&2; echo; exit 3")
         let other = HookKey(execution: "printapp-7", step: "promote", attempt: 2)
-        let state = await bad.carryOut(order(key: other)) { _ in }.state
+        let state = await bad.carryOut(makeRequest(key: other)) { _ in }.state
         #expect(state == .failed(exitCode: 3, summary: "no space left"))
         let mute = try await runner("exit 4")
         let third = HookKey(execution: "printapp-7", step: "promote", attempt: 3)
-        let silence = await mute.carryOut(order(key: third)) { _ in }.state
+        let silence = await mute.carryOut(makeRequest(key: third)) { _ in }.state
         #expect(silence == .failed(exitCode: 4, summary: "it printed nothing"))
     }
 
     @Test func theLastLinesAreKnownAlsoToALaterAgent() async throws {
         let runner = try await runner("seq 100000; echo; echo 'no space left'; exit 3")
-        let printed = await runner.carryOut(order()) { _ in }.printed
+        let printed = await runner.carryOut(makeRequest()) { _ in }.printed
         #expect(printed.suffix(2) == ["100000", "no space left"])
         #expect((500...4096).contains(printed.joined(separator: "\n").utf8.count))
         let successor = try await self.runner("exit 1")
-        #expect(await successor.carryOut(order(.inspect)) { _ in }.printed == printed)
+        #expect(await successor.carryOut(makeRequest(.inspect)) { _ in }.printed == printed)
     }
 
     /// The agent's unit spares it when memory or time is short; a deploy that eats all of it must not be spared.
@@ -126,7 +126,7 @@ struct LocalHookRunnerTests {
         let own = await sh(["cat", score])
         await sh(["sh", "-c", "echo -500 >\(score)"])
         let runner = try await runner("echo ::output score=$(cat /proc/self/oom_score_adj)")
-        let state = await runner.carryOut(order()) { _ in }.state
+        let state = await runner.carryOut(makeRequest()) { _ in }.state
         await sh(["sh", "-c", "echo \(own) >\(score)"])
         #expect(state == .succeeded(outputs: ["score": "0"]))
     }
@@ -140,9 +140,9 @@ struct LocalHookRunnerTests {
     @Test func outputIsPassedOnWhileTheHookRuns() async throws {
         let runner = try await runner("echo first; while ! test -e \(scratch.file("go")); do sleep 0.02; done")
         let seen = OneShot<String>()
-        async let status = runner.carryOut(order()) { seen.fulfil($0.text) }
+        async let status = runner.carryOut(makeRequest()) { seen.fulfil($0.text) }
         #expect(await seen.value == "first\n")
-        #expect(await runner.carryOut(order(.inspect)) { _ in }.state == .running)
+        #expect(await runner.carryOut(makeRequest(.inspect)) { _ in }.state == .running)
         #expect(FileManager.default.createFile(atPath: scratch.file("go"), contents: nil))
         #expect(await status.state == .succeeded(outputs: [:]))
     }
@@ -153,7 +153,7 @@ struct LocalHookRunnerTests {
         )
         let total = Mutex(0)
         let longest = Mutex(0)
-        let status = await runner.carryOut(order()) { piece in
+        let status = await runner.carryOut(makeRequest()) { piece in
             total.withLock { $0 += piece.text.utf8.count }
             longest.withLock { $0 = max($0, piece.text.utf8.count) }
         }
@@ -162,29 +162,29 @@ struct LocalHookRunnerTests {
         #expect(longest.withLock { $0 } <= 8192)
     }
 
-    @Test func theSameOrderNeverRunsTwice() async throws {
+    @Test func theSameRequestNeverRunsTwice() async throws {
         let runner = try await runner("\(countRun) sleep 0.2; echo '::output n=1'")
         let expected = HookStatus.State.succeeded(outputs: ["n": "1"])
         await withTaskGroup { group in
-            for _ in 0..<5 { group.addTask { await runner.carryOut(order()) { _ in }.state } }
+            for _ in 0..<5 { group.addTask { await runner.carryOut(makeRequest()) { _ in }.state } }
             for await state in group { #expect(state == expected) }
         }
-        #expect(await runner.carryOut(order()) { _ in }.state == expected)
+        #expect(await runner.carryOut(makeRequest()) { _ in }.state == expected)
         let successor = try await self.runner(countRun)
-        #expect(await successor.carryOut(order()) { _ in }.state == expected)
-        #expect(await successor.carryOut(order(.inspect)) { _ in }.state == expected)
+        #expect(await successor.carryOut(makeRequest()) { _ in }.state == expected)
+        #expect(await successor.carryOut(makeRequest(.inspect)) { _ in }.state == expected)
         #expect(runs == 1)
     }
 
-    @Test func inspectingAnUnknownOrderStartsNothing() async throws {
+    @Test func inspectingAnUnknownRequestStartsNothing() async throws {
         let runner = try await runner(countRun, inspect: countRun)
-        #expect(await runner.carryOut(order(.inspect)) { _ in }.state == .notStarted)
+        #expect(await runner.carryOut(makeRequest(.inspect)) { _ in }.state == .notStarted)
         #expect(runs == 0)
     }
 
     @Test func agentWithoutTheHookReportsThatItDidNotRun() async throws {
         let runner = try await runner(countRun)
-        #expect(await runner.carryOut(order(.inspect, hook: "deploy")) { _ in }.state == .notStarted)
+        #expect(await runner.carryOut(makeRequest(.inspect, hook: "deploy")) { _ in }.state == .notStarted)
     }
 
     @Test(arguments: [
@@ -192,13 +192,13 @@ struct LocalHookRunnerTests {
         ("exit 1", .notStarted), ("exit 2", .interrupted), ("sleep 600", .interrupted),
         ("/no/such/program", .interrupted),
     ])
-    func anOrderWhoseAgentDiedIsInspectedAndNotRepeated(inspect: String?, expected: HookStatus.State) async throws {
+    func aRequestWhoseAgentDiedIsInspectedAndNotRepeated(inspect: String?, expected: HookStatus.State) async throws {
         let predecessor = HookLedgerEntry(key: key, startedAt: Timestamp(milliseconds: 0))
         try HookLedger(directory: scratch.file("ledger")).store(predecessor)
         let hangs = inspect?.hasPrefix("sleep") == true
         let runner = try await runner(countRun, inspect: inspect, timeout: hangs ? .milliseconds(200) : .seconds(60))
-        #expect(await runner.carryOut(order(.inspect)) { _ in }.state == expected)
-        #expect(await runner.carryOut(order(.run)) { _ in }.state == expected)
+        #expect(await runner.carryOut(makeRequest(.inspect)) { _ in }.state == expected)
+        #expect(await runner.carryOut(makeRequest(.run)) { _ in }.state == expected)
         #expect(runs == 0)
     }
 
@@ -206,21 +206,21 @@ struct LocalHookRunnerTests {
         (nil, HookStatus.State.interrupted), ("echo '::output lsn=7'", .succeeded(outputs: ["lsn": "7"])),
         ("exit 1", .notStarted),
     ])
-    func anOrderToALostLedgerIsInspectedAndNotRepeated(inspect: String?, expected: HookStatus.State) async throws {
+    func aRequestToALostLedgerIsInspectedAndNotRepeated(inspect: String?, expected: HookStatus.State) async throws {
         let ledger = try await runner(countRun).ledger
         #expect(try await runner(countRun).ledger == ledger, "it survives a restart")
         try FileManager.default.removeItem(atPath: scratch.file("ledger"))
         let runner = try await runner(countRun, inspect: inspect)
         #expect(runner.ledger != ledger)
-        #expect(await runner.carryOut(order(.inspect, ledger: ledger)) { _ in }.state == expected)
-        #expect(await runner.carryOut(order(.run, ledger: ledger)) { _ in }.state == expected)
+        #expect(await runner.carryOut(makeRequest(.inspect, ledger: ledger)) { _ in }.state == expected)
+        #expect(await runner.carryOut(makeRequest(.run, ledger: ledger)) { _ in }.state == expected)
         #expect(runs == 0)
-        let new = order(key: HookKey(execution: "printapp-7", step: "promote", attempt: 2), ledger: runner.ledger)
+        let new = makeRequest(key: HookKey(execution: "printapp-7", step: "promote", attempt: 2), ledger: runner.ledger)
         #expect(await runner.carryOut(new) { _ in }.state == .succeeded(outputs: [:]))
         #expect(runs == 1)
     }
 
-    @Test func anOrderThatStillRunsUnderADeadAgentIsRunning() async throws {
+    @Test func aRequestThatStillRunsUnderADeadAgentIsRunning() async throws {
         try await Background.with(["sh", "-c", "echo $$; exec sleep 600"]) { orphan in
             let line = await orphan.line("")
             let pid = try #require(line.flatMap { Int32($0) })
@@ -228,14 +228,14 @@ struct LocalHookRunnerTests {
             entry.process = HookLedgerEntry.Process(pid: pid)
             try HookLedger(directory: scratch.file("ledger")).store(entry)
             let runner = try await runner(countRun)
-            #expect(await runner.carryOut(order()) { _ in }.state == .running)
+            #expect(await runner.carryOut(makeRequest()) { _ in }.state == .running)
             await sh(["kill", "\(pid)"])
-            #expect(await eventually { await runner.carryOut(order()) { _ in }.state == .interrupted })
+            #expect(await eventually { await runner.carryOut(makeRequest()) { _ in }.state == .interrupted })
             #expect(runs == 0)
         }
     }
 
-    @Test func anOrderThatStillRunsUnderADeadAgentIsStopped() async throws {
+    @Test func aRequestThatStillRunsUnderADeadAgentIsStopped() async throws {
         try await Background.with(["sh", "-c", "trap '' TERM; echo $$; sleep 600; sleep 600"]) {
             orphan in
             let pid = try #require(await orphan.line("").flatMap { Int32($0) })
@@ -244,57 +244,57 @@ struct LocalHookRunnerTests {
             try HookLedger(directory: scratch.file("ledger")).store(entry)
             let runner = try await runner(countRun)
             await runner.stop(key)
-            #expect(await eventually { await runner.carryOut(order()) { _ in }.state == .interrupted })
+            #expect(await eventually { await runner.carryOut(makeRequest()) { _ in }.state == .interrupted })
             #expect(runs == 0)
         }
     }
 
     @Test func damagedLedgerEntryMeansAnUnknownOutcome() async throws {
         let first = try await runner(countRun)
-        #expect(await first.carryOut(order()) { _ in }.state == .succeeded(outputs: [:]))
+        #expect(await first.carryOut(makeRequest()) { _ in }.state == .succeeded(outputs: [:]))
         let names = try FileManager.default.contentsOfDirectory(atPath: scratch.file("ledger"))
         let name = try #require(names.first { $0.hasSuffix(".json") })
         try "{".write(toFile: scratch.file("ledger/\(name)"), atomically: true, encoding: .utf8)
         let second = try await runner(countRun)
-        #expect(await second.carryOut(order()) { _ in }.state == .interrupted)
+        #expect(await second.carryOut(makeRequest()) { _ in }.state == .interrupted)
         #expect(runs == 1)
     }
 
     @Test func aHookThatTakesTooLongIsTimedOutByTheShorterOfTheTwoLimits() async throws {
         let strict = try await runner("sleep 600", timeout: .milliseconds(200))
-        #expect(await strict.carryOut(order()) { _ in }.state == .timedOut)
+        #expect(await strict.carryOut(makeRequest()) { _ in }.state == .timedOut)
         let other = HookKey(execution: "printapp-7", step: "promote", attempt: 2)
         let patient = try await runner("sleep 600")
-        let state = await patient.carryOut(order(key: other, timeout: .milliseconds(200))) { _ in }.state
+        let state = await patient.carryOut(makeRequest(key: other, timeout: .milliseconds(200))) { _ in }.state
         #expect(state == .timedOut)
     }
 
     @Test func stoppedHookReportsThatItWasStopped() async throws {
         let runner = try await runner("\(countRun) sleep 600")
-        async let status = runner.carryOut(order()) { _ in }
+        async let status = runner.carryOut(makeRequest()) { _ in }
         #expect(await eventually { runs == 1 })
         await runner.stop(key)
         #expect(await status.state == .failed(exitCode: 143, summary: "was stopped"))
-        #expect(await runner.carryOut(order()) { _ in }.state == .failed(exitCode: 143, summary: "was stopped"))
+        #expect(await runner.carryOut(makeRequest()) { _ in }.state == .failed(exitCode: 143, summary: "was stopped"))
     }
 
     @Test func hookIsStoppedAndInDoubtWhenItsAgentStops() async throws {
         let runner = try await runner("\(countRun) sleep 600", inspect: "exit 0")
         let state = await withTaskGroup { group in
-            group.addTask { await runner.carryOut(order()) { _ in }.state }
+            group.addTask { await runner.carryOut(makeRequest()) { _ in }.state }
             _ = await eventually { runs == 1 }
             group.cancelAll()
             return await group.next()
         }
         #expect(state == .interrupted)
         let successor = try await self.runner(countRun, inspect: "exit 0")
-        #expect(await successor.carryOut(order(.inspect)) { _ in }.state == .succeeded(outputs: [:]))
+        #expect(await successor.carryOut(makeRequest(.inspect)) { _ in }.state == .succeeded(outputs: [:]))
     }
 
     @Test func noHookRunsWithoutItsLedger() async throws {
         let runner = try await runner(countRun)
         try FileManager.default.removeItem(atPath: scratch.file("ledger"))
-        guard case .refused(let refusal) = await runner.carryOut(order(), output: { _ in }).state else {
+        guard case .refused(let refusal) = await runner.carryOut(makeRequest(), output: { _ in }).state else {
             Issue.record("it was not refused")
             return
         }
@@ -304,34 +304,34 @@ struct LocalHookRunnerTests {
 
     @Test func aRunGoesOnAndItsResultStandsWhenItsHookIsNoLongerDefined() async throws {
         let runner = try await runner("\(countRun) until test -e \(scratch.file("go")); do sleep 0.05; done")
-        async let first = runner.carryOut(order()) { _ in }.state
+        async let first = runner.carryOut(makeRequest()) { _ in }.state
         #expect(await eventually { runs == 1 })
         runner.adopt(["other": HookDefinition(command: ["sh", "-c", countRun])])
         #expect(runner.hooks == ["other"])
-        #expect(await runner.carryOut(order(.inspect)) { _ in }.state == .running)
+        #expect(await runner.carryOut(makeRequest(.inspect)) { _ in }.state == .running)
         try scratch.write("go", "")
         #expect(await first == .succeeded(outputs: [:]))
-        #expect(await runner.carryOut(order()) { _ in }.state == .succeeded(outputs: [:]))
+        #expect(await runner.carryOut(makeRequest()) { _ in }.state == .succeeded(outputs: [:]))
         let key = HookKey(execution: "printapp-8", step: "promote", attempt: 1)
-        guard case .refused = await runner.carryOut(order(key: key), output: { _ in }).state else {
+        guard case .refused = await runner.carryOut(makeRequest(key: key), output: { _ in }).state else {
             Issue.record("it runs what agent.yaml no longer defines")
             return
         }
-        #expect(await runner.carryOut(order(key: key, hook: "other")) { _ in }.state == .succeeded(outputs: [:]))
+        #expect(await runner.carryOut(makeRequest(key: key, hook: "other")) { _ in }.state == .succeeded(outputs: [:]))
         #expect(runs == 2)
     }
 
     @Test func undefinedHookIsRefused() async throws {
         let runner = try await runner(countRun)
         #expect(runner.hooks == ["promote"])
-        let orders = [
-            order(hook: "rm"), order(key: HookKey(execution: "../../etc/x", step: "a", attempt: 1)),
-            order(parameters: ["a b": ""]), order(parameters: ["epoch": "99"]),
-            order(parameters: ["LD_PRELOAD=x": "y"]),
+        let requests = [
+            makeRequest(hook: "rm"), makeRequest(key: HookKey(execution: "../../etc/x", step: "a", attempt: 1)),
+            makeRequest(parameters: ["a b": ""]), makeRequest(parameters: ["epoch": "99"]),
+            makeRequest(parameters: ["LD_PRELOAD=x": "y"]),
         ]
-        for order in orders {
-            guard case .refused = await runner.carryOut(order, output: { _ in }).state else {
-                Issue.record("it was not refused: \(order)")
+        for request in requests {
+            guard case .refused = await runner.carryOut(request, output: { _ in }).state else {
+                Issue.record("it was not refused: \(request)")
                 return
             }
         }

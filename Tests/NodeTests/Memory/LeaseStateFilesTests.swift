@@ -33,9 +33,9 @@ struct LeaseStateFilesTests {
         let first: ProcessNumber
         do {
             let memory = memory()
-            let recollection = try await memory.recall()
-            first = recollection.process
-            #expect(recollection == SavedLeaseState(process: first))
+            let savedState = try await memory.recall()
+            first = savedState.process
+            #expect(savedState == SavedLeaseState(process: first))
             try await memory.remember(HighestSeen(application: "b", epoch: 7, term: 2))
             try await memory.remember(HighestSeen(application: "a", epoch: 1, term: 1))
             // Lower ones do not count, each number for itself.
@@ -163,8 +163,8 @@ struct LeaseStateFilesTests {
                 try await memory.saveLeaseForSuccessor(lease("printapp", epoch: epoch), of: "printapp")
             }
         }
-        let recollection = try await memory().recall()
-        #expect(recollection.seen.map(\.epoch) == [5] && recollection.inherited.map(\.epoch) == [5])
+        let savedState = try await memory().recall()
+        #expect(savedState.seen.map(\.epoch) == [5] && savedState.inherited.map(\.epoch) == [5])
     }
 
     /// Without a record a successor finds no lease, which is as good.

@@ -24,7 +24,7 @@ struct ReleasedStateTests {
         let released = Golden(below: "Released").folder.appending(path: format).path
         try FileManager.default.copyItem(atPath: released, toPath: scratch.file("state"))
         let directories = AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
-        let recollection = try await LeaseStateFiles(directories).recall()
-        #expect(recollection.process.rawValue > process && recollection.seen == seen)
+        let savedState = try await LeaseStateFiles(directories).recall()
+        #expect(savedState.process.rawValue > process && savedState.seen == seen)
     }
 }

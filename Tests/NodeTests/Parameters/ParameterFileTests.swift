@@ -87,11 +87,12 @@ struct ParameterFileTests {
         ("A=\"1\\\"2\"\n", "A", "3", "on one line"), ("A=\"1\n2\"\n", "A", "3", "on one line"),
         ("A=1\n", "A", "\u{600};id", "quotes"), ("A='1'\n", "A", "3'\u{301}", "quotes"),
     ])
-    func changeThatWouldDamageTheFileIsRefused(file: String, key: String?, value: String, words: String) async throws {
+    func changeThatWouldDamageTheFileIsRefused(file: String, key: String?, value: String, message: String) async throws
+    {
         try scratch.write("host", file)
         let parameter = ParameterDefinition(file: ConfiguredPath(path), key: key)
         let refusal = await #expect(throws: PortError.self) { try await parameter.set(to: value) }
-        #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
+        #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
         #expect(scratch.text("host") == file)
     }
 

@@ -46,8 +46,8 @@ struct AWSContentManifestTests {
         _ settings: [String: String] = [:],
         on service: ServiceDefinition
     ) async throws {
-        let order = ServiceRequest("assets", settings, environment: [:]) { _ in }
-        try await service.work(action, by: order).run()
+        let request = ServiceRequest("assets", settings, environment: [:]) { _ in }
+        try await service.work(action, by: request).run()
     }
 
     private func compare(_ service: ServiceDefinition, _ more: Parameters = [:]) async -> Observation {
@@ -65,8 +65,8 @@ struct AWSContentManifestTests {
         // A second one leaves the first out, and is no damage to that.
         try store.age(bucket, minutes: 300)
         try await perform(.manifest, on: service)
-        let order = ServiceRequest("assets", ["since": "1h"], environment: [:]) { _ in }
-        #expect(try await service.work(.restore, by: order).isDone() == true)
+        let request = ServiceRequest("assets", ["since": "1h"], environment: [:]) { _ in }
+        #expect(try await service.work(.restore, by: request).isDone() == true)
         let whole = await compare(service)
         #expect(whole.summary == "all 36 objects of the manifest are there" && whole.outcome == .passed)
 
@@ -96,7 +96,7 @@ struct AWSContentManifestTests {
         try put("a", "good")
         try await perform(.manifest, on: service)
         #expect(await compare(service).outcome == .passed)
-        #expect(try store.text("\(bucket)/\(ContentManifest.usualKey)") == "nothing")
+        #expect(try store.text("\(bucket)/\(ContentManifest.defaultKey)") == "nothing")
     }
 
     @Test func withoutAManifestNothingIsSaidOfTheObjects() async throws {

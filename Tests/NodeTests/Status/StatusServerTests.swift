@@ -12,11 +12,11 @@ import Testing
 struct StatusServerTests {
     private let clock = SystemTime()
 
-    private func status(_ guardians: [(ApplicationID, active: Duration?)], at now: Instant) -> AgentStatus {
+    private func status(_ leaseHolders: [(ApplicationID, active: Duration?)], at now: Instant) -> AgentStatus {
         AgentStatus(
             agent: "a1",
             region: "us-east-1",
-            guardians: guardians.map { name, active in
+            leaseHolders: leaseHolders.map { name, active in
                 let end = active.map { now.advanced(by: $0) }
                 return LeaseHolderStatus(
                     application: name,
@@ -32,8 +32,8 @@ struct StatusServerTests {
 
     private let now = Instant(sinceBoot: .seconds(1000))
 
-    private func page(_ guardians: [(ApplicationID, active: Duration?)]) -> StatusPage {
-        StatusPage(status: status(guardians, at: now), shownAt: now)
+    private func page(_ leaseHolders: [(ApplicationID, active: Duration?)]) -> StatusPage {
+        StatusPage(status: status(leaseHolders, at: now), shownAt: now)
     }
 
     @Test func activeAnswersYesOnlyDuringTheLease() {

@@ -19,7 +19,7 @@ struct HostResolverTests {
         waits: Bool = true
     ) async throws -> [String] {
         let time = waits ? Duration.seconds(600) : .zero
-        let found = resolver.resolve(name, port: 443, on: loop, patience: time, within: time)
+        let found = resolver.resolve(name, port: 443, on: loop, timeLimit: time, within: time)
         return try await found.get().map { "\($0.ipAddress ?? "") \($0.port ?? 0)" }
     }
 
@@ -59,8 +59,8 @@ struct HostResolverTests {
         let failure = await #expect(throws: HostResolver.Failure.self) {
             try await addresses(system.resolver(nameServers: scratch.file("resolv.conf")))
         }
-        let words = "the name servers 127.0.0.201 and 127.0.0.202 in \(scratch.file("resolv.conf")) do not answer"
-        #expect(failure?.message == "shop.example.com cannot be looked up: \(words)")
+        let message = "the name servers 127.0.0.201 and 127.0.0.202 in \(scratch.file("resolv.conf")) do not answer"
+        #expect(failure?.message == "shop.example.com cannot be looked up: \(message)")
         #expect(failure?.isOurs == true)
     }
 

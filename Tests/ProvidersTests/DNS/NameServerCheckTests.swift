@@ -39,10 +39,10 @@ import Testing
             (["name": "www.example.net"], .notRun, "allow-query"),
             (["name": "www.example.com", "type": "MX"], .notRun, "type"),
         ]
-        for (parameters, outcome, words) in samples {
+        for (parameters, outcome, message) in samples {
             let seen = await check(server.port, parameters)
             #expect(seen.outcome == outcome, "\(parameters): \(seen.summary)")
-            #expect(seen.summary.contains(words), "\(parameters): \(seen.summary)")
+            #expect(seen.summary.contains(message), "\(parameters): \(seen.summary)")
         }
     }
 

@@ -72,7 +72,7 @@ import Testing
     }
 
     @Test(arguments: ["v=1;app=other;epoch=1;region=us-east-1", "v=1;app=printapp;epoch=3;region=us-west-2", "ours"])
-    func onlyAPersonReplacesAForeignOrNewerToken(text: String) async throws {
+    func onlyAnOperatorReplacesAForeignOrNewerToken(text: String) async throws {
         let zone = try HostedZone(["_holdfast.www.example.com. TXT 5 \"\(text)\""], at: try Self.aws.get())
         let steering = try steering(of: zone)
         let refusal = await failure { () async throws(PortError) in

@@ -33,7 +33,7 @@ import Testing
 
     /// The other writer comes after the last read of the first: only the batch itself can notice.
     @Test(arguments: races)
-    func batchRefusesWhatWasChangedAfterTheLastLook(_ what: String, _ race: [(String, String)]) async throws {
+    func batchRefusesWhatWasChangedAfterTheLastRead(_ what: String, _ race: [(String, String)]) async throws {
         let zone = try zone()
         let provider = try zone.provider()
         let changes = try await provider.read([key]).map { $0.change(to: ["198.51.100.7"], epoch: 2) }
@@ -54,7 +54,7 @@ import Testing
         #expect(try zone.values("www.example.com", "A") == ["198.51.100.7"])
     }
 
-    @Test func recordCreatedAfterTheLastLookIsNotReplaced() async throws {
+    @Test func recordCreatedAfterTheLastReadIsNotReplaced() async throws {
         let zone = try zone([])
         let provider = try zone.provider()
         let changes = try await provider.read([key]).map { $0.change(to: ["198.51.100.7"], epoch: 1) }
@@ -99,7 +99,7 @@ import Testing
         #expect(await provider.answers(for: key).map(\.result) == [.success(["198.51.100.7"])])
     }
 
-    @Test func recordsTellOfAChangeThatWasForgotten() async throws {
+    @Test func recordsReportAChangeThatWasForgotten() async throws {
         let zone = try zone()
         let provider = try zone.provider(time: LeapingClock())
         try await provider.replace(try await provider.read([key]).map { $0.change(to: ["198.51.100.7"], epoch: 2) })

@@ -26,14 +26,14 @@ import Testing
         let otherSecret = try server.provider(secret: "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=")
         let slow = try server.provider(clock: WallClock(error: .seconds(-400)))
         let fast = try server.provider(clock: WallClock(error: .seconds(400)))
-        for (provider, words) in [
+        for (provider, message) in [
             (unknown, ["BADKEY", "nobody."]), (otherSecret, ["BADSIG", "writer."]),
             (slow, ["BADTIME", "its clock is 6m", "ahead of"]), (fast, ["BADTIME", "its clock is 6m", "behind"]),
         ] {
             for refusal in await refusals(provider) {
                 // Keys are replaced on one side after the other, and clocks are corrected.
                 #expect(refusal?.code == .unavailable)
-                for word in words {
+                for word in message {
                     #expect(refusal?.message.contains(word) == true, "\(refusal?.message ?? "accepted")")
                 }
             }
@@ -49,8 +49,8 @@ import Testing
             let skew = try await server.provider(clock: WallClock(error: .seconds(error))).clockSkew()
             #expect(abs(skew.components.seconds + Int64(error)) < 60, "\(error): \(skew)")
         }
-        let stranger = try server.provider(key: "nobody")
-        let refusal = await failure { () async throws(PortError) in _ = try await stranger.clockSkew() }
+        let outsider = try server.provider(key: "nobody")
+        let refusal = await failure { () async throws(PortError) in _ = try await outsider.clockSkew() }
         #expect(refusal?.code == .rejected)
     }
 
@@ -85,11 +85,11 @@ import Testing
         let server = try await NameServer(.bind, Self.records)
         defer { server.stop() }
         let provider = try server.provider()
-        try server.order("freeze")
+        try server.control("freeze")
         let refusals = await refusals(provider)
         #expect(refusals[0] == nil)
         #expect(refusals[1]?.code == .unavailable, "\(refusals[1]?.message ?? "accepted")")
-        try server.order("thaw")
+        try server.control("thaw")
         try await provider.replace([change])
         #expect(try server.dig("www.example.com", "A") == ["198.51.100.7"])
     }
@@ -138,8 +138,8 @@ import Testing
         #expect(try server.dig("www.example.com", "A") == ["192.0.2.1"], "everybody else sees the other view")
         #expect(await provider.answers(for: key).map(\.result) == [.success(["198.51.100.7"])])
         // A server that does not know the key says what it says to everybody.
-        let stranger = try server.provider(key: "nobody")
-        #expect(await stranger.answers(for: key).map(\.result) == [.success(["192.0.2.1"])])
+        let outsider = try server.provider(key: "nobody")
+        #expect(await outsider.answers(for: key).map(\.result) == [.success(["192.0.2.1"])])
     }
 
     @Test func everyAuthoritativeServerIsAskedForItsOwnAnswer() async throws {

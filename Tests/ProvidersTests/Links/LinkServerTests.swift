@@ -14,7 +14,7 @@ struct LinkServerTests {
     private static let began = Timestamp(milliseconds: 1_795_396_303_250)
 
     /// Knows one incident.
-    private final class Desk: LinkHandler {
+    private final class StubLinkHandler: LinkHandler {
         let incident: NIOLockedValueBox<LinkedIncident>
         let names = NIOLockedValueBox<[OperatorName?]>([])
         let lines = NIOLockedValueBox<[LinkedIncident.Line]>([])
@@ -55,13 +55,13 @@ struct LinkServerTests {
     }
 
     /// Opens a link as a browser does behind a proxy that leaves the path as it is.
-    private static func open(_ link: String, at desk: Desk, _ options: String...) async throws -> String {
+    private static func open(_ link: String, at handler: StubLinkHandler, _ options: String...) async throws -> String {
         let server = try await LinkServer.listen(
             host: "127.0.0.1",
             port: 0,
             tls: nil,
             links: links(),
-            desk: desk
+            handler: handler
         )
         let path = link.replacing("https://holdfast.example.com", with: "")
         let arguments = ["-s", "-i", "-m", "60"] + options + ["http://127.0.0.1:\(server.port)\(path)"]
@@ -71,24 +71,28 @@ struct LinkServerTests {
     }
 
     @Test func toOpenALinkShowsTheIncidentAndAcknowledgesNothing() async throws {
-        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        let page = try await Self.open(link, at: desk)
+        let (handler, link) = (
+            StubLinkHandler(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
+        )
+        let page = try await Self.open(link, at: handler)
         #expect(page.contains("200 OK") && page.contains("content-security-policy: default-src 'none'"), "\(page)")
         #expect(page.contains("<h1>shop: &lt;us-east-1&gt; is failed</h1>") && page.contains("(12m)"), "\(page)")
         #expect(page.contains("No one has acknowledged it yet") && !page.contains("<script"))
-        #expect(try await Self.open(link, at: desk, "-I").contains("200 OK"))
-        #expect(desk.names.withLockedValue { $0 }.isEmpty)
+        #expect(try await Self.open(link, at: handler, "-I").contains("200 OK"))
+        #expect(handler.names.withLockedValue { $0 }.isEmpty)
     }
 
     @Test func briefingStandsBehindTheLinkAsText() async throws {
-        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        desk.lines.withLockedValue {
+        let (handler, link) = (
+            StubLinkHandler(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
+        )
+        handler.lines.withLockedValue {
             $0 = [
                 .init("Customers cannot use shop"), .init("wrong: <script>"),
                 .init("holdfast approve Q-1", isCommand: true),
             ]
         }
-        let page = try await Self.open(link, at: desk)
+        let page = try await Self.open(link, at: handler)
         #expect(
             page.contains("<h1>Customers cannot use shop</h1>") && page.contains("<p>wrong: &lt;script&gt;</p>"),
             "\(page)"
@@ -97,29 +101,33 @@ struct LinkServerTests {
     }
 
     @Test func aYoungIncidentIsSomeSecondsOld() async throws {
-        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        desk.incident.withLockedValue { $0.now = $0.openedAt + .milliseconds(50_250) }
-        #expect(try await Self.open(link, at: desk).contains("(50s)"))
+        let (handler, link) = (
+            StubLinkHandler(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
+        )
+        handler.incident.withLockedValue { $0.now = $0.openedAt + .milliseconds(50_250) }
+        #expect(try await Self.open(link, at: handler).contains("(50s)"))
     }
 
-    @Test func itsButtonAcknowledgesWithTheNameThatPeopleGive() async throws {
-        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        let answer = try await Self.open(link, at: desk, "-d", "name=Zo%C3%AB+%1b%3Cb%3E")
+    @Test func itsButtonAcknowledgesWithTheNameThatOperatorsGive() async throws {
+        let (handler, link) = (
+            StubLinkHandler(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
+        )
+        let answer = try await Self.open(link, at: handler, "-d", "name=Zo%C3%AB+%1b%3Cb%3E")
         #expect(answer.contains("303 See Other") && answer.contains("location: \(link)"), "\(answer)")
-        #expect(desk.names.withLockedValue { $0 } == ["Zoë <b>"])
-        #expect(try await Self.open(link, at: desk).contains("<b>Zoë &lt;b&gt;</b> leads the work on it"))
-        _ = try await Self.open(link, at: desk, "-d", "name=")
-        #expect(desk.names.withLockedValue { $0 }.last == .some(nil))
+        #expect(handler.names.withLockedValue { $0 } == ["Zoë <b>"])
+        #expect(try await Self.open(link, at: handler).contains("<b>Zoë &lt;b&gt;</b> leads the work on it"))
+        _ = try await Self.open(link, at: handler, "-d", "name=")
+        #expect(handler.names.withLockedValue { $0 }.last == .some(nil))
     }
 
     @Test func whoGotTheLinkAloneNeedNotGiveAName() async throws {
         let link = try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "jane"))
-        let page = try await Self.open(link, at: Desk(reader: "Jane Smith"))
+        let page = try await Self.open(link, at: StubLinkHandler(reader: "Jane Smith"))
         #expect(page.contains("Acknowledge as Jane Smith") && !page.contains("<input"))
     }
 
     @Test func onlyLinksOfTheControllersAreGood() async throws {
-        let desk = Desk()
+        let handler = StubLinkHandler()
         let good = try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
         let others = try Self.links(secret: String(repeating: "x", count: 32))
         let foreign = try #require(others.link(to: "INC-3", since: Self.began, on: "team"))
@@ -129,23 +137,25 @@ struct LinkServerTests {
             foreign, unknown, "https://holdfast.example.com/",
         ]
         for link in wrong {
-            let answer = try await Self.open(link, at: desk, "-d", "name=x")
+            let answer = try await Self.open(link, at: handler, "-d", "name=x")
             #expect(answer.contains("404 Not Found") && answer.contains("This link is not valid"), "\(link)")
         }
-        #expect(desk.names.withLockedValue { $0 }.isEmpty)
+        #expect(handler.names.withLockedValue { $0 }.isEmpty)
     }
 
     /// After a restore from a backup, numbers that were given since then are given again.
     @Test func anOldLinkDoesNotFitANewIncidentWithItsNumber() async throws {
-        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        desk.incident.withLockedValue { $0.openedAt = Self.began + .seconds(3600) }
-        #expect(try await Self.open(link, at: desk, "-d", "name=x").contains("404 Not Found"))
-        #expect(desk.names.withLockedValue { $0 }.isEmpty)
+        let (handler, link) = (
+            StubLinkHandler(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
+        )
+        handler.incident.withLockedValue { $0.openedAt = Self.began + .seconds(3600) }
+        #expect(try await Self.open(link, at: handler, "-d", "name=x").contains("404 Not Found"))
+        #expect(handler.names.withLockedValue { $0 }.isEmpty)
     }
 
     /// A browser shows no certificate of its own, and a renewed one is taken up.
     @Test func withACertificateItNeedsNoProxy() async throws {
-        let (scratch, desk) = (try Scratch(), Desk())
+        let (scratch, handler) = (try Scratch(), StubLinkHandler())
         func issue(_ name: String) async throws {
             let key = [
                 "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", scratch.file("key"),
@@ -158,7 +168,13 @@ struct LinkServerTests {
         try await issue("old.example.com")
         let identity = TLSConfiguration.Identity(certificateFile: scratch.file("crt"), keyFile: scratch.file("key"))
         let tls = ReloadableTLS(try TLSContext(.site(identity: identity)))
-        let server = try await LinkServer.listen(host: "127.0.0.1", port: 0, tls: tls, links: Self.links(), desk: desk)
+        let server = try await LinkServer.listen(
+            host: "127.0.0.1",
+            port: 0,
+            tls: tls,
+            links: Self.links(),
+            handler: handler
+        )
         try await issue("new.example.com")
         try server.tls?.reload()
         let path = try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")?.dropFirst(28))
@@ -172,9 +188,11 @@ struct LinkServerTests {
     }
 
     @Test func whatIsTooLongIsNotRead() async throws {
-        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        let answer = try await Self.open(link, at: desk, "-d", "name=" + String(repeating: "x", count: 10_000))
-        #expect(!answer.contains("303") && desk.names.withLockedValue { $0 }.isEmpty, "\(answer)")
+        let (handler, link) = (
+            StubLinkHandler(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team"))
+        )
+        let answer = try await Self.open(link, at: handler, "-d", "name=" + String(repeating: "x", count: 10_000))
+        #expect(!answer.contains("303") && handler.names.withLockedValue { $0 }.isEmpty, "\(answer)")
     }
 
     @Test func messagesShowTheLink() throws {

@@ -61,7 +61,7 @@ struct EmailTests {
     }
 
     /// Waits no time.
-    private struct Impatience: TimeSource {
+    private struct NoWaitTime: TimeSource {
         var now: Moment { WallClock().now }
         func sleep(until instant: Instant) async throws { await Task.yield() }
     }
@@ -69,7 +69,7 @@ struct EmailTests {
     private func deliver(_ title: String, _ details: [String], _ more: Parameters, isTest: Bool = false) async throws
         -> PortError?
     {
-        let factory = ChannelNotifierFactory(time: Impatience(), logger: Logger(label: "test"))
+        let factory = ChannelNotifierFactory(time: NoWaitTime(), logger: Logger(label: "test"))
         let own: Parameters = ["from": "holdfast@example.com", "to": .list(["ada@example.com", "bo@example.com"])]
         let channel = Channel(id: "mail", uses: "email", with: own.merging(more) { $1 })
         let notification = Notification(
@@ -126,8 +126,8 @@ struct EmailTests {
             refused?.code == .rejected && refused?.message.contains("other") == false,
             "\(refused?.message ?? "sent")"
         )
-        let stranger = try await deliver("hello", [], ["server": place["server"] ?? ""].merging(login("login")) { $1 })
-        #expect(stranger?.code == .rejected, "\(stranger?.message ?? "sent")")
+        let outsider = try await deliver("hello", [], ["server": place["server"] ?? ""].merging(login("login")) { $1 })
+        #expect(outsider?.code == .rejected, "\(outsider?.message ?? "sent")")
         let plain = try await MailServer()
         defer { plain.stop() }
         let open: Parameters = ["server": .text("127.0.0.1:\(plain.port)")]

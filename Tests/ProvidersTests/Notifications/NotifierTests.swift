@@ -63,12 +63,12 @@ import Testing
             uses: "webhook",
             with: ["url_file": .text(scratch.file("url")), "timeout": "60s"]
         )
-        for (scheme, words) in [("http", "answers 410"), ("ftp", "with.url_file must name a file with an http")] {
+        for (scheme, message) in [("http", "answers 410"), ("ftp", "with.url_file must name a file with an http")] {
             try scratch.write("url", "\(scheme)://127.0.0.1:\(receiver.port)/T0K3N/enqueue \r\n")
             let error = await failure { () async throws(PortError) in
                 try await factory.notifier(for: channel).deliver(notification)
             }
-            #expect(error?.message.contains(words) == true && error?.message.contains("T0K3N") == false)
+            #expect(error?.message.contains(message) == true && error?.message.contains("T0K3N") == false)
         }
         try await receiver.stop()
         #expect(receiver.deliveries.map(\.head.uri) == ["/T0K3N/enqueue"])
@@ -95,7 +95,7 @@ import Testing
             (503, .unavailable),
         ] as [(Int, PortError.Code?)]
     )
-    func eachStatusTellsWhatMayBeDoneNext(_ status: Int, _ code: PortError.Code?) async throws {
+    func eachStatusReportsWhatMayBeDoneNext(_ status: Int, _ code: PortError.Code?) async throws {
         let receiver = try await WebhookReceiver { _ in
             (HTTPResponseStatus(statusCode: status), ["location": "/elsewhere"], "no such\tchannel\nsecond line")
         }

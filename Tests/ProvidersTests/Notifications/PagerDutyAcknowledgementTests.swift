@@ -58,7 +58,7 @@ struct PagerDutyAcknowledgementTests {
         return try await reader.acknowledgements(of: page)
     }
 
-    @Test func peopleCountAndWhatHoldfastHasSentDoesNot() async throws {
+    @Test func operatorsCountAndWhatHoldfastHasSentDoesNot() async throws {
         let receiver = try await Self.receiver(
             Self.incident(
                 Self.entry("2026-12-21T03:04:00Z", "user_reference", #""Earline\u001b[2J Greenholt""#),
@@ -78,7 +78,7 @@ struct PagerDutyAcknowledgementTests {
         try await receiver.stop()
     }
 
-    @Test func aRefusedKeyIsToldWithoutShowingIt() async throws {
+    @Test func aRefusedKeyIsReportedWithoutShowingIt() async throws {
         let receiver = try await Self.receiver()
         let error = await #expect(throws: PortError.self) { try await Self.ask(receiver.port, token: "s3cret") }
         try await receiver.stop()

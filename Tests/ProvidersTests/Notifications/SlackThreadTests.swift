@@ -150,12 +150,12 @@ struct SlackThreadTests {
     }
 
     @Test(arguments: [("C2", "xoxb-1", "invite the app"), ("C1", "xoxb-2", "make a new one")])
-    func aRefusalSaysWhatToDo(channel: String, token: String, words: String) async throws {
+    func aRefusalSaysWhatToDo(channel: String, token: String, message: String) async throws {
         let (slack, scratch) = (Slack(), try Scratch())
         let receiver = try await WebhookReceiver { slack.answer($0) }
         let notifier = try Self.notifier(receiver.port, scratch, channel: channel, token: token)
         let error = await #expect(throws: PortError.self) { try await notifier.deliver(Self.notification("x", .page)) }
         try await receiver.stop()
-        #expect(error?.code == .rejected && error?.message.contains(words) == true, "\(error?.message ?? "")")
+        #expect(error?.code == .rejected && error?.message.contains(message) == true, "\(error?.message ?? "")")
     }
 }

@@ -18,7 +18,7 @@ struct CalendarRepetitionTests {
             .split(separator: "\n", omittingEmptySubsequences: false).dropLast()
         try #require(expected.count == cases.count)
         for ((rule, _), (start, days)) in zip(cases, zip(starts, expected)) {
-            let first = try #require(CalendarTime(Self.stamp(start), in: .unsaid))
+            let first = try #require(CalendarTime(Self.stamp(start), in: .floating))
             // Beginning somewhere in between changes nothing.
             for earliest in [start, start + 40 * 86_400] {
                 let found = try CalendarRepetition(rule).clocks(from: first, since: earliest, to: start + Self.span)

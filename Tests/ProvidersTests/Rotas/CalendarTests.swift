@@ -54,9 +54,9 @@ struct CalendarTests {
         ("SUMMARY:On call: Ann\nATTENDEE:mailto:ann@example.com\nATTENDEE:mailto:joann@example.com", "ann"),
         ("ATTENDEE:mailto:ann@example.com\nATTENDEE:mailto:joann@example.com", "ann joann"),
     ])
-    func anEventNamesWhomItsAuthorMeans(lines: String, people: String) async throws {
+    func anEventNamesWhomItsAuthorMeans(lines: String, contacts: String) async throws {
         let turn = try await Self.turn(Self.event("\(lines)\n\(Self.week)"), at: "2026-12-24T12:00")
-        #expect(turn.contacts.map(\.rawValue).joined(separator: " ") == people)
+        #expect(turn.contacts.map(\.rawValue).joined(separator: " ") == contacts)
     }
 
     /// Lines are folded after 75 bytes, wherever that is.
@@ -132,7 +132,7 @@ struct CalendarTests {
         ("2026-12-28T12:00", ""), ("2027-01-04T12:00", "jorg"), ("2027-01-06T12:00", "ann"),
         ("2027-01-11T12:00", "ann"),
     ])
-    func aSeriesMayChangeForGoodAndHaveMoreDates(now: String, people: String) async throws {
+    func aSeriesMayChangeForGoodAndHaveMoreDates(now: String, contacts: String) async throws {
         let calendar = [
             "UID:1\nSUMMARY:bob\nDTSTART:20261207T080000Z\nDURATION:PT9H\nRRULE:FREQ=WEEKLY\nEXDATE:20261228T080000Z",
             // From then on it is Ann, an hour later.
@@ -140,7 +140,7 @@ struct CalendarTests {
             "UID:1\nRECURRENCE-ID:20270104T080000Z\nSUMMARY:Jörg Groß\nDTSTART:20270104T090000Z\nDURATION:PT9H",
             "UID:2\nSUMMARY:Ann Lee\nDTSTART:20261202T080000Z\nDURATION:PT9H\nRDATE:20270106T080000Z",
         ].map(Self.event).joined(separator: "\n")
-        #expect(try await Self.turn(calendar, at: now).contacts.map(\.rawValue).joined(separator: " ") == people)
+        #expect(try await Self.turn(calendar, at: now).contacts.map(\.rawValue).joined(separator: " ") == contacts)
     }
 
     @Test(arguments: [
@@ -149,10 +149,10 @@ struct CalendarTests {
         // Two schedules in one calendar.
         ("20261223T080000Z", "20261230T080000Z", "ann bob"), ("20261221T080000Z", "20261228T080000Z", "ann bob"),
     ])
-    func ofSeveralEventsTheOneWithinAnotherCounts(start: String, end: String, people: String) async throws {
+    func ofSeveralEventsTheOneWithinAnotherCounts(start: String, end: String, contacts: String) async throws {
         let other = Self.event("SUMMARY:Ann Lee\nDTSTART:\(start)\nDTEND:\(end)")
         let turn = try await Self.turn("\(Self.event("SUMMARY:bob\n\(Self.week)"))\n\(other)", at: "2026-12-23T13:00")
-        #expect(turn.contacts.map(\.rawValue).joined(separator: " ") == people)
+        #expect(turn.contacts.map(\.rawValue).joined(separator: " ") == contacts)
     }
 
     // MARK: Nobody knows
@@ -170,11 +170,11 @@ struct CalendarTests {
         ),
         ("SUMMARY:bob\nDTSTART:20261201T000000Z\nDURATION:P7D", "has no more events: write the next shifts"),
     ])
-    func whatACalendarDoesNotSayIsNamedWithItsRemedy(event: String, words: String) async throws {
+    func whatACalendarDoesNotSayIsNamedWithItsRemedy(event: String, message: String) async throws {
         let error = await #expect(throws: PortError.self) {
             _ = try await Self.turn(Self.event(event), at: "2026-12-24T12:00")
         }
-        #expect(error?.code == .rejected && error?.message.contains(words) == true, "\(error?.message ?? "")")
+        #expect(error?.code == .rejected && error?.message.contains(message) == true, "\(error?.message ?? "")")
     }
 
     /// Another program may be writing it just now.

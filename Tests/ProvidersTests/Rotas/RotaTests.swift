@@ -16,8 +16,8 @@ struct RotaTests {
     private static func turn(_ rota: Rota, at time: String) async throws -> String {
         let now = try #require(Timestamp("\(time):00.000Z"))
         let turn = try await CalendarRotaReader().turn(by: rota, among: contacts, at: now)
-        let people = turn.contacts.map(\.rawValue).joined(separator: " and ")
-        return "\(people.isEmpty ? "–" : people) until \(turn.until.map { String("\($0)".prefix(16)) } ?? "–")"
+        let names = turn.contacts.map(\.rawValue).joined(separator: " and ")
+        return "\(names.isEmpty ? "–" : names) until \(turn.until.map { String("\($0)".prefix(16)) } ?? "–")"
     }
 
     @Test(
@@ -113,8 +113,8 @@ struct RotaTests {
         (Rota(calendar: "/nowhere/rota.ics"), "cannot be read"), (Rota(turns: ["ann"], from: "soon"), "on_call.from"),
         (Rota(turns: ["ann"], from: "2026-12-21", zone: "Moon/Base"), "there is no time zone Moon/Base"),
     ])
-    func whatCannotBeReadIsNamed(rota: Rota, words: String) async throws {
+    func whatCannotBeReadIsNamed(rota: Rota, message: String) async throws {
         let error = await #expect(throws: PortError.self) { _ = try await Self.turn(rota, at: "2026-12-22T12:00") }
-        #expect(error?.message.contains(words) == true, "\(error?.message ?? "")")
+        #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
     }
 }

@@ -79,7 +79,7 @@ final class NameServer: Sendable {
     }
 
     /// Blocks updates of the zone, for an edit by hand, or allows them again (`freeze`, `thaw`). BIND only.
-    func order(_ verb: String) throws {
+    func control(_ verb: String) throws {
         let file = directory.appending(path: "rndc.key")
         let key = #"key "writer" { algorithm hmac-sha256; secret "\#(Self.secret)"; };"#
         try key.write(to: file, atomically: true, encoding: .utf8)

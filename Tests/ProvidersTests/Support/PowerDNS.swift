@@ -27,14 +27,14 @@ enum PowerDNS {
         try configuration.write(to: directory.appending(path: "pdns.conf"), atomically: true, encoding: .utf8)
         try change(directory, ".read \(schema)")
         let zone = NameServer.zone
-        for order in [
+        for request in [
             ["load-zone", zone, directory.appending(path: "zone").path],
             ["import-tsig-key", "writer", algorithm, NameServer.secret],
             ["import-tsig-key", "reader", "hmac-sha256", NameServer.secret],
             ["set-meta", zone, "TSIG-ALLOW-DNSUPDATE", "writer"],
             ["set-meta", zone, "ALLOW-DNSUPDATE-FROM", "127.0.0.0/8"],
         ] {
-            _ = try Program.output(tool, ["--config-dir=\(directory.path)"] + order)
+            _ = try Program.output(tool, ["--config-dir=\(directory.path)"] + request)
         }
         return try Program(server, ["--config-dir=\(directory.path)", "--guardian=no", "--daemon=no"], log: log)
     }

@@ -27,19 +27,19 @@ struct CheckerTests {
     }
 
     @Test(arguments: [ModelWorld.Truth.onItsWay, .running, .done])
-    func worldDetectsARepetitionWithoutInspection(truth: ModelWorld.Truth) {
+    func modelDetectsARepetitionWithoutInspection(truth: ModelWorld.Truth) {
         var world = ModelWorld()
-        world.perform(Self.order(attempt: 1))
-        world.move(Self.order(attempt: 1).key, to: truth)
-        world.perform(Self.order(attempt: 2))
+        world.perform(Self.makeRequest(attempt: 1))
+        world.move(Self.makeRequest(attempt: 1).key, to: truth)
+        world.perform(Self.makeRequest(attempt: 2))
         #expect(world.violations.count == 1)
     }
 
-    @Test func worldDetectsAnOrderGivenTwice() {
+    @Test func modelDetectsARequestGivenTwice() {
         var world = ModelWorld()
-        world.perform(Self.order(attempt: 1))
-        world.move(Self.order(attempt: 1).key, to: .failed)
-        world.perform(Self.order(attempt: 1))
+        world.perform(Self.makeRequest(attempt: 1))
+        world.move(Self.makeRequest(attempt: 1).key, to: .failed)
+        world.perform(Self.makeRequest(attempt: 1))
         #expect(world.violations.count == 1)
     }
 
@@ -59,7 +59,7 @@ struct CheckerTests {
             )
     }
 
-    private static func order(attempt: Int) -> StepRequest {
+    private static func makeRequest(attempt: Int) -> StepRequest {
         StepRequest(
             key: HookKey(execution: "x", step: "a", attempt: attempt),
             isCompensation: false,

@@ -100,7 +100,7 @@ struct CrashRun {
 
     /// How often each action took effect.
     var effects: [String: Int] {
-        let done = world.keys.filter { world.truths[$0] == .done }.compactMap { world.orders[$0]?.actionName }
+        let done = world.keys.filter { world.truths[$0] == .done }.compactMap { world.requests[$0]?.actionName }
         return Dictionary(done.map { ($0, 1) }, uniquingKeysWith: +)
     }
 
@@ -128,20 +128,20 @@ struct CrashRun {
             guard case .execution(let event) = record.event else { continue }
             switch event {
             case .stepStarted(_, let step, let attempt, let isCompensation, _, _):
-                guard let order = order(step, attempt, isCompensation), !order.isApproval else { continue }
-                if wasOrdered { world.place(order, didHappen ? outcome(of: order) : .onItsWay) }
+                guard let request = makeRequest(step, attempt, isCompensation), !request.isApproval else { continue }
+                if wasOrdered { world.place(request, didHappen ? outcome(of: request) : .onItsWay) }
             case .stepEnded(_, let step, let attempt, let isCompensation, let result, _):
-                guard let order = order(step, attempt, isCompensation), !order.isApproval else { continue }
-                if case .succeeded = result { world.place(order, .done) }
-                if case .failed = result { world.place(order, .failed) }
+                guard let request = makeRequest(step, attempt, isCompensation), !request.isApproval else { continue }
+                if case .succeeded = result { world.place(request, .done) }
+                if case .failed = result { world.place(request, .failed) }
             case .started, .stepPassedOver, .stepSkipped, .stepRetried, .aborted, .ended: continue
             }
         }
     }
 
-    private func order(_ step: StepID, _ attempt: Int, _ isCompensation: Bool) -> StepRequest? {
+    private func makeRequest(_ step: StepID, _ attempt: Int, _ isCompensation: Bool) -> StepRequest? {
         guard let progress = execution.state.progress(of: step) else { return nil }
-        return try? ExecutionPass(execution, at: now).stepOrder(
+        return try? ExecutionPass(execution, at: now).makeStepRequest(
             of: progress,
             attempt: attempt,
             isCompensation: isCompensation
@@ -164,12 +164,14 @@ struct CrashRun {
 
     private mutating func answer(_ effect: Execution.Effect) {
         switch effect {
-        case .perform(let order):
-            world.perform(order)
-            world.move(order.key, to: outcome(of: order))
-            if let result = world.answer(of: order.key) { take(execution.handle(.ended(order.key, result), at: now)) }
-        case .inspect(let order):
-            take(execution.handle(.inspected(order.key, world.inspect(order)), at: now))
+        case .perform(let request):
+            world.perform(request)
+            world.move(request.key, to: outcome(of: request))
+            if let result = world.answer(of: request.key) {
+                take(execution.handle(.ended(request.key, result), at: now))
+            }
+        case .inspect(let request):
+            take(execution.handle(.inspected(request.key, world.inspect(request)), at: now))
         case .ask(let question):
             let answer = Execution.Event.answered(question.id, isApproved: true, by: "alice", reason: "yes")
             take(execution.handle(answer, at: now))
@@ -179,10 +181,10 @@ struct CrashRun {
     }
 
     /// The first tries fail, as many as the case says; tries that never took place do not count.
-    private func outcome(of order: StepRequest) -> ModelWorld.Truth {
-        let name = order.actionName
+    private func outcome(of request: StepRequest) -> ModelWorld.Truth {
+        let name = request.actionName
         let failed = world.keys.filter {
-            $0 != order.key && world.orders[$0]?.actionName == name && world.truths[$0] == .failed
+            $0 != request.key && world.requests[$0]?.actionName == name && world.truths[$0] == .failed
         }
         return failed.count < failures[name] ?? 0 ? .failed : .done
     }

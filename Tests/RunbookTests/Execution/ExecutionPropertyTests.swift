@@ -8,7 +8,7 @@ struct ExecutionPropertyTests {
     /// One failing seed can be run alone by making it the only one here.
     static let seeds: Range<UInt64> = 0..<800
 
-    @Test func randomRunsKeepTheRulesAndEndOrWaitForAPerson() {
+    @Test func randomRunsKeepTheRulesAndEndOrWaitForAnOperator() {
         var endings: [String: Int] = [:]
         var (performs, crashes) = (0, 0)
         for seed in Self.seeds {

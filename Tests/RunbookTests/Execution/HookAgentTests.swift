@@ -5,7 +5,7 @@ import Testing
 
 struct HookAgentTests {
     /// On other hosts agents name the database too, only to probe it.
-    @Test func guardianOfTheServerPromotesIt() {
+    @Test func leaseHolderOfTheServerPromotesIt() {
         let promote = DatabaseEngine.postgres.hook(.promote, for: "main")
         let agents = [
             HookAgent(id: "west-1", region: "west", hooks: [promote], ledger: nil),

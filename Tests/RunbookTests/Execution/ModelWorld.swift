@@ -17,7 +17,7 @@ struct ModelWorld {
     }
 
     private(set) var truths: [HookKey: Truth] = [:]
-    private(set) var orders: [HookKey: StepRequest] = [:]
+    private(set) var requests: [HookKey: StepRequest] = [:]
     /// Keys in request order, so that randomness does not depend on the order of a dictionary.
     private(set) var keys: [HookKey] = []
     private(set) var violations: [String] = []
@@ -32,23 +32,25 @@ struct ModelWorld {
 
     /// A step is requested again only if all its earlier tries are over without effect, it is safe to repeat, or an operator
     /// answers for them.
-    mutating func perform(_ order: StepRequest) {
-        let key = order.key
+    mutating func perform(_ request: StepRequest) {
+        let key = request.key
         if !ordered.insert(key).inserted { violations.append("\(key) was ordered twice") }
         for earlier in keys where earlier.step == key.step && earlier.attempt < key.attempt {
-            guard orders[earlier]?.isCompensation == order.isCompensation, !forgiven.contains(earlier) else { continue }
-            guard let truth = truths[earlier], truth != .failed, truth != .barred, !order.isSafeToRepeat else {
+            guard requests[earlier]?.isCompensation == request.isCompensation, !forgiven.contains(earlier) else {
+                continue
+            }
+            guard let truth = truths[earlier], truth != .failed, truth != .barred, !request.isSafeToRepeat else {
                 continue
             }
             violations.append("\(key) was ordered while \(earlier) is \(truth)")
         }
-        if truths[key] == nil { place(order, .onItsWay) }
+        if truths[key] == nil { place(request, .onItsWay) }
     }
 
-    mutating func place(_ order: StepRequest, _ truth: Truth) {
-        if orders[order.key] == nil { keys.append(order.key) }
-        orders[order.key] = order
-        truths[order.key] = truth
+    mutating func place(_ request: StepRequest, _ truth: Truth) {
+        if requests[request.key] == nil { keys.append(request.key) }
+        requests[request.key] = request
+        truths[request.key] = truth
     }
 
     /// Arrives, or ends, as the caller wants; what is barred stays so.
@@ -59,13 +61,13 @@ struct ModelWorld {
 
     /// What an inspection of the world shows. An inspection also bars a step that has not begun (rule S3: the agent has
     /// seen a higher term).
-    mutating func inspect(_ order: StepRequest) -> Execution.Inspection {
-        switch truths[order.key] {
+    mutating func inspect(_ request: StepRequest) -> Execution.Inspection {
+        switch truths[request.key] {
         case .onItsWay, .barred, nil:
-            place(order, .barred)
+            place(request, .barred)
             return .notDone
         case .running: return .stillRunning
-        case .done: return .done(outputs: order.outputsOfWorld, summary: "seen")
+        case .done: return .done(outputs: request.outputsOfWorld, summary: "seen")
         case .failed: return .failed(reason: "seen as failed")
         }
     }
@@ -73,7 +75,7 @@ struct ModelWorld {
     /// The answer of a try that is over; `nil` while it is not.
     func answer(of key: HookKey) -> Execution.TryResult? {
         switch truths[key] {
-        case .done: .succeeded(outputs: orders[key]?.outputsOfWorld ?? [:], summary: "done")
+        case .done: .succeeded(outputs: requests[key]?.outputsOfWorld ?? [:], summary: "done")
         case .failed: .failed(reason: "failed")
         case .onItsWay, .running, .barred, nil: nil
         }

@@ -25,13 +25,13 @@ struct PreparedStepTests {
         )
         var (execution, outcome) = Execution.start(header, at: .test(.zero))
         var seen: [String] = []
-        while let order = outcome.orders.first {
+        while let request = outcome.requests.first {
             seen.append(
-                "\(order.isCompensation ? "undo " : "")\(order.key.step) \(order.action.with["version"]?.scalarText ?? "")"
+                "\(request.isCompensation ? "undo " : "")\(request.key.step) \(request.action.with["version"]?.scalarText ?? "")"
             )
             let result: Execution.TryResult =
-                order.isCompensation ? .succeeded(outputs: [:], summary: "") : .failed(reason: "no")
-            outcome = execution.handle(.ended(order.key, result), at: .test(.zero))
+                request.isCompensation ? .succeeded(outputs: [:], summary: "") : .failed(reason: "no")
+            outcome = execution.handle(.ended(request.key, result), at: .test(.zero))
         }
         #expect(seen == ["c ", "undo b ", "undo a 7"])
         #expect(execution.ending == .compensated)
@@ -50,8 +50,8 @@ struct PreparedStepTests {
         var first = ExecutionHeader.test([restart])
         first.preparing = .switchover(Attribution(by: "ann", reason: "works"))
         var (preparation, outcome) = Execution.start(first, hookAgents: agents("w1", "w2"), at: .test(.zero))
-        for order in outcome.orders {
-            outcome = preparation.handle(.ended(order.key, .succeeded(outputs: [:], summary: "")), at: .test(.zero))
+        for request in outcome.requests {
+            outcome = preparation.handle(.ended(request.key, .succeeded(outputs: [:], summary: "")), at: .test(.zero))
         }
         #expect(preparation.state.isPrepared && preparation.ending == nil, "the gates decide")
         _ = preparation.handle(.gatesSeen(denial: nil), at: .test(.zero))
@@ -62,6 +62,6 @@ struct PreparedStepTests {
         second.prepared = preparation.state.preparedSteps
         let (move, begun) = Execution.start(second, hookAgents: agents("w1", "w2", "w3"), at: .test(.zero))
         #expect(move.state.steps.map(\.step.id) == ["restart.w1", "restart.w2", "last"])
-        #expect(begun.orders.map(\.key.step) == ["last"])
+        #expect(begun.requests.map(\.key.step) == ["last"])
     }
 }

@@ -43,7 +43,7 @@ struct RandomRun {
         settle()
         let view = execution.view(at: now)
         if view.state != .ended, view.state != .waitingForPerson { violations.append("it does not come to rest") }
-        personEndsIt()
+        operatorEndsIt()
     }
 
     // MARK: The storm
@@ -57,7 +57,7 @@ struct RandomRun {
         case 80..<88: answerFromWorld()
         case 88..<92: crash()
         case 92..<95: answerQuestion()
-        default: personActs()
+        default: operatorActs()
         }
     }
 
@@ -68,13 +68,13 @@ struct RandomRun {
 
     private mutating func carryOut(_ effect: Execution.Effect) {
         switch effect {
-        case .perform(let order):
+        case .perform(let request):
             performs += 1
-            world.perform(order)
-        case .inspect(let order):
+            world.perform(request)
+        case .inspect(let request):
             let isBlind = !isCalm && random.happens(30)
-            let seen = isBlind ? .unknown(reason: "not to be seen") : world.inspect(order)
-            answers.append(.inspected(order.key, seen))
+            let seen = isBlind ? .unknown(reason: "not to be seen") : world.inspect(request)
+            answers.append(.inspected(request.key, seen))
         case .stop(let key): world.move(key, to: random.happens(50) ? .failed : .running)
         case .ask(let question): questions.append(question.id)
         case .withdraw(let question): questions.removeAll { $0 == question }
@@ -134,7 +134,7 @@ struct RandomRun {
         handle(.answered(question, isApproved: random.happens(80), by: "alice", reason: "so"))
     }
 
-    private mutating func personActs() {
+    private mutating func operatorActs() {
         let step = header.runbook.randomElement(using: &random)?.id ?? "none"
         switch Int.random(in: 0..<100, using: &random) {
         case 0..<5: handle(.abortRequested(by: random.happens(50) ? "alice" : nil, reason: "enough"))
@@ -168,7 +168,7 @@ struct RandomRun {
     }
 
     /// An operator who skips every waiting step brings any execution to its end.
-    private mutating func personEndsIt() {
+    private mutating func operatorEndsIt() {
         for _ in 0..<20 where execution.ending == nil {
             for step in header.runbook.map(\.id) { handle(.skipRequested(step, by: "alice", reason: "get on")) }
             settle()
@@ -209,12 +209,12 @@ struct RandomRun {
         if Execution(replaying: journal)?.state != execution.state { violations.append("the replay differs") }
         let view = execution.view(at: now)
         if view.state != .ended, view.waitingFor.isEmpty { violations.append("it is open and does not say why") }
-        if view.state == .waitingForPerson, execution.isLive, !view.waitingFor.contains(where: \.namesAPerson) {
+        if view.state == .waitingForPerson, execution.isLive, !view.waitingFor.contains(where: \.namesAnOperator) {
             violations.append("it waits for a person and does not say for what")
         }
     }
 }
 
 extension String {
-    fileprivate var namesAPerson: Bool { hasPrefix("an operator:") || contains("holdfast approve") }
+    fileprivate var namesAnOperator: Bool { hasPrefix("an operator:") || contains("holdfast approve") }
 }

@@ -45,13 +45,13 @@ extension StepResult {
 extension Execution.Effect {
     var scriptText: String {
         switch self {
-        case .perform(let order): "perform \(order.scriptText)"
-        case .inspect(let order): "inspect \(order.scriptText)"
+        case .perform(let request): "perform \(request.scriptText)"
+        case .inspect(let request): "inspect \(request.scriptText)"
         case .stop(let key): "stop \(key.step)#\(key.attempt)"
         case .ask(let question): "ask \(question.id)"
         case .withdraw(let question): "withdraw \(question)"
         case .wakeAt(let instant): "wake at \(Moment.test(.zero).instant.duration(to: instant).text)"
-        case .alert(let alert): "\(alert.needsPerson ? "page" : "note") \(alert.text)"
+        case .alert(let alert): "\(alert.needsIntervention ? "page" : "note") \(alert.text)"
         }
     }
 }

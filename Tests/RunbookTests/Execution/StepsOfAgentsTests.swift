@@ -40,13 +40,13 @@ struct StepsOfAgentsTests {
         from first: Execution.Outcome,
         failing: Set<StepID> = []
     ) -> [String] {
-        var (orders, seen) = (first.orders, [String]())
-        while !orders.isEmpty {
-            let order = orders.removeFirst()
-            seen.append("\(order.key.step) on \(order.agent?.rawValue ?? "-")")
+        var (requests, seen) = (first.requests, [String]())
+        while !requests.isEmpty {
+            let request = requests.removeFirst()
+            seen.append("\(request.key.step) on \(request.agent?.rawValue ?? "-")")
             let result: Execution.TryResult =
-                failing.contains(order.key.step) ? .failed(reason: "no") : .succeeded(outputs: [:], summary: "")
-            orders += execution.handle(.ended(order.key, result), at: .test(.zero)).orders
+                failing.contains(request.key.step) ? .failed(reason: "no") : .succeeded(outputs: [:], summary: "")
+            requests += execution.handle(.ended(request.key, result), at: .test(.zero)).requests
         }
         return seen
     }
@@ -60,12 +60,12 @@ struct StepsOfAgentsTests {
         let step = try Step(script: "step one uses=hook with.region=west with.hook=restart")
         var (execution, outcome) = start([step], agents("web-1"))
         for attempt in 1...10 {
-            let order = try #require(outcome.orders.first)
-            #expect(order.key.attempt == attempt)
-            _ = execution.handle(.ended(order.key, .outcomeUnknown(reason: "it died")), at: .test(.zero))
-            outcome = execution.handle(.inspected(order.key, .notDone), at: .test(.zero))
+            let request = try #require(outcome.requests.first)
+            #expect(request.key.attempt == attempt)
+            _ = execution.handle(.ended(request.key, .outcomeUnknown(reason: "it died")), at: .test(.zero))
+            outcome = execution.handle(.inspected(request.key, .notDone), at: .test(.zero))
         }
-        #expect(outcome.orders.isEmpty)
+        #expect(outcome.requests.isEmpty)
     }
 
     @Test func eachAgentHasAStepOfItsOwn() throws {
@@ -90,7 +90,7 @@ struct StepsOfAgentsTests {
     @Test func stepOfASingleAgentIsNotSplit() throws {
         let (execution, outcome) = start(try runbook, agents("web-1"))
         #expect(execution.state.steps.map(\.step.id) == ["connect", "restart", "warn", "one"])
-        #expect(outcome.orders.map(\.onlyAgent) == ["web-1", nil])
+        #expect(outcome.requests.map(\.onlyAgent) == ["web-1", nil])
     }
 
     /// All other settings of the step in the runbook apply to all of its parts.
@@ -102,14 +102,14 @@ struct StepsOfAgentsTests {
         #expect(run(&execution, from: first, failing: failing).contains("warn on -") == isWarned)
     }
 
-    @Test func aPersonSteersAllPartsByThePlansName() throws {
+    @Test func anOperatorSteersAllPartsByThePlansName() throws {
         var (execution, first) = start(try runbook, agents("web-1", "web-2"))
         _ = run(&execution, from: first, failing: ["connect.web-1", "connect.web-2"])
         let again = execution.handle(.retryRequested("connect", by: "ada", reason: "mended"), at: .test(.zero))
-        #expect(again.refusal == nil && again.orders.map(\.key.step) == ["connect.web-1", "connect.web-2"])
+        #expect(again.refusal == nil && again.requests.map(\.key.step) == ["connect.web-1", "connect.web-2"])
         _ = run(&execution, from: again, failing: ["connect.web-2"])
         let skipped = execution.handle(.skipRequested("connect", by: "ada", reason: "by hand"), at: .test(.zero))
-        #expect(skipped.refusal == nil && skipped.orders.map(\.key.step) == ["restart.web-1", "restart.web-2"])
+        #expect(skipped.refusal == nil && skipped.requests.map(\.key.step) == ["restart.web-1", "restart.web-2"])
     }
 
     @Test func lostAgentDoesNotBlockTheOthers() throws {
@@ -121,11 +121,11 @@ struct StepsOfAgentsTests {
     }
 
     /// A host that is lost during its part may still be running it: an operator checks first, regardless of `on_failure`.
-    @Test func aPartInDoubtWaitsForAPerson() throws {
+    @Test func aPartInDoubtWaitsForAnOperator() throws {
         var runbook = try runbook
         runbook[0].onFailure = .continue
         var (execution, first) = start(runbook, agents("web-1", "web-2"))
-        let lost = try #require(first.orders.first).key
+        let lost = try #require(first.requests.first).key
         _ = execution.handle(.ended(lost, .outcomeUnknown(reason: "gone")), at: .test(.zero))
         for second in 1...60 {
             _ = execution.handle(.woke, at: .test(.seconds(second)))
@@ -155,24 +155,24 @@ struct StepsOfAgentsTests {
         runbook.append(try Step(script: "step fail uses=notify needs=connect"))
         runbook[1].onFailure = .compensate
         var (execution, first) = start(runbook, agents("web-1", "web-2"))
-        let connected = first.orders.flatMap { order in
-            execution.handle(.ended(order.key, .succeeded(outputs: [:], summary: "")), at: .test(.zero)).orders
+        let connected = first.requests.flatMap { request in
+            execution.handle(.ended(request.key, .succeeded(outputs: [:], summary: "")), at: .test(.zero)).requests
         }
         execution.hookAgents = agents("web-1", absent: ["web-2": .seconds(3)])
         let failed = execution.handle(
             .ended(try #require(connected.first).key, .failed(reason: "no")),
             at: .test(.zero)
         )
-        #expect(failed.orders.isEmpty && execution.view(at: .test(.zero)).state == .compensating)
+        #expect(failed.requests.isEmpty && execution.view(at: .test(.zero)).state == .compensating)
         execution.hookAgents = agents("web-1", "web-2")
         let undone = execution.handle(.woke, at: .test(.seconds(1)))
         #expect(run(&execution, from: undone) == ["connect.web-2 on web-2", "connect.web-1 on web-1"])
         #expect(execution.ending == .compensated)
     }
 
-    @Test func withoutAnyAgentAPersonHasToDecide() throws {
+    @Test func withoutAnyAgentAnOperatorHasToDecide() throws {
         var (execution, first) = start(try runbook, agents(absent: ["web-1": .zero, "web-2": .zero]))
-        #expect(first.orders.map(\.agent) == [nil, nil, nil])
+        #expect(first.requests.map(\.agent) == [nil, nil, nil])
         _ = run(&execution, from: first, failing: ["connect.web-1", "connect.web-2", "one"])
         #expect(execution.ending == nil && execution.view(at: .test(.zero)).state == .waitingForPerson)
     }
@@ -185,14 +185,14 @@ struct StepsOfAgentsTests {
         #expect(view.state == .running && view.waitingFor == ["connect.web-2 to find an agent connected again"])
         var isLate = execution
         execution.hookAgents = agents("web-1", "web-2")
-        #expect(execution.handle(.woke, at: .test(.seconds(1))).orders.map(\.agent) == ["web-2"])
-        #expect(isLate.handle(.woke, at: .test(.seconds(3))).orders.map(\.key.step) == ["restart.web-1"])
+        #expect(execution.handle(.woke, at: .test(.seconds(1))).requests.map(\.agent) == ["web-2"])
+        #expect(isLate.handle(.woke, at: .test(.seconds(3))).requests.map(\.key.step) == ["restart.web-1"])
     }
 
     @Test func stepForAnyAgentWaitsForTheOnlyOne() throws {
         var (execution, first) = start([try runbook[3]], agents(absent: ["web-1": .seconds(3)]))
-        #expect(first.orders.isEmpty && execution.ending == nil)
-        #expect(execution.handle(.woke, at: .test(.seconds(3))).orders.map(\.agent) == [nil])
+        #expect(first.requests.isEmpty && execution.ending == nil)
+        #expect(execution.handle(.woke, at: .test(.seconds(3))).requests.map(\.agent) == [nil])
     }
 
     @Test func partsAreNumberedWhenANameWouldBeTooLong() throws {
@@ -204,10 +204,10 @@ struct StepsOfAgentsTests {
 
 extension Execution.Outcome {
     /// What is to be carried out, in order.
-    var orders: [StepRequest] {
+    var requests: [StepRequest] {
         effects.compactMap { effect in
-            guard case .perform(let order) = effect else { return nil }
-            return order
+            guard case .perform(let request) = effect else { return nil }
+            return request
         }
     }
 }

@@ -80,7 +80,7 @@ import Testing
     }
 
     /// Tries that fail by themselves are part of it.
-    @Test func theTimeUntilAPersonHadItTriedAgainDoesNotCount() throws {
+    @Test func theTimeUntilAnOperatorHadItTriedAgainDoesNotCount() throws {
         let step = Self.step("deploy", attempts: 2)
         let id = ExecutionHeader.test([]).id
         let past = Self.execution(

@@ -17,7 +17,7 @@ import TestSupport
         try await server.waitUntilReady()
         let clock = TestClock()
         var settings = try EtcdSettings(endpoints: [server.endpoint])
-        settings.patience = .seconds(30)
+        settings.timeLimit = .seconds(30)
         try await withEtcdStores(2, settings, controllers: ["c1", "c2", "c3"], time: clock) { stores in
             try await test(stores[0], stores[1], clock)
         }
@@ -30,7 +30,7 @@ import TestSupport
         leaderSilence: Duration = EtcdCoordinationStore.defaultLeaderSilence
     ) async throws -> EtcdCoordinationStore {
         var settings = try EtcdSettings(endpoints: [EtcdServer.shared.get().endpoint])
-        settings.patience = .seconds(30)
+        settings.timeLimit = .seconds(30)
         return try await EtcdCoordinationStore.opened(
             settings,
             cluster: other.keys.cluster,
@@ -63,7 +63,7 @@ import TestSupport
         }
     }
 
-    @Test func aFollowerTellsHowOldItsAnswerIsAndAsksBeforeItGetsTooOld() async throws {
+    @Test func aFollowerReportsHowOldItsAnswerIsAndAsksBeforeItGetsTooOld() async throws {
         try await withTwo { first, _, _ throws in
             let one = try await first.register("c1", at: .somewhere).process
             #expect(try await first.campaign(one) == 1)

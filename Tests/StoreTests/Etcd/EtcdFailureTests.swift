@@ -110,10 +110,10 @@ import Testing
 
     /// What a gateway says whose etcd is just starting, or whose proxy cannot reach it.
     @Test(arguments: [500, 502, 503, 504] as [Int], ["", "Service Unavailable", "<html>"])
-    func aServerInTroubleIsNotTakenForNone(status: Int, words: String) {
-        let failure = EtcdFailure(status: status, Array(words.utf8), from: "e1")
+    func aFailingServerIsNotTakenForNone(status: Int, message: String) {
+        let failure = EtcdFailure(status: status, Array(message.utf8), from: "e1")
         guard case .unanswered(let line) = failure else { return #expect(Bool(false), "\(failure)") }
-        #expect(line.hasPrefix("e1 cannot answer now: status \(status)") && (words.isEmpty || line.contains(words)))
+        #expect(line.hasPrefix("e1 cannot answer now: status \(status)") && (message.isEmpty || line.contains(message)))
     }
 
     @Test func aServerWithoutAGatewayIsNamedAsOne() {
@@ -153,7 +153,7 @@ import Testing
 
     @Test func theFirstMemberIsAskedAgainWhenItIsBack() async throws {
         try await withEtcdMembers { members throws in
-            let client = try EtcdClient(members.settings(), patience: .milliseconds(500))
+            let client = try EtcdClient(members.settings(), timeLimit: .milliseconds(500))
             let question = RangeRequest(key: Data([1]))
             try members.pause(0)
             _ = try await client.range(question)

@@ -14,14 +14,14 @@ import Testing
         bounds.recordsKept = 10
         bounds.recordsAtOnce = 5
         bounds.revisionsKept = 20
-        bounds.tidyEvery = .milliseconds(50)
+        bounds.compactionInterval = .milliseconds(50)
         return bounds
     }
 
     private func settings() async throws -> EtcdSettings {
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
-        return try server.patientSettings()
+        return try server.longTimeoutSettings()
     }
 
     @Test func aControllersCopyFollowsAndAnswersAfterARestart() async throws {
@@ -134,8 +134,9 @@ import Testing
         try await withEtcdStores(1, settings, cluster: cluster, controllers: []) { late throws in
             let error = await #expect(throws: PortError.self) { try await late[0].records(after: 0, limit: 100) }
             #expect(error?.code == .rejected)
-            for words in ["records 1 to ", "no longer in etcd", "holdfast journal export", "holdfast journal import"] {
-                #expect(error?.message.contains(words) == true, "\(error?.message ?? "")")
+            for message in ["records 1 to ", "no longer in etcd", "holdfast journal export", "holdfast journal import"]
+            {
+                #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
             }
         }
         try await (copies[0] as? SQLiteJournalCopy)?.close()
@@ -161,7 +162,7 @@ import Testing
         defer { proxy.close() }
         proxy.set(.refusingCompaction)
         var bounds = Self.small
-        bounds.mostRevisions = 60
+        bounds.maxRevisions = 60
         let settings = try EtcdSettings(endpoints: [proxy.endpoint])
         try await withEtcdStores(1, settings, controllers: ["c1"], bounds: bounds) { stores throws in
             let scene = try await Scene(stores[0])
@@ -193,7 +194,7 @@ import Testing
     @Test(arguments: [
         ("{\"no\": \"record\"}\n", "cannot be read"), ("half a record", "ends in the middle"),
     ])
-    func aFileThatIsNotAnExportIsRefusedAndAddsNothing(text: String, words: String) async throws {
+    func aFileThatIsNotAnExportIsRefusedAndAddsNothing(text: String, message: String) async throws {
         try await withDirectory { directory in
             try FileManager.default.createDirectory(atPath: directory.path, withIntermediateDirectories: true)
             let file = directory.path + "/file"
@@ -201,7 +202,7 @@ import Testing
             let error = #expect(throws: PortError.self) {
                 try JournalImport.seed(from: file, into: directory, of: "c1")
             }
-            #expect(error?.message.contains(words) == true, "\(error?.message ?? "")")
+            #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
             let copy = try SQLiteJournalCopy(directory, controller: "c1")
             let end = try await copy.end()
             #expect(end == JournalChain.empty)

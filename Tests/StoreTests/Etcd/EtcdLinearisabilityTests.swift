@@ -18,7 +18,7 @@ import Testing
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
         var violation: String?
-        try await withEtcdStores(4, server.patientSettings(), controllers: Self.members) { stores in
+        try await withEtcdStores(4, server.longTimeoutSettings(), controllers: Self.members) { stores in
             let start = try await stores[0].readState().state
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for (index, store) in stores.enumerated() {

@@ -18,7 +18,7 @@ struct EtcdMoveTests {
     init() async throws {
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
-        settings = try server.patientSettings()
+        settings = try server.longTimeoutSettings()
     }
 
     /// A controller that has moved its application, and stopped by plan. Returns its journal.

@@ -54,7 +54,7 @@ struct EtcdProbeTests {
         }
     }
 
-    @Test func followersTellTheirPeersAndTheLeaderNone() async throws {
+    @Test func followersReportTheirPeersAndTheLeaderNone() async throws {
         try await withEtcdMembers { etcd in
             let client = try EtcdClient(etcd.settings())
             defer { client.close() }
@@ -76,7 +76,7 @@ struct EtcdProbeTests {
         try await server.waitUntilReady()
         let value = Data(repeating: 7, count: 20_000).base64EncodedString()
         func fill() async -> Bool { (try? await server.post("kv/put", #"{"key":"AQ==","value":"\#(value)"}"#)) != nil }
-        let client = try EtcdClient(server.patientSettings())
+        let client = try EtcdClient(server.longTimeoutSettings())
         defer { client.close() }
         try await withProber([server.endpoint]) { try await expect([.healthy], of: &$0) }
         try await eventually("it is almost full") {
@@ -102,7 +102,7 @@ struct EtcdProbeTests {
         -> EtcdCoordinationStore
     {
         try EtcdCoordinationStore(
-            try server.patientSettings(),
+            try server.longTimeoutSettings(),
             cluster: cluster,
             controller: "c1",
             instance: instance,

@@ -55,7 +55,7 @@ import Testing
             },
             account: password.map { EtcdSettings.Account(user: "holdfast", password: Secret($0)) }
         )
-        settings.patience = .seconds(30)
+        settings.timeLimit = .seconds(30)
         return settings
     }
 
@@ -271,7 +271,7 @@ import Testing
         return try #require(line?.split(separator: " ").last.flatMap { Int($0) }, "\(metrics.output.prefix(2000))")
     }
 
-    @Test func aCertificateWithANameBesidePasswordsIsToldSo() async throws {
+    @Test func aCertificateWithANameBesidePasswordsGetsAHint() async throws {
         try await withGuardedEtcd { server, files, _ throws in
             try demandUsers(server, files)
             let problem = await problem(of: try settings(server, files, identity: "named", password: "sesam"))

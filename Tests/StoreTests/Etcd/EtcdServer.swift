@@ -45,7 +45,7 @@ final class EtcdServer: Sendable {
         process = Process()
         process.executableURL = URL(fileURLWithPath: "/bin/bash")
         process.arguments =
-            ["-c", Self.keeper, "keeper", directory, "etcd", "--name", name, "--data-dir", directory]
+            ["-c", Self.grantor, "keeper", directory, "etcd", "--name", name, "--data-dir", directory]
             + ["--listen-client-urls", endpoint, "--advertise-client-urls", endpoint]
             + ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--logger", "zap"]
             + ["--heartbeat-interval", "50", "--election-timeout", "500"]
@@ -59,7 +59,7 @@ final class EtcdServer: Sendable {
     }
 
     /// For bash: dash waits forever in a process that has blocked SIGCHLD, as Foundation's are.
-    private static let keeper = """
+    private static let grantor = """
         directory=$1; shift
         "$@" >"$directory.log" 2>&1 </dev/null & pid=$!
         echo $pid >"$directory.pid"
@@ -91,9 +91,9 @@ final class EtcdServer: Sendable {
     }
 
     /// For tests that are not about timeouts: a busy machine must not fail them.
-    func patientSettings() throws -> EtcdSettings {
+    func longTimeoutSettings() throws -> EtcdSettings {
         var settings = try EtcdSettings(endpoints: [endpoint])
-        settings.patience = .seconds(30)
+        settings.timeLimit = .seconds(30)
         return settings
     }
 
@@ -124,7 +124,7 @@ extension Result<EtcdServer, any Error> {
     ) async throws {
         let server = try get()
         try await server.waitUntilReady()
-        try await withEtcdStores(1, server.patientSettings(), controllers: controllers) { try await test($0[0]) }
+        try await withEtcdStores(1, server.longTimeoutSettings(), controllers: controllers) { try await test($0[0]) }
     }
 }
 
@@ -222,12 +222,12 @@ extension EtcdServer {
     /// Asks the gateway something that Holdfast itself does not.
     @discardableResult
     func post(_ path: String, _ body: String, token: String? = nil) async throws -> Data {
-        let question = WebClient.Question(
+        let question = WebClient.Request(
             .POST,
             url: "\(endpoint)/v3/\(path)",
             headers: token.map { [("Authorization", $0)] } ?? [],
             body: Array(body.utf8),
-            longestBody: 1 << 20
+            maxBodySize: 1 << 20
         )
         let answer = try await WebClient().ask(question, within: .seconds(5))
         guard answer.status == 200 else { throw PortError(.rejected, String(decoding: answer.body, as: UTF8.self)) }

@@ -18,11 +18,11 @@ package struct DNSUpdate: Hashable, Sendable {
     /// The records that it writes, for error messages: a server may authorise the key for only some of them.
     var subject: String {
         let records = updates.filter { $0.recordClass == .any }.map { "\($0.name) \($0.type)" }
-        let rest = records.count - Self.mostNamed
-        return records.prefix(Self.mostNamed).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
+        let rest = records.count - Self.maxNamed
+        return records.prefix(Self.maxNamed).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     }
 
-    private static let mostNamed = 4
+    private static let maxNamed = 4
 
     /// - Throws: ``PortError`` `.rejected` for what must not be sent: no values, a name outside the zone, one record twice.
     package init(of changes: [DNSChange], in zone: DNSName) throws(PortError) {

@@ -4,7 +4,7 @@ import Ports
 
 extension RFC2136Provider {
     /// The number of concurrent queries; more would only queue at the server.
-    private static let questionsAtOnce = 8
+    private static let maxConcurrentQueries = 8
 
     package func read(_ records: [DNSRecordKey]) async throws(PortError) -> [DNSRecordSnapshot] {
         let results = await inParallel(records) { key in await snapshotResult(of: key) }
@@ -146,7 +146,9 @@ extension RFC2136Provider {
         await withTaskGroup(of: (Int, Output).self) { group in
             var outputs: [Int: Output] = [:]
             for (position, item) in items.enumerated() {
-                if position >= Self.questionsAtOnce, let (done, output) = await group.next() { outputs[done] = output }
+                if position >= Self.maxConcurrentQueries, let (done, output) = await group.next() {
+                    outputs[done] = output
+                }
                 group.addTask {
                     let output = await work(item)
                     return (position, output)

@@ -101,22 +101,22 @@ package struct RFC2136Provider: DNSProvider {
         passing: PortError.Code = .unavailable
     ) -> PortError? {
         let code = reply.message.responseCode
-        let said = "DNS server \(server ?? settings.server) answers \(code) to \(what)"
+        let message = "DNS server \(server ?? settings.server) answers \(code) to \(what)"
         switch code {
         case .noError: return nil
         case .noSuchName where reply.message.opcode == .query: return nil
         case .noSuchName, .nameExists, .recordSetExists, .noSuchRecordSet:
             let why = "a record or token is no longer what was read; nothing was written"
-            return PortError(.conditionFailed, "\(said): \(why)")
-        case .serverFailure: return PortError(.unavailable, "\(said); see the server's log")
-        case .notAuthoritative: return PortError(passing, "\(said): \(notAuthoritative(reply))")
+            return PortError(.conditionFailed, "\(message): \(why)")
+        case .serverFailure: return PortError(.unavailable, "\(message); see the server's log")
+        case .notAuthoritative: return PortError(passing, "\(message): \(notAuthoritative(reply))")
         case .refused:
             let why = "allow it to key \(key.name) in the server's configuration, or thaw the zone if it is frozen"
-            return PortError(passing, "\(said): \(why)")
-        case .notInZone: return PortError(.rejected, "\(said): a name is outside the zone")
+            return PortError(passing, "\(message): \(why)")
+        case .notInZone: return PortError(.rejected, "\(message): a name is outside the zone")
         case .formatError, .notImplemented:
-            return PortError(.rejected, "\(said): it does not support this kind of message")
-        case _: return PortError(.rejected, said)
+            return PortError(.rejected, "\(message): it does not support this kind of message")
+        case _: return PortError(.rejected, message)
         }
     }
 

@@ -48,11 +48,11 @@ extension Route53Provider {
             throw PortError(.conditionFailed, onItsWay)
         }
         // After a failure of us-east-1 Route 53 may have forgotten a change. It is sent again, on the same conditions.
-        let answer = try await ask(service.change(change.id), unless: "NoSuchChange")
-        if answer.isEmpty, !change.changes.isEmpty, (try? await replace(change.changes)) != nil {
+        let response = try await ask(service.change(change.id), unless: "NoSuchChange")
+        if response.isEmpty, !change.changes.isEmpty, (try? await replace(change.changes)) != nil {
             throw PortError(.conditionFailed, onItsWay)
         }
-        let isOver = answer.isEmpty || Route53.change(in: answer)?.isInSync == true
+        let isOver = response.isEmpty || Route53.change(in: response)?.isInSync == true
         try memory.withLock { memory throws(PortError) in
             // Another change may have been made meanwhile.
             guard memory.change?.id == change.id else { return }
@@ -142,7 +142,7 @@ extension Route53Provider {
         do throws(AWSFailure) {
             return try await client.ask(
                 request,
-                longest: Self.longestAnswer,
+                longest: Self.maxResponseSize,
                 within: settings.timeout,
                 until: time.now.instant + settings.timeout * 3
             ) { Route53Refusal(status: $0.status ?? 0, $0.body).failure }

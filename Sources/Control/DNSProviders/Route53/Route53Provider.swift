@@ -90,9 +90,9 @@ final class Route53Provider: DNSProvider {
 
     /// - Returns: `nil` if the change was made.
     func send(_ request: AWSRequest, of changes: [DNSChange]) async throws(PortError) -> Route53Refusal? {
-        let answer: WebAnswer?
+        let answer: WebResponse?
         do throws(AWSFailure) {
-            answer = try await client.send(request, longest: Self.longestAnswer, within: settings.timeout)
+            answer = try await client.send(request, longest: Self.maxResponseSize, within: settings.timeout)
         } catch {
             throw PortError(.unavailable, "Route 53: \(error.message)")
         }
@@ -149,28 +149,28 @@ final class Route53Provider: DNSProvider {
             \.first?.token.description
         )
         let values = changes.flatMap(\.values) + tokens.map { "\"\($0)\"" }
-        guard values.count * 2 <= Self.mostValues, values.reduce(0, { $0 + $1.count }) * 2 <= Self.mostCharacters else {
+        guard values.count * 2 <= Self.maxValues, values.reduce(0, { $0 + $1.count }) * 2 <= Self.maxCharacters else {
             throw PortError(
                 .rejected,
-                "\(changes.count) records cannot move at once: Route 53 takes \(Self.mostValues) values and \(Self.mostCharacters) "
+                "\(changes.count) records cannot move at once: Route 53 takes \(Self.maxValues) values and \(Self.maxCharacters) "
                     + "characters in one change; make most of the names CNAMEs of one that moves, and leave them out of the plan"
             )
         }
     }
 
     /// The limits of one batch (Amazon Route 53 Developer Guide, "Quotas").
-    private static let mostValues = 1000
-    private static let mostCharacters = 32_000
+    private static let maxValues = 1000
+    private static let maxCharacters = 32_000
     /// A page of 100 record sets, each with a few long values.
-    static let longestAnswer = 4 << 20
+    static let maxResponseSize = 4 << 20
 
     // MARK: The clock
 
     /// How far the service's clock is ahead of this machine's, to the second. Beyond 5 minutes it refuses every request.
     func clockSkew() async throws(PortError) -> Duration {
-        let answer: WebAnswer?
+        let answer: WebResponse?
         do throws(AWSFailure) {
-            answer = try await client.send(zoneRequest, longest: Self.longestAnswer, within: settings.timeout)
+            answer = try await client.send(zoneRequest, longest: Self.maxResponseSize, within: settings.timeout)
         } catch {
             throw PortError(error.isPassing ? .unavailable : .rejected, "Route 53: \(error.message)")
         }

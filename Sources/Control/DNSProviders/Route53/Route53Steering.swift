@@ -75,11 +75,11 @@ struct Route53Steering: DNSSteering {
             if try await alarmState(in: region) != (region == active ? .ok : .on) { waiting.append("\(region)") }
         }
         guard waiting.isEmpty else {
-            let words =
+            let message =
                 "the alarm in \(waiting.joined(separator: " and ")) does not show yet what the agents there say, and no record was changed"
             throw PortError(
                 .unavailable,
-                "\(words): try again in two minutes, or see their check steering in holdfast agents"
+                "\(message): try again in two minutes, or see their check steering in holdfast agents"
             )
         }
     }
@@ -88,8 +88,8 @@ struct Route53Steering: DNSSteering {
     /// Records that followed them would route customers to the standby.
     private func requireStatus(of sides: [RecordSet.Failover]) async throws(PortError) {
         for side in sides {
-            let answer = try await provider.ask(provider.service.status(ofHealthCheck: side.healthCheck))
-            guard Route53.isHealthy(in: answer) == side.isPrimary else {
+            let response = try await provider.ask(provider.service.status(ofHealthCheck: side.healthCheck))
+            guard Route53.isHealthy(in: response) == side.isPrimary else {
                 let check = "the health check \(side.healthCheck) of \(side.name) does not follow its alarm yet"
                 throw PortError(.unavailable, "\(check), and no record was changed: try again in a minute")
             }
@@ -136,8 +136,8 @@ struct Route53Steering: DNSSteering {
 
     private func create(_ check: AlarmHealthCheck) async throws(PortError) -> String {
         let reference = "holdfast-\(check.region)-\(provider.time.now.wall.milliseconds)"
-        let answer = try await provider.ask(provider.service.creating(check, reference: reference))
-        guard let id = Route53.healthChecks(in: answer)?.found.keys.first else {
+        let response = try await provider.ask(provider.service.creating(check, reference: reference))
+        guard let id = Route53.healthChecks(in: response)?.found.keys.first else {
             throw PortError(.unavailable, "Route 53 does not answer with a health check")
         }
         return id
@@ -183,7 +183,7 @@ struct Route53Steering: DNSSteering {
             }
             return memory.misrouted?.since
         }
-        guard let since, now - since >= Self.longestDelay else { return nil }
+        guard let since, now - since >= Self.maxDelay else { return nil }
         guard let answered else {
             return "the controller's resolver does not get the answers of Route 53: name another with resolver"
         }
@@ -194,7 +194,7 @@ struct Route53Steering: DNSSteering {
     /// CloudWatch charges per request.
     private static let checkInterval = Duration.seconds(300)
     /// A period of the alarm, one to evaluate it, and as much again for Route 53 and resolvers.
-    private static let longestDelay = Duration.seconds(240)
+    private static let maxDelay = Duration.seconds(240)
 
     @discardableResult
     private func remember<Value: Sendable>(_ change: (inout Memory) -> Value) -> Value {
@@ -268,8 +268,8 @@ struct Route53Steering: DNSSteering {
     /// `nil` if there is no such alarm.
     private func alarmState(in region: RegionID) async throws(PortError) -> CloudWatchAlarm.State? {
         let alarm = activity(in: region).alarm
-        let answer = try await requestCloudWatch(in: region, alarm.reading)
-        return (try? alarm.state(in: answer))?.state
+        let response = try await requestCloudWatch(in: region, alarm.reading)
+        return (try? alarm.state(in: response))?.state
     }
 
     private func requestCloudWatch(in region: RegionID, _ request: AWSRequest) async throws(PortError) -> [UInt8] {

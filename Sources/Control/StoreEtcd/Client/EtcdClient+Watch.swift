@@ -4,7 +4,7 @@ import Ports
 
 extension EtcdClient {
     /// One watch fragment is bounded by etcd's own limit (1.5 MiB by default, plus half as much again), in base64.
-    private static let longestLine = 16 << 20
+    private static let maxLineLength = 16 << 20
 
     /// Watches every key of `[key, rangeEnd)` from a revision on, at one member, until the stream ends.
     ///
@@ -35,8 +35,8 @@ extension EtcdClient {
             switch error {
             case .refused(let refusal): throw refusal
             case .leaseEnded, .tooLong: throw PortError(.unavailable, "the watch on etcd has ended: \(endpoint)")
-            case .tokenEnded(let words), .notDone(let words), .noLeader(let words), .unanswered(let words):
-                throw PortError(.unavailable, "the watch on etcd has ended: \(words)")
+            case .tokenEnded(let message), .notDone(let message), .noLeader(let message), .unanswered(let message):
+                throw PortError(.unavailable, "the watch on etcd has ended: \(message)")
             }
         }
     }
@@ -46,9 +46,9 @@ extension EtcdClient {
         _ body: [UInt8],
         _ token: String?
     ) async throws(EtcdFailure) -> WebStream {
-        let question = question(endpoint, "watch", body, token, keepsConnection: false)
+        let request = question(endpoint, "watch", body, token, keepsConnection: false)
         let stream: WebStream
-        do { stream = try await web.open(question, within: Self.usualPatience) } catch {
+        do { stream = try await web.open(request, within: Self.defaultRequestTimeout) } catch {
             throw .notDone("\(endpoint): \(error.message)")
         }
         guard stream.status != 200 else { return stream }
@@ -73,13 +73,13 @@ extension EtcdClient {
                 line += piece
                 defer { line = [] }
                 if line.isEmpty { continue }
-                let answer: StreamLine<WatchResponse> = try self.read(line, status: 200, from: endpoint)
-                guard let result = answer.result else { continue }
+                let response: StreamLine<WatchResponse> = try self.read(line, status: 200, from: endpoint)
+                guard let result = response.result else { continue }
                 do throws(PortError) { try await take(result) } catch { throw .refused(error) }
             }
             line += rest
-            guard line.count <= Self.longestLine else {
-                throw .notDone("\(endpoint) sends a line beyond \(Self.longestLine) bytes")
+            guard line.count <= Self.maxLineLength else {
+                throw .notDone("\(endpoint) sends a line beyond \(Self.maxLineLength) bytes")
             }
         }
     }

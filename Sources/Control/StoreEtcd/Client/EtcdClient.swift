@@ -27,7 +27,7 @@ final class EtcdClient: Sendable {
 
     /// The timeout for one member. Long enough for a loaded disk; short enough that a leader lost with its region, or
     /// etcd's own election, does not delay a successor for long.
-    static let usualPatience = Duration.seconds(2)
+    static let defaultRequestTimeout = Duration.seconds(2)
 
     struct State {
         /// The index of the member to use.
@@ -39,19 +39,19 @@ final class EtcdClient: Sendable {
     }
 
     let settings: EtcdSettings
-    let patience: Duration
+    let timeLimit: Duration
     let web = WebClient()
     /// `nil` if no endpoint is encrypted.
     private let tls: ReloadableTLS?
     let state = Mutex(State())
 
     /// A response is the state without the journal, or at most a page of records.
-    private static let longestAnswer = 32 << 20
+    private static let maxResponseSize = 32 << 20
 
     /// - Throws: ``PortError`` `.rejected` for certificate files that cannot be used.
-    init(_ settings: EtcdSettings, patience: Duration? = nil) throws(PortError) {
+    init(_ settings: EtcdSettings, timeLimit: Duration? = nil) throws(PortError) {
         self.settings = settings
-        self.patience = patience ?? settings.patience
+        self.timeLimit = timeLimit ?? settings.timeLimit
         do {
             tls = try settings.tls.map { ReloadableTLS(try TLSContext($0)) }
         } catch {
@@ -76,7 +76,7 @@ final class EtcdClient: Sendable {
         PortError(.rejected, "the certificate files for etcd cannot be used: \(error)")
     }
 
-    var trust: WebClient.Question.Trust { tls.map { .context($0.current) } ?? .file(nil) }
+    var trust: WebClient.Request.Trust { tls.map { .context($0.current) } ?? .file(nil) }
 
     /// A request to one member, with the headers that every request needs.
     func question(
@@ -85,8 +85,8 @@ final class EtcdClient: Sendable {
         _ body: [UInt8],
         _ token: String?,
         keepsConnection: Bool = true
-    ) -> WebClient.Question {
-        WebClient.Question(
+    ) -> WebClient.Request {
+        WebClient.Request(
             .POST,
             url: "\(endpoint)/v3/\(path)",
             headers: [("content-type", "application/json"), ("grpc-metadata-hasleader", "true")]
@@ -94,8 +94,8 @@ final class EtcdClient: Sendable {
             body: body,
             trust: trust,
             // Three round trips of 150 ms and some margin: a member in a dead region must not hold up the others.
-            connectLimit: patience / 2,
-            longestBody: Self.longestAnswer,
+            connectLimit: timeLimit / 2,
+            maxBodySize: Self.maxResponseSize,
             keepsConnection: keepsConnection
         )
     }
@@ -154,20 +154,20 @@ extension EtcdClient {
             let (index, endpoint) = preferred
             do throws(EtcdFailure) {
                 let body = try Self.encode(request)
-                let answer: Answer = try await authenticated(endpoint) { token throws(EtcdFailure) in
+                let response: Answer = try await authenticated(endpoint) { token throws(EtcdFailure) in
                     try await self.ask(endpoint, path, body, token)
                 }
-                return (answer, mayBeDone)
+                return (response, mayBeDone)
             } catch {
                 prefer(not: index)
                 switch error {
                 case .refused(let refusal): throw mayBeDone ? Self.unknown([refusal.message]) : refusal
                 case .leaseEnded: throw mayBeDone ? Self.unknown(failures) : PortError(.unavailable, Self.leaseEnded)
                 case .tooLong: throw kind == .read ? PortError(.rejected, Self.tooLong) : Self.unknown([Self.tooLong])
-                case .tokenEnded(let words): failures.append("\(endpoint) does not take its own token: \(words)")
-                case .notDone(let words), .noLeader(let words): failures.append(words)
-                case .unanswered(let words):
-                    failures.append(words)
+                case .tokenEnded(let message): failures.append("\(endpoint) does not take its own token: \(message)")
+                case .notDone(let message), .noLeader(let message): failures.append(message)
+                case .unanswered(let message):
+                    failures.append(message)
                     mayBeDone = mayBeDone || kind != .read
                 }
             }
@@ -184,11 +184,11 @@ extension EtcdClient {
     static let noQuorum = "etcd has no quorum, or cannot be reached"
 
     /// What to do about an etcd that has lost writes (safety contract, 3.1 rule 8).
-    static let cureForSetBack =
+    static let rollbackRemedy =
         "stop every controller, save the newest journal with holdfast journal export, start an empty etcd, and run holdfast restore"
 
     /// The message of the error for a response that is too long.
-    static let tooLong = "an answer of etcd is longer than \(longestAnswer >> 20) MiB"
+    static let tooLong = "an answer of etcd is longer than \(maxResponseSize >> 20) MiB"
     /// The message of the error for a lease that has expired.
     static let leaseEnded = "the session with etcd has ended"
 }
@@ -207,28 +207,28 @@ extension EtcdClient {
         _ path: String,
         _ bytes: [UInt8],
         _ token: String?,
-        patience: Duration? = nil
+        timeLimit: Duration? = nil
     ) async throws(EtcdFailure) -> Answer {
-        let answer = try await send(
+        let response = try await send(
             question(endpoint, path, bytes, token),
             to: endpoint,
-            within: patience ?? self.patience
+            within: timeLimit ?? self.timeLimit
         )
-        return try read(answer.body, status: answer.status ?? 0, from: endpoint)
+        return try read(response.body, status: response.status ?? 0, from: endpoint)
     }
 
-    func send(_ question: WebClient.Question, to endpoint: String, within limit: Duration) async throws(EtcdFailure)
-        -> WebAnswer
+    func send(_ request: WebClient.Request, to endpoint: String, within limit: Duration) async throws(EtcdFailure)
+        -> WebResponse
     {
-        let answer: WebAnswer
+        let response: WebResponse
         do throws(WebFailure) {
-            answer = try await web.ask(question, within: limit)
+            response = try await web.ask(request, within: limit)
         } catch {
-            let words = "\(endpoint): \(error.message)"
-            throw error.mayHaveArrived ? .unanswered(words) : .notDone(words)
+            let message = "\(endpoint): \(error.message)"
+            throw error.mayHaveArrived ? .unanswered(message) : .notDone(message)
         }
-        guard !answer.isCut else { throw .tooLong }
-        return answer
+        guard !response.isCut else { throw .tooLong }
+        return response
     }
 
     func read<Answer: EtcdAnswer>(
@@ -239,13 +239,13 @@ extension EtcdClient {
         guard status == 200 else {
             throw EtcdFailure(status: status, bytes, from: endpoint)
         }
-        let answer: Answer
-        do { answer = try JSONDecoder().decode(Answer.self, from: Data(bytes)) } catch {
+        let response: Answer
+        do { response = try JSONDecoder().decode(Answer.self, from: Data(bytes)) } catch {
             throw .unanswered("\(endpoint) answers what cannot be read: \(error)")
         }
-        if let failure = answer.failure { throw EtcdFailure(failure, status: status, from: endpoint) }
-        if let refusal = clusterMismatch(answer.header, from: endpoint) { throw .refused(refusal) }
-        return answer
+        if let failure = response.failure { throw EtcdFailure(failure, status: status, from: endpoint) }
+        if let refusal = clusterMismatch(response.header, from: endpoint) { throw .refused(refusal) }
+        return response
     }
 
     /// Refuses answers of a second cluster.
@@ -259,7 +259,7 @@ extension EtcdClient {
         return PortError(
             .rejected,
             "\(endpoint) belongs to another cluster of etcd than the one that answered first: name members of one cluster only. "
-                + "If etcd was restored from a snapshot, it is older than the controllers: \(Self.cureForSetBack)"
+                + "If etcd was restored from a snapshot, it is older than the controllers: \(Self.rollbackRemedy)"
         )
     }
 }
@@ -281,16 +281,16 @@ extension EtcdClient {
     /// Switches back to the first member once it responds again: it is the nearest, and a member in another region
     /// would cost a timeout when that region is lost.
     ///
-    /// - Parameter question: the read that it must serve. A member reports its status even when it can neither read nor
+    /// - Parameter request: the read that it must serve. A member reports its status even when it can neither read nor
     ///   write.
-    func returnToFirst(_ question: RangeRequest) async {
-        guard preferred.index != 0, await isAnswering(settings.endpoints[0], question) else { return }
+    func returnToFirst(_ request: RangeRequest) async {
+        guard preferred.index != 0, await isAnswering(settings.endpoints[0], request) else { return }
         state.withLock { $0.preferred = 0 }
     }
 
-    private func isAnswering(_ endpoint: String, _ question: RangeRequest) async -> Bool {
+    private func isAnswering(_ endpoint: String, _ request: RangeRequest) async -> Bool {
         do throws(EtcdFailure) {
-            let body = try Self.encode(question)
+            let body = try Self.encode(request)
             let _: RangeResponse = try await authenticated(endpoint) { token throws(EtcdFailure) in
                 try await self.ask(endpoint, "kv/range", body, token)
             }
@@ -374,20 +374,20 @@ extension EtcdClient {
         let request = AuthenticateRequest(name: account.user, password: account.password.text)
         do throws(EtcdFailure) {
             let body = try Self.encode(request)
-            let patience = max(patience, Self.authenticationTimeout)
-            let answer: AuthenticateResponse = try await ask(
+            let timeLimit = max(timeLimit, Self.authenticationTimeout)
+            let response: AuthenticateResponse = try await ask(
                 endpoint,
                 "auth/authenticate",
                 body,
                 nil,
-                patience: patience
+                timeLimit: timeLimit
             )
-            guard let token = answer.token else { throw .notDone("\(endpoint) answers without a token") }
+            guard let token = response.token else { throw .notDone("\(endpoint) answers without a token") }
             return token
         } catch {
             switch error {
             // The request for a token may have had any result; the actual request was not sent.
-            case .notDone(let words), .unanswered(let words): throw .notDone(words)
+            case .notDone(let message), .unanswered(let message): throw .notDone(message)
             case .refused(let refusal):
                 throw .refused(
                     PortError(refusal.code, "\(refusal.message); check etcd.user and etcd.password_file")

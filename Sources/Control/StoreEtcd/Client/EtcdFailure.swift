@@ -24,26 +24,26 @@ extension EtcdFailure {
     /// applied.
     init(status: Int, _ bytes: some Sequence<UInt8>, from endpoint: String) {
         let bytes = Array(bytes)
-        if let answer = try? JSONDecoder().decode(ErrorAnswer.self, from: Data(bytes)) {
-            self.init(answer, status: status, from: endpoint)
+        if let response = try? JSONDecoder().decode(ErrorAnswer.self, from: Data(bytes)) {
+            self.init(response, status: status, from: endpoint)
         } else {
             self.init(wordless: status, Self.line(String(decoding: bytes, as: UTF8.self)), from: endpoint)
         }
     }
 
     /// The meaning of an error in a response.
-    init(_ answer: ErrorAnswer, status: Int, from endpoint: String) {
-        guard let code = answer.grpcCode ?? answer.code else {
+    init(_ response: ErrorAnswer, status: Int, from endpoint: String) {
+        guard let code = response.grpcCode ?? response.code else {
             self.init(wordless: status, "", from: endpoint)
             return
         }
-        let words = Self.line(answer.message ?? answer.error ?? "status \(code)")
-        switch (code, words) {
-        case (_, "etcdserver: no leader"): self = .noLeader("\(endpoint) says: \(words)")
+        let message = Self.line(response.message ?? response.error ?? "status \(code)")
+        switch (code, message) {
+        case (_, "etcdserver: no leader"): self = .noLeader("\(endpoint) says: \(message)")
         case (_, "etcdserver: not capable"), (_, "etcdserver: too many requests"):
-            self = .notDone("\(endpoint) says: \(words)")
+            self = .notDone("\(endpoint) says: \(message)")
         case (16, _), (_, "etcdserver: invalid auth token"), (_, "etcdserver: revision of auth store is old"):
-            self = .tokenEnded(words)
+            self = .tokenEnded(message)
         case (5, "etcdserver: requested lease not found"): self = .leaseEnded
         case (8, "etcdserver: mvcc: database space exceeded"):
             self = .refused(PortError(.unavailable, Self.outOfSpace(endpoint)))
@@ -61,37 +61,37 @@ extension EtcdFailure {
             self = .refused(
                 PortError(
                     .rejected,
-                    "\(endpoint) allows too little (\(words)): name user and password_file under etcd:, and grant that user "
+                    "\(endpoint) allows too little (\(message)): name user and password_file under etcd:, and grant that user "
                         + "everything below /holdfast/"
                 )
             )
         case (11, _):
             // The requested revision is compacted already.
-            self = .refused(PortError(.conditionFailed, "\(endpoint) refuses: \(words)"))
+            self = .refused(PortError(.conditionFailed, "\(endpoint) refuses: \(message)"))
         case (3, _), (9, _), (12, _):
-            self = .refused(PortError(.rejected, "\(endpoint) refuses: \(words)"))
-        case (_, _): self = .unanswered("\(endpoint) says: \(words)")
+            self = .refused(PortError(.rejected, "\(endpoint) refuses: \(message)"))
+        case (_, _): self = .unanswered("\(endpoint) says: \(message)")
         }
     }
 
     /// A response without a gRPC code: from a failing server (RFC 9110, 15.6), or from one that is not etcd.
-    private init(wordless status: Int, _ words: String, from endpoint: String) {
+    private init(wordless status: Int, _ message: String, from endpoint: String) {
         guard status < 500 else {
-            let said = words.isEmpty ? "" : " (\(words))"
-            self = .unanswered("\(endpoint) cannot answer now: status \(status)\(said)")
+            let detail = message.isEmpty ? "" : " (\(message))"
+            self = .unanswered("\(endpoint) cannot answer now: status \(status)\(detail)")
             return
         }
-        self = .refused(PortError(.rejected, Self.noGateway(endpoint, status, words)))
+        self = .refused(PortError(.rejected, Self.noGateway(endpoint, status, message)))
     }
 
-    private static func noGateway(_ endpoint: String, _ status: Int, _ words: String) -> String {
+    private static func noGateway(_ endpoint: String, _ status: Int, _ message: String) -> String {
         // embed/serve.go of etcd: otherwise the name in the certificate would be used as a user, and there is none.
-        if words.contains("CommonName of client") {
+        if message.contains("CommonName of client") {
             return "\(endpoint) takes no client certificate with a common name (CN) beside users with passwords: issue "
                 + "etcd.certificate without one"
         }
         return
-            "\(endpoint) answers \(status): no etcd of version 3.4 or newer with its JSON gateway is there (\(words)); an "
+            "\(endpoint) answers \(status): no etcd of version 3.4 or newer with its JSON gateway is there (\(message)); an "
             + "etcd with a configuration file needs enable-grpc-gateway: true in it"
     }
 

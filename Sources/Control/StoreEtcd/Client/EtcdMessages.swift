@@ -154,18 +154,18 @@ struct TransactionRequest: Codable, Sendable {
     /// By default etcd allows 128 operations, and counts those of a nested transaction together with its parent's, but
     /// not with its siblings'.
     var grouped: TransactionRequest {
-        guard success.count > Self.mostActs else { return self }
+        guard success.count > Self.maxOperations else { return self }
         var request = self
         let writes = success.filter { $0.range == nil }
-        let groups = stride(from: 0, to: writes.count, by: Self.mostActs).map { start in
-            TransactionAct(transaction: TransactionRequest(success: Array(writes[start...].prefix(Self.mostActs))))
+        let groups = stride(from: 0, to: writes.count, by: Self.maxOperations).map { start in
+            TransactionAct(transaction: TransactionRequest(success: Array(writes[start...].prefix(Self.maxOperations))))
         }
         // Reads come after all writes.
         request.success = groups + success.filter { $0.range != nil }
         return request
     }
 
-    private static let mostActs = 60
+    private static let maxOperations = 60
 }
 
 struct TransactionResponse: EtcdAnswer {

@@ -15,7 +15,7 @@ package struct EtcdSettings: Sendable {
     /// The user of this cluster's controllers in etcd; `nil` if its authentication is off.
     package let account: Account?
     /// The timeout for one member. Tests, which run on busy machines, use a longer one.
-    var patience = EtcdClient.usualPatience
+    var timeLimit = EtcdClient.defaultRequestTimeout
 
     /// A user of etcd and its password.
     package struct Account: Sendable {

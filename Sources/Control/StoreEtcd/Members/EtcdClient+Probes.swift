@@ -7,7 +7,7 @@ extension EtcdClient {
     /// A new connection to a remote member is slow on a busy host.
     private static let probeTimeout = Duration.seconds(3)
     /// The metrics of a member are about 150 KB.
-    private static let longestMetrics = 4 << 20
+    private static let maxMetricsSize = 4 << 20
 
     /// A linearisable read at one member, which only a member in a quorum can answer. It takes a new connection: an open one outlives
     /// a closed port and an expired certificate.
@@ -17,17 +17,17 @@ extension EtcdClient {
     {
         let body = try Self.encode(RangeRequest(key: key, keysOnly: true))
         return try await authenticated(endpoint) { token throws(EtcdFailure) in
-            var question = self.question(endpoint, "kv/range", body, token, keepsConnection: false)
-            question.connectLimit = nil
-            let answer: WebAnswer
+            var request = self.question(endpoint, "kv/range", body, token, keepsConnection: false)
+            request.connectLimit = nil
+            let response: WebResponse
             do throws(EtcdFailure) {
-                answer = try await self.send(question, to: endpoint, within: Self.probeTimeout)
+                response = try await self.send(request, to: endpoint, within: Self.probeTimeout)
             } catch {
                 if case .unanswered = error { await self.replaceIfStale(token, at: endpoint) }
                 throw error
             }
-            let clock = answer.header("date").flatMap(HTTPDate.seconds).map { Timestamp(milliseconds: $0 * 1000) }
-            return (try self.read(answer.body, status: answer.status ?? 0, from: endpoint), clock)
+            let clock = response.header("date").flatMap(HTTPDate.seconds).map { Timestamp(milliseconds: $0 * 1000) }
+            return (try self.read(response.body, status: response.status ?? 0, from: endpoint), clock)
         }
     }
 
@@ -52,8 +52,8 @@ extension EtcdClient {
 
     /// - Returns: `nil` if the member does not serve them.
     func metrics(at endpoint: String) async -> MemberMetrics? {
-        let question = WebClient.Question(url: "\(endpoint)/metrics", trust: trust, longestBody: Self.longestMetrics)
-        guard let answer = try? await send(question, to: endpoint, within: Self.probeTimeout), answer.status == 200
+        let request = WebClient.Request(url: "\(endpoint)/metrics", trust: trust, maxBodySize: Self.maxMetricsSize)
+        guard let answer = try? await send(request, to: endpoint, within: Self.probeTimeout), answer.status == 200
         else {
             return nil
         }
@@ -106,7 +106,7 @@ struct MemberMetrics: Sendable {
     private var quota = 0.0
 
     /// With the default quota of 2 GB, the remainder lasts for days.
-    private static let mostUsed = 0.9
+    private static let maxUsedFraction = 0.9
 
     /// Reads Prometheus' text format.
     init(_ text: String) {
@@ -130,7 +130,7 @@ struct MemberMetrics: Sendable {
 
     /// How much of its quota is used, if that is too much. A negative quota is none.
     var overuse: String? {
-        guard quota > 0, size >= quota * Self.mostUsed else { return nil }
+        guard quota > 0, size >= quota * Self.maxUsedFraction else { return nil }
         return "\(Int(min(size / quota, 1) * 100)) % of its quota are used"
     }
 }

@@ -84,9 +84,9 @@ struct MemberProber {
     private func read(_ before: Endpoint) async -> Endpoint {
         var endpoint = before
         do throws(EtcdFailure) {
-            let (answer, clock) = try await client.read(key, at: endpoint.url)
-            (endpoint.state, endpoint.failure, endpoint.answer) = (.healthy, nil, answer)
-            endpoint.member = answer.header?.memberID
+            let (response, clock) = try await client.read(key, at: endpoint.url)
+            (endpoint.state, endpoint.failure, endpoint.answer) = (.healthy, nil, response)
+            endpoint.member = response.header?.memberID
             endpoint.clockOffset = clock.map { .seconds((time.now.wall - $0).components.seconds) }
         } catch {
             (endpoint.answer, endpoint.clockOffset) = (nil, nil)
@@ -182,12 +182,12 @@ extension EtcdCoordinationStore {
         while true {
             let known = warm.withLock { $0.image }
             await prober.probe()
-            for answer in prober.answers {
+            for response in prober.answers {
                 // The failure is recorded, and published below.
-                try? requireNoSetBack(
+                try? requireNoRollback(
                     from: known,
-                    to: answer.header,
-                    journalEnd: answer.kvs?.first?.modRevision?.value ?? 0
+                    to: response.header,
+                    journalEnd: response.kvs?.first?.modRevision?.value ?? 0
                 )
             }
             let disk = directory.flatMap(DiskSpace.init(at:))

@@ -146,7 +146,7 @@ struct StoredLeadership: Codable {
 }
 
 /// A heartbeat of the leader.
-struct StoredBeat: Codable {
+struct StoredHeartbeat: Codable {
     var term: Term
 }
 

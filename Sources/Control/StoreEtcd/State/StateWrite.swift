@@ -179,7 +179,7 @@ package struct WriteScope: Hashable, Sendable {
     /// and the applications that the events move. A new controller set requires that no proposal is open anywhere.
     static func append(_ events: [DatedEvent]) -> WriteScope {
         let applications = Set(events.compactMap(\.event.movedApplication).map(Part.application))
-        let areMany = applications.count > mostParts
+        let areMany = applications.count > maxParts
         var scope = WriteScope(
             reads: (areMany ? [] : applications).union([.leadership, .journalEnd, .controllers, .plans]),
             writes: applications.union([.journalEnd, .controllers, .plans])
@@ -194,7 +194,7 @@ package struct WriteScope: Hashable, Sendable {
 
     /// Above this, one condition on all applications replaces the per-application ones: etcd counts them together with
     /// the writes of a group (``TransactionRequest/grouped``), and allows 128 by default.
-    private static let mostParts = 50
+    private static let maxParts = 50
 
     /// The newest process, membership; sequence, epoch and proposal are the application's.
     static func vote(on application: ApplicationID) -> WriteScope {
@@ -269,7 +269,7 @@ struct StateTransaction: Sendable {
         var entries: [StoredEntry] = []
         for record in decision.records { entries.append(chain.append(try Self.encode(record))) }
         var changes = try image.changes(to: state, adding: entries)
-        if decision.beats { changes[.beat] = try StateImage.encode(StoredBeat(term: state.snapshot.term)) }
+        if decision.beats { changes[.beat] = try StateImage.encode(StoredHeartbeat(term: state.snapshot.term)) }
         if let outside = changes.keys.filter({ !write.scope.mayWrite($0) }).map(\.key).min() {
             throw PortError(.rejected, "a write to etcd would change \(outside), which is outside its scope")
         }

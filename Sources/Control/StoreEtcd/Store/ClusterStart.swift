@@ -79,7 +79,7 @@ package struct EtcdRestore: Sendable {
     private let bounds = EtcdBounds()
 
     package init(_ settings: EtcdSettings, cluster: String) throws(PortError) {
-        client = try EtcdClient(settings, patience: Self.timeout)
+        client = try EtcdClient(settings, timeLimit: Self.timeout)
         keys = KeySpace(cluster: cluster)
     }
 
@@ -102,7 +102,7 @@ package struct EtcdRestore: Sendable {
     /// Inspects the current state of etcd.
     ///
     /// - Throws: ``PortError/Code/conditionFailed`` while a controller is running.
-    package func look(behind end: JournalChain) async throws(PortError) -> Found {
+    package func inspect(behind end: JournalChain) async throws(PortError) -> Found {
         let any = try await client.range(
             RangeRequest(key: keys.all.key, rangeEnd: keys.all.end, limit: 1, keysOnly: true)
         )

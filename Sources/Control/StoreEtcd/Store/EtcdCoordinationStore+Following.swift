@@ -26,7 +26,7 @@ extension EtcdCoordinationStore {
     private static var fileCheckInterval: Duration { .seconds(5) }
     private static var preferredMemberInterval: Duration { .seconds(10) }
     /// If a watch has not delivered a write for so long after its response or its effect was seen, it is dead.
-    private static var mostLag: Duration { .seconds(2) }
+    private static var maxLag: Duration { .seconds(2) }
 
     /// Switches to renewed certificate files before etcd rejects the old ones.
     private func renewCertificate() async throws {
@@ -103,7 +103,7 @@ extension EtcdCoordinationStore {
             pieces += response.events ?? []
             // A revision is applied atomically, but the fragments of a response may split it.
             guard response.fragment != true else {
-                guard pieces.count <= Self.mostPieces else {
+                guard pieces.count <= Self.maxPieces else {
                     _ = try await self.readState()
                     throw PortError(.unavailable, "etcd reports too many changes at once: the state is read again")
                 }
@@ -115,7 +115,7 @@ extension EtcdCoordinationStore {
     }
 
     /// Events of one response: etcd puts at most a thousand revisions into one, of which few have more than a hundred.
-    private static var mostPieces: Int { 200_000 }
+    private static var maxPieces: Int { 200_000 }
 
     /// The revision at which the watch began was compacted: the state is read instead, and the next watch begins after
     /// it.
@@ -146,7 +146,7 @@ extension EtcdCoordinationStore {
     private func detectLag() async throws(PortError) {
         while true {
             let newest = warm.withLock { $0.image.newest }
-            do { try await time.sleep(until: time.now.instant + Self.mostLag) } catch {
+            do { try await time.sleep(until: time.now.instant + Self.maxLag) } catch {
                 throw PortError(.unavailable, "the store is stopping")
             }
             guard warm.withLock({ $0.watched }) >= newest else {
@@ -163,7 +163,7 @@ extension EtcdCoordinationStore {
     ///
     /// - Throws: ``PortError`` `.damaged` when the journal cannot be trusted.
     private func copyJournal() async throws {
-        for await snapshot in boards() {
+        for await snapshot in snapshots() {
             while try await !hasCopied(snapshot.position) {
                 try await time.sleep(until: time.now.instant + .seconds(1))
             }
@@ -201,7 +201,7 @@ extension EtcdCoordinationStore {
         var compacted: Int64 = 0
         try await time.sleep(until: time.now.instant + bounds.firstTidyAfter)
         while true {
-            try await time.sleep(until: time.now.instant + bounds.tidyEvery)
+            try await time.sleep(until: time.now.instant + bounds.compactionInterval)
             do throws(PortError) {
                 let image = try known()
                 guard isLed(by: image.state) else { continue }
@@ -268,7 +268,7 @@ extension EtcdCoordinationStore {
             return warm.isRefusalLogged
         }
         if !isLogged { logger.warning("etcd does not let Holdfast compact it: \(Self.ownCompaction)") }
-        let isKept = try await holds(revision - bounds.mostRevisions)
+        let isKept = try await holds(revision - bounds.maxRevisions)
         let failure = "etcd keeps all old values and refuses to compact them for Holdfast: \(Self.ownCompaction)"
         warm.withLock { $0.upkeep = StoreUpkeep(failure: isKept ? failure : nil) }
     }
@@ -301,7 +301,7 @@ struct LeaderSign: Sendable {
     }
 
     /// A change is a heartbeat.
-    mutating func look(at image: StateImage, _ now: Instant) {
+    mutating func observe(at image: StateImage, _ now: Instant) {
         let present = Self.revisions(in: image)
         guard present != revisions else { return }
         revisions = present

@@ -54,10 +54,10 @@ package final class EtcdCoordinationStore: CoordinationStore {
 
     /// With a longer leader timeout, etcd is polled meanwhile: only that distinguishes an etcd outage from a silent
     /// leader.
-    private static let longestPollInterval = Duration.seconds(2)
+    private static let maxPollInterval = Duration.seconds(2)
 
     /// A lost race costs one round trip, and each means that another write succeeded: so many in a row are no accident.
-    private static let mostTries = 32
+    private static let maxTries = 32
 
     /// A store that is not open yet: the first registration opens it.
     ///
@@ -113,7 +113,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
             warm.image = image
             warm.sign = sign
             warm.isOpen = true
-            feed.tell(image.state.snapshot)
+            feed.broadcast(image.state.snapshot)
         }
     }
 
@@ -131,7 +131,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
         client.close()
     }
 
-    package func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
+    package func snapshots() -> AsyncStream<CoordinationSnapshot> { feed.snapshots() }
 
     package var upkeep: StoreUpkeep? { warm.withLock { $0.upkeep } }
 
@@ -168,7 +168,7 @@ extension EtcdCoordinationStore {
         var isFresh = write.scope.readsEveryApplication
         var image = isFresh ? try await readState() : try known()
         var isInDoubt = false
-        for _ in 0..<Self.mostTries {
+        for _ in 0..<Self.maxTries {
             switch try await attempt(write, on: image, readsBack: readsBack) {
             case .done(let performed): return performed
             case .lost(let fresh, let mayBeDone):
@@ -182,10 +182,10 @@ extension EtcdCoordinationStore {
             }
             isFresh = true
         }
-        let words = "other writes to etcd came first \(Self.mostTries) times"
+        let message = "other writes to etcd came first \(Self.maxTries) times"
         throw isInDoubt
-            ? PortError(.outcomeUnknown, "\(words), and one answer was lost")
-            : PortError(.unavailable, "\(words), and nothing was written")
+            ? PortError(.outcomeUnknown, "\(message), and one answer was lost")
+            : PortError(.unavailable, "\(message), and nothing was written")
     }
 
     /// The result of one attempt.
@@ -258,7 +258,7 @@ extension EtcdCoordinationStore {
 
     private func revision(of response: TransactionResponse, since known: StateImage) throws(PortError) -> Int64 {
         let journalEnd = response.stateValues(keys).first { $0.0 == .journalEnd }?.2
-        try requireNoSetBack(from: known, to: response.header, journalEnd: journalEnd)
+        try requireNoRollback(from: known, to: response.header, journalEnd: journalEnd)
         return response.header?.revision?.value ?? 0
     }
 
@@ -272,12 +272,12 @@ extension EtcdCoordinationStore {
     ///   - journalEnd: the revision of the journal's end, if the response has it. A restore may raise etcd's own
     ///     revision, but not that.
     /// - Throws: ``PortError`` `.unavailable`.
-    func requireNoSetBack(from known: StateImage, to header: ResponseHeader?, journalEnd: Int64?) throws(PortError) {
+    func requireNoRollback(from known: StateImage, to header: ResponseHeader?, journalEnd: Int64?) throws(PortError) {
         let hasLostRecords = journalEnd.map { $0 < known.revision(of: .journalEnd) } ?? false
         guard hasLostRecords || header?.revision?.value ?? 0 < known.complete else { return }
         let setBack = PortError(
             .unavailable,
-            "etcd is older than what the controllers know, as after a restore of its own snapshot: \(EtcdClient.cureForSetBack)"
+            "etcd is older than what the controllers know, as after a restore of its own snapshot: \(EtcdClient.rollbackRemedy)"
         )
         try update { _ throws(PortError) in throw setBack }
     }
@@ -309,9 +309,9 @@ extension EtcdCoordinationStore {
             if let damage = warm.damage { return damage }
             do throws(PortError) {
                 try change(&warm.image)
-                warm.sign.look(at: warm.image, now)
+                warm.sign.observe(at: warm.image, now)
                 warm.heardAt = max(warm.heardAt, now)
-                feed.tell(warm.image.state.snapshot)
+                feed.broadcast(warm.image.state.snapshot)
             } catch {
                 warm.damage = error
             }
@@ -365,7 +365,7 @@ extension EtcdCoordinationStore {
         let (image, sign) = warm.withLock { ($0.image, $0.sign) }
         guard isAnotherLeading(process, image.state) else { return try await perform(.campaign(process)).answer }
         if sign.seen.duration(to: time.now.instant) >= leaderSilence { return try await takeOver(process, on: image) }
-        if silence >= Self.longestPollInterval { _ = try await readState() }
+        if silence >= Self.maxPollInterval { _ = try await readState() }
         return nil
     }
 
@@ -448,7 +448,7 @@ extension EtcdCoordinationStore: BackupSource {
         let image = try await readState()
         if try await journal.copy.end().position < image.journalEnd.position { try await journal.catchUp() }
         let wanted = image.journalEnd.position.rawValue - min(position.rawValue, image.journalEnd.position.rawValue)
-        let limit = Int(min(wanted, UInt64(BackupPage.mostRecords)))
+        let limit = Int(min(wanted, UInt64(BackupPage.maxRecords)))
         let entries = try await journal.copy.entries(after: position, limit: limit)
         return BackupPage(BackupHead(image.state, image.journalEnd, of: controller, at: time), entries)
     }

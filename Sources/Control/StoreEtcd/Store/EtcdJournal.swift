@@ -71,13 +71,13 @@ struct EtcdJournal: Sendable {
     private func read(from position: JournalPosition, count: Int) async throws(PortError) -> [StoredEntry]? {
         let range = keys.records(from: position)
         let request = RangeRequest(key: range.key, rangeEnd: range.end, limit: WireNumber(Int64(count)))
-        let answer: RangeResponse
-        do throws(PortError) { answer = try await client.range(request) } catch {
+        let response: RangeResponse
+        do throws(PortError) { response = try await client.range(request) } catch {
             if error.message == EtcdClient.tooLong, count > 1 { return nil }
             throw error
         }
         var entries: [StoredEntry] = []
-        for pair in answer.kvs ?? [] {
+        for pair in response.kvs ?? [] {
             guard case .record(let position) = keys.place(of: pair.key) else { continue }
             entries.append(try JournalValue.decode(pair.value ?? Data(), at: position))
         }
@@ -149,7 +149,7 @@ struct FollowedJournal: Sendable {
                 .damaged,
                 "the copy of the journal in \(copy.place) ends with record \(copied.position), and etcd with record "
                     + "\(end.position) of another chain: etcd was set back to an older state, or the copy belongs to another cluster. "
-                    + "If etcd was set back: \(EtcdClient.cureForSetBack)"
+                    + "If etcd was set back: \(EtcdClient.rollbackRemedy)"
             )
         }
     }
@@ -227,9 +227,9 @@ package struct EtcdBounds: Sendable {
     package var revisionsKept: Int64 = 10_000
     /// Beyond this many revisions, etcd is not being compacted. If it denies compaction to Holdfast, its
     /// auto-compaction removes them earlier, provided that it retains at most half a day.
-    package var mostRevisions: Int64 = 200_000
+    package var maxRevisions: Int64 = 200_000
     /// How often to check whether records can be removed.
-    package var tidyEvery = Duration.seconds(10)
+    package var compactionInterval = Duration.seconds(10)
     /// How long after start-up a controller begins trimming.
     package var firstTidyAfter = Duration.zero
 

@@ -12,7 +12,7 @@ struct AdminRequests: Layer {
 
     private(set) var recovery: Recovery
     /// The idempotency keys of commands that have no response yet.
-    var keysUnderWay: [RequestNumber: IdempotencyKey] = [:]
+    var keysInFlight: [RequestNumber: IdempotencyKey] = [:]
 
     var alerting: Alerting { _read { yield recovery.alerting } }
     var monitoring: Monitoring { _read { yield recovery.monitoring } }
@@ -67,7 +67,7 @@ struct AdminRequests: Layer {
                 dryRun: dryRun,
                 for: request
             )
-        case .move(let order): recovery.move(order, for: request, by: name)
+        case .move(let operatorRequest): recovery.move(operatorRequest, for: request, by: name)
         case .freeze(let application, let reason, let duration):
             freeze(application, reason: reason, duration: duration, for: request, by: name)
         case .unfreeze(let application, let reason):
@@ -85,7 +85,8 @@ struct AdminRequests: Layer {
         case .addToken(let token, let digest, let role, let lasts, let reason):
             addToken(token, digest: digest, may: role, lasts: lasts, reason: reason, for: request, by: name)
         case .removeToken(let token, let reason): removeToken(token, reason: reason, for: request, by: name)
-        case .changeControllers(let order, let reason): change(order, reason: reason, for: request, by: name)
+        case .changeControllers(let operatorRequest, let reason):
+            change(operatorRequest, reason: reason, for: request, by: name)
         }
     }
 

@@ -6,7 +6,7 @@ extension Monitoring {
     var census: CensusView {
         var regions: SortedDictionary<RegionID, CensusView.Region> = [:]
         var reporting: [AgentView] = []
-        let silence = shortestSilence
+        let silence = minSilence
         for agent in agents.values {
             let state = state(of: agent, silence)
             let count: WritableKeyPath<CensusView.Region, Int> =
@@ -42,7 +42,7 @@ extension Monitoring {
     }
 
     func agents(chosenBy filter: AgentFilter) -> [AgentView] {
-        let silence = shortestSilence
+        let silence = minSilence
         let chosen = (filter.region.map { agents.all(in: [$0]) } ?? agents.values).filter { agent in
             let state = state(of: agent, silence)
             return filter.after.map { $0 < agent.id } ?? true

@@ -50,7 +50,7 @@ extension AdminRequests {
             return "a move of \(open) is proposed: change the controllers when that has ended"
         }
         if let mistake = change.mistake(in: set.members) { return mistake }
-        guard Self.soundSizes.contains(members.count) else {
+        guard Self.validSizes.contains(members.count) else {
             return "that would make \(members.count) controllers: only 1, 3 or 5 are allowed; add or remove two at once"
         }
         let absent = members.filter { !set.includes($0) && snapshot.publications[$0] == nil }
@@ -64,7 +64,7 @@ extension AdminRequests {
     }
 
     /// An even number needs one more vote and survives no more failures.
-    private static var soundSizes: [Int] { [1, 3, 5] }
+    private static var validSizes: [Int] { [1, 3, 5] }
 }
 
 extension ControllerChange {

@@ -9,7 +9,7 @@ extension AdminRequests {
         // Followers only redirect to the leader.
         guard let key, isLeader else { return true }
         guard let answer = answer(toRepetitionOf: key) else {
-            keysUnderWay[request] = key
+            keysInFlight[request] = key
             return true
         }
         emit(.answer(request, answer))
@@ -25,7 +25,7 @@ extension AdminRequests {
             return (try? OperatorJSON.answer(from: Array(first.answer.utf8)))
                 ?? OperatorAnswer(.done, "it was done before")
         }
-        if keysUnderWay.values.contains(where: { $0.text == key.text && $0.by == key.by }) {
+        if keysInFlight.values.contains(where: { $0.text == key.text && $0.by == key.by }) {
             let message = "the first request with the key \(key.text) is still under way; send it again in a moment"
             return OperatorAnswer(refusal: .keyInUse, message)
         }
@@ -34,11 +34,11 @@ extension AdminRequests {
 
     /// Runs at the end of each event. A refused command may be retried with the same key.
     mutating func recordKeys() {
-        guard !keysUnderWay.isEmpty else { return }
-        guard isLeader else { return keysUnderWay = [:] }
+        guard !keysInFlight.isEmpty else { return }
+        guard isLeader else { return keysInFlight = [:] }
         for case .answer(let request, var answer) in context.outcome.immediate + context.outcome.afterCommit {
-            guard let key = keysUnderWay.removeValue(forKey: request), answer.outcome == .done else { continue }
-            if OperatorJSON.body(of: answer).count > Self.longestKept { answer.body = nil }
+            guard let key = keysInFlight.removeValue(forKey: request), answer.outcome == .done else { continue }
+            if OperatorJSON.body(of: answer).count > Self.maxStoredResponseSize { answer.body = nil }
             record(
                 .access(.orderTaken(key: key, answer: String(decoding: OperatorJSON.body(of: answer), as: UTF8.self)))
             )
@@ -46,5 +46,5 @@ extension AdminRequests {
     }
 
     /// In bytes. Of a longer answer only its message is kept.
-    private static var longestKept: Int { 16 * 1024 }
+    private static var maxStoredResponseSize: Int { 16 * 1024 }
 }

@@ -41,7 +41,7 @@ extension AdminRequests {
     }
 
     private func measureAgents(in metrics: inout Metrics) {
-        let silence = monitoring.shortestSilence
+        let silence = monitoring.minSilence
         for (region, agents) in Dictionary(grouping: monitoring.agents.values, by: \.region).sorted(by: {
             $0.key < $1.key
         }) {

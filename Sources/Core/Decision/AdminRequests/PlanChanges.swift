@@ -22,12 +22,12 @@ extension ApplicationState {
         let kept = Set(new.parts(withStepsOf: new))
         let gone = plan.parts(withStepsOf: new).filter { !kept.contains($0) }
         guard !gone.isEmpty else { return nil }
-        let more = gone.count > Self.mostNamed ? ", and \(gone.count - Self.mostNamed) more" : ""
-        let names = gone.prefix(Self.mostNamed).joined(separator: ", ")
+        let more = gone.count > Self.maxNamed ? ", and \(gone.count - Self.maxNamed) more" : ""
+        let names = gone.prefix(Self.maxNamed).joined(separator: ", ")
         return "it removes from version \(planVersion), which \(author) applied: \(names)\(more)"
     }
 
-    private static let mostNamed = 20
+    private static let maxNamed = 20
 }
 
 extension Plan {

@@ -8,7 +8,7 @@ extension ClusterState {
     package func pointOutUnknownName(among names: [CommandName], in answer: inout OperatorAnswer) {
         guard answer.refusal == nil, answer.outcome == .usage || answer.outcome == .refused else { return }
         for name in names {
-            guard name.text.utf8.count <= Self.longestName else { return }
+            guard name.text.utf8.count <= Self.maxNameLength else { return }
             let known = alternatives(to: name)
             guard known.contains(name.text) else {
                 answer.unknownName = name.complaint(among: known)
@@ -18,7 +18,7 @@ extension ClusterState {
     }
 
     /// In bytes. The search for a similar name costs this length times that of all known names, and agents wait meanwhile.
-    private static var longestName: Int { 128 }
+    private static var maxNameLength: Int { 128 }
 
     /// The names that could stand in the place of this one, in the order in which views list them.
     private func alternatives(to name: CommandName) -> [String] {

@@ -172,7 +172,7 @@ extension AdminRequests {
 
     /// A controller that was restarted has left the old region a long lease.
     private func latestFence(of state: ApplicationState) -> Timestamp? {
-        guard let proposal = state.openProposal, snapshot.longestWaitForHandOver(of: state.plan.application) > .zero
+        guard let proposal = state.openProposal, snapshot.maxWaitForHandOver(of: state.plan.application) > .zero
         else {
             return nil
         }
@@ -287,7 +287,7 @@ extension AdminRequests {
     }
 
     private func views(of agents: [AgentView], at now: Moment) -> [AgentStateView] {
-        let silence = monitoring.shortestSilence
+        let silence = monitoring.minSilence
         return agents.map { agent in
             var view = agentView(agent, at: now)
             view.state = monitoring.state(of: agent, silence)

@@ -13,13 +13,13 @@ struct AcknowledgementWatch: Sendable {
     private var failures: [Channel: String] = [:]
 
     private static let interval = Duration.seconds(10)
-    private static let shortestPace = Duration.milliseconds(250)
+    private static let minPace = Duration.milliseconds(250)
 
     var isRoundOver: Bool { round.isEmpty }
 
     mutating func begin(_ pages: [SentPage]) {
         round = pages.reversed()
-        pace = max(Self.interval / max(pages.count, 1), Self.shortestPace)
+        pace = max(Self.interval / max(pages.count, 1), Self.minPace)
         let channels = Set(pages.map(\.channel))
         pauses = pauses.filter { channels.contains($0.key) }
         failures = failures.filter { channels.contains($0.key) }
@@ -32,7 +32,7 @@ struct AcknowledgementWatch: Sendable {
 
     mutating func noteAnswer(of channel: Channel, _ failure: DeliveryFailure?, at now: Instant) {
         failures[channel] = failure?.reason
-        pauses[channel] = failure?.retryAfter.map { now + min($0, NotificationQueue.longestPause) }
+        pauses[channel] = failure?.retryAfter.map { now + min($0, NotificationQueue.maxPause) }
     }
 
     /// One line for each of the channels that does not answer; `nil` if there is none.
@@ -55,7 +55,7 @@ extension Alerting {
 
     private var pagesToAskAbout: [SentPage] {
         cluster.openIncidents.filter(\.isUnacknowledged).flatMap { incident in
-            channelsWithPage(about: incident).filter(\.tellsAcknowledgements).map {
+            channelsWithPage(about: incident).filter(\.reportsAcknowledgements).map {
                 SentPage(incident: incident.id, deduplicationKey: incident.subject.deduplicationKey, channel: $0)
             }
         }

@@ -18,7 +18,7 @@ struct Alerting: Layer {
         case storeTidied(failure: String?)
         case certificateShown(PeerIdentity, CertificateFault)
         /// A tick begins; nothing is published yet.
-        case lookBegan
+        case tickBegan
         case ticked
         /// The leader has decided what can be decided now.
         case decisionsEnded
@@ -70,7 +70,7 @@ struct Alerting: Layer {
         case .acknowledgedByLink(let acknowledgement): take(acknowledgement)
         case .storeTidied(let failure): store.noteTidied(failure: failure)
         case .certificateShown(let peer, let problem): note(problem, of: peer)
-        case .lookBegan: passOnLinkAcknowledgements()
+        case .tickBegan: passOnLinkAcknowledgements()
         case .ticked: review()
         case .decisionsEnded: sendGathered()
         case .leaderTicked: reviewAsLeader()
@@ -102,7 +102,7 @@ struct Alerting: Layer {
         pageAboutLaterEpochs()
         pageAboutBlindness()
         pageAboutChecks()
-        pageAboutThinLeases()
+        pageAboutUnderreplicatedLeases()
         pageAboutLostLeaseHolders()
         reviewFences()
         // These write records that a member which is not upgraded yet could not read.
@@ -128,7 +128,7 @@ struct Alerting: Layer {
         let lapse = lapses.isDecided ? nil : lapses.dueAt(after: context.startedAt)
         let due = first(of: checkDues + controllers.notifications.dues + [lapse, lossWatch.hours.dueAt])
         guard isLeader else { return due }
-        guard leaseHolders.thinSince == nil, gathering.pages.isEmpty,
+        guard leaseHolders.underreplicatedSince == nil, gathering.pages.isEmpty,
             monitoring.agents.all(where: \.hasFault).allSatisfy(\.notRunSince.isEmpty)
         else { return now.instant }
         let wallClockDues = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)

@@ -81,7 +81,7 @@ extension Alerting {
     ) {
         let application = state.plan.application
         let lossSince = state.lossSince ?? state.announcements[announcement.channel]?.lossSince ?? now.wall
-        let text = announcement.words(about: application, isOver: isOver, downtime: now.wall - lossSince)
+        let text = announcement.sentence(about: application, isOver: isOver, downtime: now.wall - lossSince)
         record(
             .incident(
                 .announced(

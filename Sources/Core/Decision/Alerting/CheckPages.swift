@@ -234,7 +234,7 @@ extension Alerting {
     /// Checks that have had one kind of problem for long, with each agent's summary.
     private func lasting(
         _ problem: (AgentView) -> [AgentView.SeenCheck: Instant],
-        for patience: Duration = checkPageDelay,
+        for gracePeriod: Duration = checkPageDelay,
         at now: Instant,
         where counts: (AgentView, ApplicationState, CheckDefinition) -> Bool
     ) -> [IncidentSubject: [String]] {
@@ -243,7 +243,7 @@ extension Alerting {
         where !problem(agent).isEmpty && agent.isExpected(at: now) {
             for report in agent.report?.checks ?? [] {
                 guard let since = problem(agent)[AgentView.SeenCheck(report)],
-                    since + patience <= now,
+                    since + gracePeriod <= now,
                     let state = cluster.applications[report.application], let check = state.plan.check(report.check),
                     counts(agent, state, check)
                 else { continue }

@@ -29,7 +29,7 @@ extension Alerting {
             .page,
             Self.quorumKey,
             Self.quorumTitle,
-            ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)"] + lostRegions
+            ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.gracePeriod.text)"] + lostRegions
                 + monitoring.storeMembers(at: now).faults.map(\.displayText)
                 + [
                     "until this is fixed, nothing moves, automatically or manually; leases are renewed where agents reach a majority of the controllers"
@@ -207,7 +207,7 @@ extension Alerting {
         }
         let since = controllers.blindSince ?? now.instant
         controllers.blindSince = since
-        guard now.instant - since >= longestDetection, cluster.openIncident(about: .verdicts) == nil
+        guard now.instant - since >= maxDetection, cluster.openIncident(about: .verdicts) == nil
         else { return }
         raise(
             .verdicts,
@@ -223,9 +223,9 @@ extension Alerting {
     }
 
     /// In this time every plan's verdicts take effect.
-    private var longestDetection: Duration {
+    private var maxDetection: Duration {
         cluster.applications.values.map { $0.plan.detection.silenceAfter + $0.plan.detection.confirm }.max() ?? .zero
     }
 
-    var blindnessDueAt: Instant? { controllers.blindSince.map { $0 + longestDetection } }
+    var blindnessDueAt: Instant? { controllers.blindSince.map { $0 + maxDetection } }
 }

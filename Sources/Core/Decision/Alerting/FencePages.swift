@@ -97,7 +97,7 @@ extension Alerting {
         )
         record(.agent(.fence(agent: agent.id, application: application, .closed(closed))))
         let isRepeated = closed.times > 1 || before.map { closed.at - $0.at < Self.repeatWindow } ?? false
-        guard isRepeated || closed.lasted.map({ $0 >= Self.longestQuietClosing }) ?? false,
+        guard isRepeated || closed.lasted.map({ $0 >= Self.maxQuietClosing }) ?? false,
             !isCovered(closed, in: state)
         else { return }
         raise(
@@ -125,7 +125,7 @@ extension Alerting {
     /// Two closings of one fence within this time page.
     private static var repeatWindow: Duration { .seconds(15 * 60) }
     /// A single closing pages from this length on.
-    private static var longestQuietClosing: Duration { .seconds(10) }
+    private static var maxQuietClosing: Duration { .seconds(10) }
 }
 
 extension UnplannedClosings.Cause {

@@ -122,10 +122,10 @@ extension Alerting {
     mutating func watchInfrastructure() {
         guard now.instant >= infrastructureDueAt else { return }
         infrastructureSeenAt = now.instant
-        let (found, silent) = equipment
+        let (found, silent) = capabilities
         for (application, state) in cluster.applications where state.plan.reviews != nil {
             let reported = found[application, default: []].sorted()
-            guard reported != state.equipment, state.plan.regions.allSatisfy({ !silent.contains($0.id) }) else {
+            guard reported != state.capabilities, state.plan.regions.allSatisfy({ !silent.contains($0.id) }) else {
                 continue
             }
             record(.followUp(.equipped(application: application, with: reported)))
@@ -134,7 +134,7 @@ extension Alerting {
 
     /// The resources of hosts that serve only one application (on shared hosts the owner is uncertain), and the regions
     /// with an agent that has not said hello to this controller yet.
-    private var equipment: (found: [ApplicationID: Set<String>], silent: Set<RegionID>) {
+    private var capabilities: (found: [ApplicationID: Set<String>], silent: Set<RegionID>) {
         let everyone = Set(cluster.applications.keys)
         var found: [ApplicationID: Set<String>] = [:]
         var silent: Set<RegionID> = []
@@ -146,7 +146,7 @@ extension Alerting {
             let guarded = Set(hello.fences.map(\.application))
             let served = guarded.isEmpty ? everyone : guarded
             guard served.count == 1, let application = served.first else { continue }
-            found[application, default: []].formUnion(hello.equipment.map { "\($0) in \(agent.region)" })
+            found[application, default: []].formUnion(hello.capabilities.map { "\($0) in \(agent.region)" })
         }
         return (found, silent)
     }
@@ -159,7 +159,7 @@ extension Alerting {
 }
 
 extension AgentHello {
-    fileprivate var equipment: [String] {
+    fileprivate var capabilities: [String] {
         [AgentNoun.database, .backup, .parameter, .service].flatMap { noun in
             noun.names(in: hooks).map { "\(noun.rawValue) \($0)" }
         }

@@ -17,18 +17,18 @@ struct HostWatch: Sendable {
     fileprivate struct PagedProblem {
         var lastSeen: Instant
         /// How long the problem must be absent to count as cleared.
-        var patience: Duration
+        var gracePeriod: Duration
 
-        var end: Instant { lastSeen + patience }
+        var end: Instant { lastSeen + gracePeriod }
     }
 
     mutating func stopLeading() { (paged, ended, expiriesDueAt) = ([:], [:], nil) }
 
     /// Short, so that an operator who frees capacity sees the page resolve; long enough for a restarted agent to sample
     /// again.
-    private static let patience = Duration.seconds(10)
+    private static let gracePeriod = Duration.seconds(10)
     /// A busy resource may run short every few minutes. After one recurrence, that counts as one problem and one page.
-    private static let patienceAfterRelapse = Duration.seconds(1800)
+    private static let delayAfterRecurrence = Duration.seconds(1800)
 
     /// A week leaves time for a weekend, and for the renewal on every host.
     fileprivate static let lastWarning = Duration.seconds(7 * 86_400)
@@ -40,14 +40,15 @@ struct HostWatch: Sendable {
     /// Records which problems are currently present.
     fileprivate mutating func note(_ names: Set<String>, about subject: IncidentSubject, at now: Instant) {
         var open = paged[subject] ?? [:]
-        ended = ended.filter { now - $0.value < Self.patienceAfterRelapse }
+        ended = ended.filter { now - $0.value < Self.delayAfterRecurrence }
         for name in names {
-            let first = subject != .shortages ? .zero : ended[name] == nil ? Self.patience : Self.patienceAfterRelapse
-            open[name] = PagedProblem(lastSeen: now, patience: open[name]?.patience ?? first)
+            let first =
+                subject != .shortages ? .zero : ended[name] == nil ? Self.gracePeriod : Self.delayAfterRecurrence
+            open[name] = PagedProblem(lastSeen: now, gracePeriod: open[name]?.gracePeriod ?? first)
         }
         for (name, problem) in open where problem.end <= now && !names.contains(name) {
             open[name] = nil
-            if problem.patience == Self.patience { ended[name] = now }
+            if problem.gracePeriod == Self.gracePeriod { ended[name] = now }
         }
         paged[subject] = open
     }

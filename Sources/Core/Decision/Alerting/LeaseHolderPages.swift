@@ -3,7 +3,7 @@ import Domain
 /// The state of pages about lease holders.
 struct LeaseHolderWatch: Sendable {
     /// Since when some lease holder has been one lost grant away from fencing.
-    fileprivate(set) var thinSince: Instant?
+    fileprivate(set) var underreplicatedSince: Instant?
     /// The claims of later epochs that operators have been paged about.
     fileprivate var pagedClaims: [ApplicationID: [EpochClaim]] = [:]
 }
@@ -77,7 +77,7 @@ extension Alerting {
     /// The incident ends when all agents that it names are back, however long that takes.
     private mutating func review(_ incident: Incident, about region: RegionID) {
         let reportedLost = monitoring.agents.all(in: region) { !$0.isDrained && incident.reportsLost($0.id) }
-        let back = reportedLost.filter { $0.isHeard(within: Detection.patience, at: now.instant) }
+        let back = reportedLost.filter { $0.isHeard(within: Detection.gracePeriod, at: now.instant) }
         if back.count == reportedLost.count || !hasActive(in: region) {
             return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")
         }
@@ -130,7 +130,7 @@ struct LapseWatch: Sendable {
     fileprivate var lapsed: Set<ApplicationID> = []
     fileprivate(set) var isDecided = false
 
-    func dueAt(after start: Instant) -> Instant { start + AgentHello.longestReturn * 3 }
+    func dueAt(after start: Instant) -> Instant { start + AgentHello.maxReconnectTime * 3 }
 }
 
 /// An agent that has fallen silent, and what it guarded.
@@ -157,7 +157,7 @@ extension Alerting {
     /// By region, if it is still healthy: otherwise operators are paged about the region.
     fileprivate func lostLeaseHolders(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
         let silent = monitoring.agents.all {
-            $0.liveness.isUnheard(for: Detection.patience, at: now) && $0.liveness.isExpected(at: now)
+            $0.liveness.isUnheard(for: Detection.gracePeriod, at: now) && $0.liveness.isExpected(at: now)
         }
         guard !silent.isEmpty else { return [:] }
         let healthy = Dictionary(
@@ -189,16 +189,16 @@ extension Alerting {
     /// says so.
     ///
     /// If a controller dies, the leases of all lease holders lose a grant at once: one page covers all.
-    mutating func pageAboutThinLeases() {
+    mutating func pageAboutUnderreplicatedLeases() {
         guard snapshot.controllerSet.everyone.count > 1 else { return }
-        let thin = thinLeases
+        let thin = underreplicatedLeases
         guard !thin.isEmpty else {
-            leaseHolders.thinSince = nil
+            leaseHolders.underreplicatedSince = nil
             return settle(.leases, "every lease has a grant to spare again, or has ended")
         }
-        let since = leaseHolders.thinSince ?? now.instant
-        leaseHolders.thinSince = since
-        guard now.instant - since >= Self.thinPatience, cluster.openIncident(about: .leases) == nil else {
+        let since = leaseHolders.underreplicatedSince ?? now.instant
+        leaseHolders.underreplicatedSince = since
+        guard now.instant - since >= Self.underreplicationPageDelay, cluster.openIncident(about: .leases) == nil else {
             return
         }
         let lines = thin.sorted { $0.key < $1.key }.map { Self.displayText(of: $0.key, leaseHolders: $0.value) }
@@ -233,23 +233,23 @@ extension Alerting {
         }
     }
 
-    private static func displayText(of lease: ThinLease, leaseHolders: Int) -> String {
+    private static func displayText(of lease: UnderreplicatedLease, leaseHolders: Int) -> String {
         let names = lease.granting.map(\.rawValue).joined(separator: ", ")
         let who = leaseHolders == 1 ? "1 agent holds" : "\(leaseHolders) agents hold"
         return "\(lease.application) in \(lease.region): \(who) grants of \(names) only, and all of them are needed"
     }
 
     /// A crashed controller is back by then, and one that shut down gracefully has left its hand-over grants.
-    private static var thinPatience: Duration { .seconds(15) }
+    private static var underreplicationPageDelay: Duration { .seconds(15) }
 }
 
 /// The only grants that some lease holders hold.
-private struct ThinLease: Hashable, Comparable {
+private struct UnderreplicatedLease: Hashable, Comparable {
     var application: ApplicationID
     var region: RegionID
     var granting: [ControllerID]
 
-    static func < (left: ThinLease, right: ThinLease) -> Bool {
+    static func < (left: UnderreplicatedLease, right: UnderreplicatedLease) -> Bool {
         (left.application, left.region, left.granting.map(\.rawValue).joined())
             < (right.application, right.region, right.granting.map(\.rawValue).joined())
     }
@@ -257,14 +257,14 @@ private struct ThinLease: Hashable, Comparable {
 
 extension Alerting {
     /// Leases without a grant to spare, and how many lease holders hold each.
-    fileprivate var thinLeases: [ThinLease: Int] {
-        var thin: [ThinLease: Int] = [:]
+    fileprivate var underreplicatedLeases: [UnderreplicatedLease: Int] {
+        var thin: [UnderreplicatedLease: Int] = [:]
         for agent in monitoring.agents.values where agent.isConnected && !agent.isDrained {
             for lease in agent.report?.leases ?? [] {
                 guard lease.remaining != nil, lease.fencedSince == nil, lease.margin == 0,
                     snapshot.applications[lease.application]?.assignment.region == agent.region
                 else { continue }
-                let key = ThinLease(
+                let key = UnderreplicatedLease(
                     application: lease.application,
                     region: agent.region,
                     granting: lease.held.keys.sorted()

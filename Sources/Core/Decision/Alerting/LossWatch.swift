@@ -82,8 +82,8 @@ extension Alerting {
         if isPaged { return noteDivergences(of: state) }
         let since = lossWatch.exposedSince[application] ?? now.instant
         lossWatch.exposedSince[application] = since
-        let patience = least == nil ? Self.unknownPatience : Self.exposurePatience
-        guard now.instant - since >= patience else { return }
+        let gracePeriod = least == nil ? Self.unknownLossPageDelay : Self.exposurePageDelay
+        guard now.instant - since >= gracePeriod else { return }
         let cost =
             least.map { "would cost \($0.roundedText) of writes now" } ?? "would cost an unknown amount of writes"
         raise(
@@ -106,9 +106,9 @@ extension Alerting {
         }
     }
 
-    private static var exposurePatience: Duration { .seconds(15) }
+    private static var exposurePageDelay: Duration { .seconds(15) }
     /// A new leader, or an agent that has just started, has the numbers by then.
-    private static var unknownPatience: Duration { .seconds(60) }
+    private static var unknownLossPageDelay: Duration { .seconds(60) }
 }
 
 extension DivergenceView {
@@ -164,7 +164,7 @@ struct ExposureWatch: Sendable {
         sampledAt = now.instant
         let start = now.wall.floored(to: .hour)
         if hours.last?.start != start { hours.append(Hour(start: start)) }
-        hours.removeFirst(max(0, hours.count - Self.mostHours))
+        hours.removeFirst(max(0, hours.count - Self.maxHours))
         for sample in samples {
             hours[hours.count - 1].exposures[
                 sample.application,
@@ -177,7 +177,7 @@ struct ExposureWatch: Sendable {
     /// A peak that is shorter may be missed.
     private static var sampleInterval: Duration { .seconds(5) }
     /// A cluster that has no leader for longer has bigger problems.
-    private static var mostHours: Int { 24 }
+    private static var maxHours: Int { 24 }
 }
 
 extension HourlyExposure {

@@ -75,10 +75,10 @@ extension Alerting {
                 took: span.took
             )
         }
-        return Array(all.sorted { ($0.began, $0.execution) > ($1.began, $1.execution) }.prefix(Self.mostRecoveries))
+        return Array(all.sorted { ($0.began, $0.execution) > ($1.began, $1.execution) }.prefix(Self.maxRecoveries))
     }
 
-    private static var mostRecoveries: Int { 20 }
+    private static var maxRecoveries: Int { 20 }
 }
 
 extension RecoveryView {

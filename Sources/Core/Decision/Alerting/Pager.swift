@@ -43,7 +43,7 @@ extension Alerting {
         again.attempt += 1
         again.mayHaveArrived = pending.mayHaveArrived || failure.mayHaveArrived
         let limit = NotificationQueue.retry.attempts
-        let pause = min(failure.retryAfter ?? .zero, NotificationQueue.longestPause)
+        let pause = min(failure.retryAfter ?? .zero, NotificationQueue.maxPause)
         let isTriedSoon = failure.mayRetry && pending.attempt < limit
         let threshold = NotificationQueue.attemptsBeforeRecordingFailure
         // The failure is recorded once; further attempts are silent until one succeeds.
@@ -176,7 +176,7 @@ struct NotificationQueue: Sendable {
 
     mutating func add(_ pending: PendingNotification, due: Instant) {
         waiting.append((pending, due))
-        if waiting.count > Self.most { waiting.removeFirst() }
+        if waiting.count > Self.maxCount { waiting.removeFirst() }
     }
 
     /// Keeps a notification whose attempts have failed. A channel keeps only the newest of each subject: when it works
@@ -218,8 +218,8 @@ struct NotificationQueue: Sendable {
     /// After a few seconds the failure is no longer transient, and should show in `holdfast status`.
     static let attemptsBeforeRecordingFailure = 3
     /// The longest `retryAfter` that is honoured: a page is worth the risk of another rejection.
-    static let longestPause = Duration.seconds(600)
+    static let maxPause = Duration.seconds(600)
 
     /// If every channel is down for hours, the oldest are dropped; the incident keeps the full history.
-    private static let most = 1000
+    private static let maxCount = 1000
 }

@@ -11,7 +11,7 @@ extension Alerting {
             let asked = notes.isEmpty ? incident.commander.map { incident.question(to: $0) } : nil
             let lines =
                 notes + (asked.map { [$0] } ?? [])
-                + cluster.unavailableApplications(in: incident).prefix(Self.mostLines).map(situation)
+                + cluster.unavailableApplications(in: incident).prefix(Self.maxLines).map(situation)
             let age = (now.wall - incident.openedAt).brief
             let title = "open for \(age.roundedText): \(incident.headline)"
             record(.incident(.noted(incident.id, [title] + lines, facts: [.progress])))
@@ -42,7 +42,7 @@ extension Alerting {
         return "\(application): active in \(region), which is \(verdict)"
     }
 
-    private static var mostLines: Int { 20 }
+    private static var maxLines: Int { 20 }
 
     /// The incidents that get updates, and when each next one is due.
     var progressNotes: [(incident: Incident, due: Timestamp)] {

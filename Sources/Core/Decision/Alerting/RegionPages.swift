@@ -95,7 +95,7 @@ extension Alerting {
     /// Sends the gathered pages once no other application is about to join them, and soon in any case.
     mutating func sendGathered() {
         for (id, gathered) in gathering.pages.sorted(by: { $0.key < $1.key }) {
-            guard gathered.since + Self.longestGathering <= now.instant || !isMoreToCome(gathered),
+            guard gathered.since + Self.maxGathering <= now.instant || !isMoreToCome(gathered),
                 let incident = cluster.incidents[id]
             else { continue }
             gathering.end(id)
@@ -104,7 +104,7 @@ extension Alerting {
     }
 
     /// Applications of one region reach their verdicts within about one period of their checks.
-    private static var longestGathering: Duration { .seconds(1) }
+    private static var maxGathering: Duration { .seconds(1) }
 
     /// Whether some application of the region is about to get a verdict that was not reported yet.
     private func isMoreToCome(_ gathered: GatheredPages) -> Bool {

@@ -53,7 +53,7 @@ extension Alerting {
             let isKnown = !hasLedForLong && cluster.hasReported(fault.fact, about: .store)
             var standing = store.faults[fault.summary] ?? StoreWatch.StandingFault(since: now, isPaged: isKnown)
             standing.endedAt = nil
-            if !standing.isPaged, now >= standing.since + QuorumWatch.patience {
+            if !standing.isPaged, now >= standing.since + QuorumWatch.gracePeriod {
                 standing.isPaged = true
                 unpaged.append(fault)
             }
@@ -89,10 +89,12 @@ extension Alerting {
     var offlineControllers: [ControllerID] { snapshot.controllerSet.everyone.filter { !context.isOnline($0) } }
 
     /// By then a new leader has probed the members and run store maintenance.
-    private var hasLedForLong: Bool { context.leadsSince.map { now.instant >= $0 + QuorumWatch.patience } ?? false }
+    private var hasLedForLong: Bool { context.leadsSince.map { now.instant >= $0 + QuorumWatch.gracePeriod } ?? false }
 
     var storeDues: [Instant?] {
-        store.faults.values.flatMap { [$0.since + QuorumWatch.patience, $0.endedAt.map { $0 + StoreWatch.relapse }] }
-            + [context.leadsSince.map { $0 + QuorumWatch.patience }]
+        store.faults.values.flatMap {
+            [$0.since + QuorumWatch.gracePeriod, $0.endedAt.map { $0 + StoreWatch.relapse }]
+        }
+            + [context.leadsSince.map { $0 + QuorumWatch.gracePeriod }]
     }
 }

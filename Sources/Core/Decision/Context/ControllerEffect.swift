@@ -18,7 +18,7 @@ package enum ControllerEffect: Sendable {
     case perform(StepRequest)
     case inspect(StepRequest)
     case stop(HookKey)
-    case lookAtDNS(DNSTask)
+    case observeDNS(DNSTask)
     /// Repairs drifted records; answered by a new DNS observation.
     case repairDNS(DNSTask)
     case adoptDNS(RequestNumber, by: OperatorName, DNSAdoption)

@@ -4,7 +4,7 @@ import Domain
 /// controller need not wait them out from its own start (safety contract, 3.1 rule 6).
 ///
 /// A lease holder times a hand-over grant from when it sent the report stored with it, which was before the grant was
-/// stored. So anyone who has read the grant from the store knows that it has expired `longestHold` later, on any clock.
+/// stored. So anyone who has read the grant from the store knows that it has expired `maxHold` later, on any clock.
 package struct LastGrantExpiry: Sendable {
     private var seen: [ControllerID: (handOver: HandOver, expiresAt: Instant)] = [:]
 
@@ -17,7 +17,7 @@ package struct LastGrantExpiry: Sendable {
         let before = seen
         seen = [:]
         for (controller, handOver) in handOvers {
-            guard var hold = handOver.entries.map(\.terms.longestHold).max() else { continue }
+            guard var hold = handOver.entries.map(\.terms.maxHold).max() else { continue }
             if isPlanted(.lastGrantsAreForgottenEarly) { hold /= 10 }
             seen[controller] =
                 before[controller].flatMap { $0.handOver == handOver ? $0 : nil } ?? (handOver, now + hold)

@@ -16,7 +16,7 @@ extension LeaseGrantor {
 
     package enum Event: Hashable, Sendable {
         /// The coordination store has a new state.
-        case boardChanged(ApplicationSnapshot)
+        case snapshotChanged(ApplicationSnapshot)
         /// Whether this controller wants the epoch to end, for the open proposal with this number.
         case agreed(ProposalNumber, Bool)
         case guardingChanged(Guarding?)
@@ -146,14 +146,14 @@ struct LedgerEntry: Hashable, Sendable {
     }
 
     /// When the most recent grant has expired on any clock, including the fence timeout.
-    var expiresAt: Instant { max(grantedAt + terms.longestHold, left?.until ?? .boot) }
+    var expiresAt: Instant { max(grantedAt + terms.maxHold, left?.until ?? .boot) }
     /// All of the holder's grants have expired, and it no longer reports.
     func isOver(at now: Instant) -> Bool { expiresAt <= now && !isHeard(at: now) }
     /// The holder has reported within the lifetime of a possibly valid grant, including the fence timeout. An expired
     /// hand-over grant delays nothing.
     func isHeard(at now: Instant) -> Bool {
-        let left = left.flatMap { $0.until > now ? $0.entry.terms.longestHold : nil }
-        return heardAt + max(terms.longestHold, left ?? .zero) > now
+        let left = left.flatMap { $0.until > now ? $0.entry.terms.maxHold : nil }
+        return heardAt + max(terms.maxHold, left ?? .zero) > now
     }
     /// The holder fenced after the last report that was answered with a grant.
     var isConfirmedFenced: Bool { fencedSince > report }

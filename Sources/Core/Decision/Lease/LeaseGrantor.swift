@@ -66,14 +66,14 @@ package struct LeaseGrantor: Sendable {
         storedTerms = registration.longestTerms
         sequence = snapshot.sequences[registration.controller] ?? 0
         startedAt = now
-        unknownHoldersExpireAt = now + registration.longestTerms.longestHold
+        unknownHoldersExpireAt = now + registration.longestTerms.maxHold
         earlierSetsGrantUntil = unknownHoldersExpireAt
         inherit(registration.handOver, at: now)
     }
 
     package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
         switch event {
-        case .boardChanged(let snapshot): learn(snapshot)
+        case .snapshotChanged(let snapshot): learn(snapshot)
         case .agreed(let proposal, let agrees): note(agrees, to: proposal)
         case .guardingChanged(let newer): guarding = newer
         case .drainsChanged(let agents): drained = agents
@@ -355,7 +355,7 @@ extension LeaseGrantor {
     /// A restored store lacks the hand-over grants issued after its backup: any lease holder may have one.
     private var unknownLastGrantsExpireAt: Instant {
         guard snapshot.assignment.epoch <= heldEpoch, case .leases(_, let handOver)? = guarding else { return .boot }
-        return startedAt + handOver.longestHold
+        return startedAt + handOver.maxHold
     }
 
     /// When the last possible write under this controller's grants ends, if it issues no more; `nil` without leases.
@@ -402,7 +402,7 @@ extension LeaseGrantor {
                 terms: LeaseTerms(ttl: .zero, fenceTimeout: .zero),
                 fencedSince: 0,
                 heardAt: now,
-                left: LedgerEntry.Left(entry: entry, until: now + entry.terms.longestHold)
+                left: LedgerEntry.Left(entry: entry, until: now + entry.terms.maxHold)
             )
         }
         inheritedUntil = ledger.values.map(\.expiresAt).max() ?? .boot
@@ -413,11 +413,11 @@ extension LeaseGrantor {
     ///
     /// A holder accepts no grant for an older report than its current grant from the same controller, and a hand-over
     /// grant answers no report after the one stored with it. Deadlines already passed to the fence expire within
-    /// ``LeaseTerms/longestPromise``.
+    /// ``LeaseTerms/maxPromise``.
     private func left(_ entry: LedgerEntry, after lease: LeaseReport, at now: Instant) -> LedgerEntry.Left? {
         guard var left = entry.left, lease.held[controller] ?? 0 > left.entry.report else { return entry.left }
-        let promise = LeaseTerms(ttl: LeaseTerms.longestPromise, fenceTimeout: left.entry.terms.fenceTimeout)
-        (left.until, left.isReplaced) = (min(left.until, now + promise.longestHold), true)
+        let promise = LeaseTerms(ttl: LeaseTerms.maxPromise, fenceTimeout: left.entry.terms.fenceTimeout)
+        (left.until, left.isReplaced) = (min(left.until, now + promise.maxHold), true)
         return left
     }
 

@@ -8,7 +8,7 @@ extension ControllerMachine {
 
     /// The events of a controller.
     package enum Event: Sendable {
-        case boardChanged(CoordinationSnapshot)
+        case snapshotChanged(CoordinationSnapshot)
         case electionWon(Term)
         /// Leadership was lost, or a commit failed. Uncommitted decisions are discarded in favour of this state.
         case leadershipLost(ClusterState)
@@ -18,7 +18,7 @@ extension ControllerMachine {
         case refolded(ClusterState)
         case agentConnected(AgentID, RegionID)
         case agentDisconnected(AgentID)
-        case agentSaid(AgentID, RegionID, AgentMessage)
+        case agentMessageReceived(AgentID, RegionID, AgentMessage)
         case asked(RequestNumber, by: OperatorName, OperatorCommand, key: IdempotencyKey? = nil)
         /// An operator's plan, already parsed.
         case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: IdempotencyKey? = nil)
@@ -37,7 +37,7 @@ extension ControllerMachine {
         /// A probe of the coordination store's members returned a changed result.
         case storeProbed(StoreProbe)
         /// Graceful shutdown has begun; the process gives up its leadership.
-        case stopOrdered
+        case stopRequested
         /// The answer to ``ControllerEffect/leave(_:)``.
         case left(isStored: Bool)
         /// The store has done ``ControllerEffect/forget(_:of:)`` for this controller.
@@ -66,12 +66,13 @@ extension ControllerMachine.Event {
     /// Whether the event leaves the next review's result unchanged, unless a layer schedules a review.
     var isRoutine: Bool {
         switch self {
-        case .ticked, .storeAnswered, .storeFailed, .agentSaid(_, _, .report): true
-        case .boardChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
-            .agentSaid, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen, .dnsAdopted,
+        case .ticked, .storeAnswered, .storeFailed, .agentMessageReceived(_, _, .report): true
+        case .snapshotChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
+            .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
+            .dnsAdopted,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
             .storeProbed, .storeTidied, .certificateShown,
-            .notifiedWithoutQuorum, .notificationEnded, .stopOrdered, .left, .forgotten:
+            .notifiedWithoutQuorum, .notificationEnded, .stopRequested, .left, .forgotten:
             false
         }
     }

@@ -43,8 +43,8 @@ package struct ControllerMachine: Sendable {
 
     private mutating func route(_ event: Event) {
         switch event {
-        case .boardChanged(let snapshot):
-            monitoring(.boardChanged(snapshot))
+        case .snapshotChanged(let snapshot):
+            monitoring(.snapshotChanged(snapshot))
             if isLeader { decide() }
         case .electionWon(let term):
             monitoring(.electionWon(term))
@@ -63,12 +63,13 @@ package struct ControllerMachine: Sendable {
         case .refolded(let cluster): monitoring(.refolded(cluster))
         case .agentConnected(let agent, let region): monitoring(.agentConnected(agent, region))
         case .agentDisconnected(let agent): monitoring(.agentDisconnected(agent))
-        case .agentSaid(let agent, let region, let message): monitoring(.agentSaid(agent, region, message))
+        case .agentMessageReceived(let agent, let region, let message):
+            monitoring(.agentMessageReceived(agent, region, message))
         case .leaseStoreAnswered(let application, let answer): monitoring(.leaseStoreAnswered(application, answer))
         case .storeAnswered(let age): monitoring(.storeAnswered(ago: age))
         case .storeFailed(let reason): monitoring(.storeFailed(reason))
         case .storeProbed(let probe): monitoring(.storeProbed(probe))
-        case .stopOrdered: monitoring(.stopOrdered)
+        case .stopRequested: monitoring(.stopRequested)
         case .left(let isStored): monitoring(.left(isStored: isStored))
         case .forgotten: monitoring(.forgotten)
         case .dnsClockMeasured(let task, let reading): monitoring(.dnsClockMeasured(task, reading))
@@ -129,14 +130,14 @@ package struct ControllerMachine: Sendable {
     }
 
     private mutating func review() {
-        alerting(.lookBegan)
+        alerting(.tickBegan)
         monitoring(.ticked(publishing: layers.alerting.linkAcknowledgements))
         alerting(.ticked)
         guard isLeader else { return }
         decide()
         alerting(.leaderTicked)
         recovery(.leaderTicked)
-        monitoring(.lookEnded)
+        monitoring(.tickEnded)
     }
 
     /// The leader's decisions, made whenever a new snapshot or the passage of time may enable them.

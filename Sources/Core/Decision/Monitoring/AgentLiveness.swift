@@ -105,9 +105,9 @@ struct ReportArrivals: Hashable, Sendable {
     mutating func note(_ report: AgentReport, at now: Instant) {
         if report.process != process { (process, arrivals) = (report.process, []) }
         arrivals.append(Arrival(number: report.number, at: now))
-        if arrivals.count > Self.most { arrivals.removeFirst() }
+        if arrivals.count > Self.maxCount { arrivals.removeFirst() }
     }
 
     /// A lease lasts for a few reports only.
-    private static let most = 64
+    private static let maxCount = 64
 }

@@ -97,7 +97,7 @@ package struct AgentView: Hashable, Sendable {
     }
 
     /// By then it has run each of its checks once.
-    private static let longestStart = Duration.seconds(60)
+    private static let maxStartTime = Duration.seconds(60)
 
     /// Records a report. Results under a superseded plan are dropped, because its checks may have differed.
     ///
@@ -124,7 +124,7 @@ package struct AgentView: Hashable, Sendable {
         for check in newer.checks where check.subject == region {
             reported.replication.take(check, by: whole.process, heardAt: now, sentAfter: sentAfter)
         }
-        if now - reported.processSince >= Self.longestStart {
+        if now - reported.processSince >= Self.maxStartTime {
             reported.replication.forget(reportedBefore: whole.process)
         }
         noteFaultyChecks(of: newer, at: now)
@@ -200,16 +200,16 @@ package struct AgentView: Hashable, Sendable {
         defer { (reported.hello, helloAt) = (hello, now) }
         guard let known = reported.hello?.process, hello.process < known else { return false }
         defer { reported.olderReturnedAt = now }
-        return reported.olderReturnedAt.map { now - $0 < Self.longestTurn } ?? false
+        return reported.olderReturnedAt.map { now - $0 < Self.duplicateDetectionWindow } ?? false
     }
 
     /// Two hosts that disconnect each other reconnect within seconds.
-    private static let longestTurn = Duration.seconds(60)
+    private static let duplicateDetectionWindow = Duration.seconds(60)
 
     /// If it cannot take requests now, how long to wait for it: as long as its silence proves nothing. After that it
     /// counts as gone, even though the connection of a host that lost power stays open longer.
-    func awaitedUntil(_ patience: Duration, at now: Instant) -> Instant? {
-        let goneAt = max(heardAt, helloAt, blindUntil) + patience
+    func awaitedUntil(_ gracePeriod: Duration, at now: Instant) -> Instant? {
+        let goneAt = max(heardAt, helloAt, blindUntil) + gracePeriod
         return isConnected && hello != nil && goneAt > now ? nil : goneAt
     }
 

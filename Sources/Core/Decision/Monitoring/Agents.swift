@@ -91,8 +91,8 @@ struct KnownAgents: Sendable {
         }
     }
 
-    mutating func chooseObservers(silentFor patience: Duration, at now: Instant) {
-        for agent in observers.choose(among: values, silentFor: patience, at: now) {
+    mutating func chooseObservers(silentFor gracePeriod: Duration, at now: Instant) {
+        for agent in observers.choose(among: values, silentFor: gracePeriod, at: now) {
             views.change(agent) { $0.liveness.observerSince = $0.liveness.isObserver ? nil : now }
         }
     }
@@ -156,14 +156,14 @@ extension Monitoring {
     mutating func enrolNewAgents() {
         // Other decisions get their transaction to themselves.
         guard context.outcome.records.isEmpty else { return }
-        for agent in agents.all(where: \.awaitsEnrolment).prefix(Self.mostEnrolledAtOnce) {
+        for agent in agents.all(where: \.awaitsEnrolment).prefix(Self.maxEnrolledAtOnce) {
             record(.agent(.enrolled(agent: agent.id, region: agent.region)))
             agents.change(agent.id) { $0.isEnrolled = true }
         }
     }
 
     /// Small enough that other decisions are not delayed for long.
-    private static var mostEnrolledAtOnce: Int { 50 }
+    private static var maxEnrolledAtOnce: Int { 50 }
 
     mutating func hear(_ message: AgentMessage, from agent: AgentID, of region: RegionID) -> [Finding] {
         guard agents[agent]?.region == region else { return [] }
@@ -177,18 +177,18 @@ extension Monitoring {
         case .hookOutput(let output): return [.hookPrinted(output)]
         case .hookStatus(let status): return [.hookAnswered(status, from: agent)]
         case .bye(let farewell):
-            let end = now.instant + min(farewell.backWithin, Self.longestAbsence)
+            let end = now.instant + min(farewell.backWithin, Self.maxAbsence)
             agents.change(agent) { $0.awayUntil = end }
             return []
         }
     }
 
     /// An upgrade takes less time. For longer maintenance, drain the agent.
-    private static var longestAbsence: Duration { .seconds(300) }
+    private static var maxAbsence: Duration { .seconds(300) }
 
     private mutating func take(_ report: AgentReport, from agent: AgentID) -> [Finding] {
         let applications = cluster.applications
-        let (silence, now) = (verdicts.shortestSilence, now)
+        let (silence, now) = (verdicts.minSilence, now)
         let result = agents.change(agent) { view in
             let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
             let hasChanged = view.take(report, as: context.settings.id, at: now.instant) { check in
@@ -251,7 +251,7 @@ extension Monitoring {
     /// An agent that has not reported yet, and whose results count from the current plans on.
     func newView(of agent: AgentID, in region: RegionID, waitingSince now: Instant) -> AgentView {
         var view = AgentView(id: agent, region: region, waitingSince: now)
-        view.returnsBy = context.startedAt + AgentHello.longestReturn
+        view.returnsBy = context.startedAt + AgentHello.maxReconnectTime
         view.isEnrolled = cluster.agents[agent]?.region == region
         view.isDrained = view.isEnrolled && cluster.agents[agent]?.isDrained == true
         // Thousands may come at once: the states are not copied.
@@ -276,7 +276,7 @@ extension AgentReport {
 
 extension Monitoring {
     /// The capabilities that the agents in a plan's regions offer to its runbooks.
-    func equipment(for plan: Plan) -> LintFacts {
+    func capabilities(for plan: Plan) -> LintFacts {
         let own = facts(of: agents(of: plan), for: plan.application)
         // Once any agent has said hello, an empty result means that there are none, rather than unknown.
         return LintFacts(agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil))

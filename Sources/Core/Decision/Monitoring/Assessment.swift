@@ -44,7 +44,7 @@ package struct Assessment: Hashable, Sendable {
     var ownFaults: [String] { local.filter(\.isFault).map { $0.text(at: .boot) } }
 
     /// The evidence in the region's favour.
-    var reassurances: [String] {
+    var healthyEvidence: [String] {
         local.filter(\.isAllHeard).map { $0.text(at: .boot) } + votes.filter { $0.vote == .up }.map(\.text)
     }
 

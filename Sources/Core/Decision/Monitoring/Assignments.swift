@@ -37,7 +37,7 @@ extension Monitoring {
     var assignmentVersion: UInt64 { cluster.assignmentVersion(at: cluster.plansPosition) }
 
     /// An observer that is silent for longer is replaced.
-    var observerPatience: Duration { Observers.patience(reportEvery: assignments.reportEvery) }
+    var observerSilenceTimeout: Duration { Observers.gracePeriod(reportEvery: assignments.reportEvery) }
 
     /// How often agents are to report.
     var reportEvery: Duration {
@@ -59,7 +59,7 @@ extension Monitoring {
     /// Whether the agent would now get a check that another one of its region is to run. Just after this controller's start, the one that
     /// has the database may not have connected yet.
     mutating func mayGetChecksOfOthers(_ agent: AgentView, at now: Instant) -> Bool {
-        guard now < context.startedAt + AgentHello.longestReturn else { return false }
+        guard now < context.startedAt + AgentHello.maxReconnectTime else { return false }
         return parts(for: agent.region).contains { part in
             part.hook.map { agent.hello?.hooks.contains($0) != true && !agents.has($0, in: agent.region) } ?? false
         }

@@ -73,7 +73,7 @@ extension Plan {
     fileprivate func names(_ database: DatabaseName) -> Bool {
         hasSteps(on: database)
             || checks.contains {
-                $0.uses.kind?.looksAtDatabase == true && $0.with["database"]?.scalarText == database.rawValue
+                $0.uses.kind?.probesDatabase == true && $0.with["database"]?.scalarText == database.rawValue
             }
     }
 }

@@ -107,7 +107,7 @@ struct DependencyProbes: Sendable {
     private static let interval = Duration.seconds(300)
     private static let intervalWhileFailing = Duration.seconds(30)
     /// A name server that was restarted is back by then.
-    private static let patience = Duration.seconds(60)
+    private static let gracePeriod = Duration.seconds(60)
 
     /// All failures found; `nil` until every dependency has been probed.
     var shortfalls: [Shortfall]? {
@@ -167,7 +167,9 @@ struct DependencyProbes: Sendable {
             case .silent(let reason):
                 let since = probe.silentSince ?? now
                 probe.silentSince = since
-                if since + Self.patience <= now { (probe.shortfall, probe.isDecided) = (Shortfall(need, reason), true) }
+                if since + Self.gracePeriod <= now {
+                    (probe.shortfall, probe.isDecided) = (Shortfall(need, reason), true)
+                }
             }
             if finding != .works { probe.due = now + Self.intervalWhileFailing }
         }

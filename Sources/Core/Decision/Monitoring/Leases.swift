@@ -40,7 +40,7 @@ extension Monitoring {
             guard let newer = snapshot.applications[application] else { continue }
             addGrantorIfMissing(of: application, newer)
             leases.grantors[application]?.adopt(snapshot.controllerSet)
-            inform(grantorOf: application, .boardChanged(newer))
+            inform(grantorOf: application, .snapshotChanged(newer))
         }
         updateAgreement()
         announceEndOfOldGrants()
@@ -179,10 +179,10 @@ extension Monitoring {
     mutating func noteEndedGrants() {
         for application in cluster.applications.keys {
             let without = snapshot.controllerSet.everyone.filter { controller in
-                let said =
+                let reported =
                     controller == settings.id
                     ? verdicts.published : snapshot.publications[controller]
-                return said?.withoutGrant?.contains(application) ?? false
+                return reported?.withoutGrant?.contains(application) ?? false
             }
             let known = leases.grantsEnded[application] ?? [:]
             leases.grantsEnded[application] = Dictionary(
@@ -315,14 +315,14 @@ extension Monitoring {
 
     /// Agents of an active region that have not connected yet; after a while they no longer count.
     private func absentLeaseHolders(at now: Instant) -> [String] {
-        guard now < context.startedAt + Self.longestArrival else { return [] }
+        guard now < context.startedAt + Self.maxArrivalTime else { return [] }
         let active = Set(cluster.applications.values.map(\.assignment.region))
         return agents.values.filter { active.contains($0.region) && !$0.isDrained && !$0.hasReported }
             .map { "\($0.id) has not reported yet" }
     }
 
     /// A live agent reconnects within its maximum backoff.
-    private static var longestArrival: Duration { .seconds(10) }
+    private static var maxArrivalTime: Duration { .seconds(10) }
 
     /// The connected lease holders of the active regions that may write, with their leases.
     private var holders: [(AgentView, LeaseReport)] {
@@ -366,7 +366,7 @@ extension Monitoring {
     /// processes.
     fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
         if isPlanted(.oldGrantsEndAtOnce) { return true }
-        let start = context.startedAt + context.registration.longestTerms.longestHold
+        let start = context.startedAt + context.registration.longestTerms.maxHold
         return start <= now && leases.grantors.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
     }
 

@@ -4,7 +4,7 @@ import OperatorAPI
 /// The layer that tracks agents, verdicts, grants, votes and the quorum. It runs on every controller, leader or not.
 struct Monitoring: Layer {
     enum Event {
-        case boardChanged(CoordinationSnapshot)
+        case snapshotChanged(CoordinationSnapshot)
         case electionWon(Term)
         case leadershipLost(ClusterState)
         case followed([JournalRecord])
@@ -13,12 +13,12 @@ struct Monitoring: Layer {
         case drainsChanged
         case agentConnected(AgentID, RegionID)
         case agentDisconnected(AgentID)
-        case agentSaid(AgentID, RegionID, AgentMessage)
+        case agentMessageReceived(AgentID, RegionID, AgentMessage)
         case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
         case storeAnswered(ago: Duration)
         case storeFailed(String)
         case storeProbed(StoreProbe)
-        case stopOrdered
+        case stopRequested
         case left(isStored: Bool)
         case forgotten
         case dnsClockMeasured(DNSTask, DNSClockReading)
@@ -34,7 +34,7 @@ struct Monitoring: Layer {
         /// The leader records the verdict on this region, if it has changed.
         case verdictIsDue(JudgedPair)
         /// The leader has finished the rest of its review.
-        case lookEnded
+        case tickEnded
     }
 
     /// A finding that concerns another layer.
@@ -70,12 +70,12 @@ struct Monitoring: Layer {
         for (agent, enrolled) in cluster.agents {
             agents.add(newView(of: agent, in: enrolled.region, waitingSince: now.instant))
         }
-        agents.chooseObservers(silentFor: observerPatience, at: now.instant)
+        agents.chooseObservers(silentFor: observerSilenceTimeout, at: now.instant)
     }
 
     mutating func handle(_ event: Event) -> [Finding] {
         switch event {
-        case .boardChanged(let snapshot):
+        case .snapshotChanged(let snapshot):
             learn(snapshot)
             health.note(snapshot)
         case .electionWon(let term): beginLeading(term)
@@ -87,12 +87,12 @@ struct Monitoring: Layer {
         case .drainsChanged: takeOverDrains()
         case .agentConnected(let agent, let region): connect(agent, of: region)
         case .agentDisconnected(let agent): agents.disconnect(agent)
-        case .agentSaid(let agent, let region, let message): return hear(message, from: agent, of: region)
+        case .agentMessageReceived(let agent, let region, let message): return hear(message, from: agent, of: region)
         case .leaseStoreAnswered(let application, let answer): inform(grantorOf: application, answer)
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .storeProbed(let probe): health.note(probe)
-        case .stopOrdered: beginToStop()
+        case .stopRequested: beginToStop()
         case .left(let isStored): noteHandOverStored(isStored: isStored)
         case .forgotten: noteForgotten()
         case .dnsClockMeasured(let task, let reading): noteClock(reading, of: task)
@@ -107,7 +107,7 @@ struct Monitoring: Layer {
             verdicts.noteJudged(at: now.instant)
         case .decisionsBegan: completeSetChange()
         case .verdictIsDue(let pair): return recordVerdict(on: pair)
-        case .lookEnded: enrolNewAgents()
+        case .tickEnded: enrolNewAgents()
         }
         return []
     }

@@ -47,11 +47,11 @@ struct LingeringAllowance: Sendable {
     mutating func follow(_ needed: MoveAllowance, of plan: Plan, at now: Instant) {
         guard needed < value, endsAt.map({ now < $0 }) ?? true else { return (value, endsAt) = (needed, nil) }
         let slowest = plan.checks.filter { $0.isCritical && value.covers($0) }.map { $0.every + $0.timeout }.max()
-        endsAt = endsAt ?? now + min(slowest ?? .zero, Self.longest) + plan.detection.reportEvery
+        endsAt = endsAt ?? now + min(slowest ?? .zero, Self.maxDuration) + plan.detection.reportEvery
     }
 
     /// A check that runs once an hour must not hide the others for that long.
-    private static let longest = Duration.seconds(60)
+    private static let maxDuration = Duration.seconds(60)
 }
 
 extension ExecutionState {

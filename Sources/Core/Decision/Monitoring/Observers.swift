@@ -7,9 +7,9 @@ import Domain
 /// to know what was up, so that they can replace an observer at any time.
 struct Observers: Sendable {
     /// Enough that no single rack or network path has most of them.
-    static let most = 15
+    static let maxCount = 15
     /// An agent that was silent for longer than this is replaced, even if it reports seldom.
-    static func patience(reportEvery period: Duration) -> Duration { max(.seconds(10), period * 3) }
+    static func gracePeriod(reportEvery period: Duration) -> Duration { max(.seconds(10), period * 3) }
 
     /// How many agents are expected in each region.
     private var counts: [RegionID: Int] = [:]
@@ -20,15 +20,15 @@ struct Observers: Sendable {
     mutating func admit(_ view: inout AgentView) {
         let count = counts[view.region, default: 0]
         counts[view.region] = count + 1
-        if count >= Self.most { view.liveness.observerSince = nil }
+        if count >= Self.maxCount { view.liveness.observerSince = nil }
     }
 
     /// The factor by which non-observers slow their probes, so that together they probe about as often as the
     /// observers.
-    func turns(in region: RegionID) -> Int { max(1, counts[region, default: 0] / Self.most) }
+    func turns(in region: RegionID) -> Int { max(1, counts[region, default: 0] / Self.maxCount) }
 
     /// Returns the agents whose role changes.
-    mutating func choose(among agents: [AgentView], silentFor patience: Duration, at now: Instant) -> [AgentID] {
+    mutating func choose(among agents: [AgentView], silentFor gracePeriod: Duration, at now: Instant) -> [AgentID] {
         guard dueAt <= now else { return [] }
         dueAt = Instant(sinceBoot: .seconds(now.sinceBoot.components.seconds + 1))
         counts = [:]
@@ -36,7 +36,7 @@ struct Observers: Sendable {
         for index in agents.indices where agents[index].liveness.isExpected(at: now) {
             counts[agents[index].region, default: 0] += 1
             chosen[agents[index].region, default: []].add(
-                Candidate(agents, index, isGone: { max($0.heardAt, $0.blindUntil) + patience <= now })
+                Candidate(agents, index, isGone: { max($0.heardAt, $0.blindUntil) + gracePeriod <= now })
             )
         }
         let observers = Set(chosen.values.joined().map(\.index))
@@ -69,8 +69,8 @@ private struct Candidate: Comparable {
 extension [Candidate] {
     /// Keeps the first ones, in order.
     fileprivate mutating func add(_ candidate: Candidate) {
-        guard count < Observers.most || last.map({ candidate < $0 }) == true else { return }
+        guard count < Observers.maxCount || last.map({ candidate < $0 }) == true else { return }
         insert(candidate, at: firstIndex { candidate < $0 } ?? endIndex)
-        if count > Observers.most { removeLast() }
+        if count > Observers.maxCount { removeLast() }
     }
 }

@@ -50,7 +50,7 @@ extension Monitoring {
 
 extension Plan {
     /// How old a sample of a standby can be while all is well.
-    var longestSampleAge: Duration {
+    var maxSampleAge: Duration {
         (gauges(of: .replicationLag).map { $0.every + $0.timeout }.max() ?? .zero) + detection.silenceAfter
     }
 }
@@ -103,11 +103,11 @@ private struct Comparison {
             return other > own && other <= source?.timeline ?? other ? .ahead(bytes: nil) : nil
         }
         // A target that has stopped reporting is not waited for.
-        let sampledAt = max(target.takenAt, now - plan.longestSampleAge)
+        let sampledAt = max(target.takenAt, now - plan.maxSampleAge)
         if let earlier = log.reached(by: sampledAt - Self.skew), earlier > target.position {
             return .ahead(bytes: target.position.gap(to: log.position))
         }
-        guard now - log.takenAt <= plan.longestSampleAge else { return hasLongBeenDown(agents) ? nil : .unknown }
+        guard now - log.takenAt <= plan.maxSampleAge else { return hasLongBeenDown(agents) ? nil : .unknown }
         guard let writesEnded else { return nil }
         return log.most(at: writesEnded + Self.skew).map { $0 <= target.position } == true ? nil : .pending
     }

@@ -19,7 +19,7 @@ struct OwnHealth: Sendable {
     }
 
     /// A follower reads new records within a round trip or two.
-    fileprivate static let longestStall = Duration.seconds(20)
+    fileprivate static let maxStall = Duration.seconds(20)
     /// Two clocks within this of etcd's differ by less than the default `proposal_deadline`, after which a controller does not vote.
     fileprivate static let tolerableSkew = Duration.seconds(20)
 }
@@ -47,13 +47,13 @@ extension Monitoring {
 
     /// When time alone may change what it publishes, besides the silence of an agent.
     var healthDues: [Instant] {
-        [context.startedAt + unheardAfter, health.stall.map { $0.since + OwnHealth.longestStall }].compactMap(\.self)
+        [context.startedAt + unheardAfter, health.stall.map { $0.since + OwnHealth.maxStall }].compactMap(\.self)
     }
 
     /// A restarted agent is back by then, and the verdict on a lost region is not queued behind this update.
     var unheardAfter: Duration {
         let detections = cluster.applications.values.map(\.plan.detection)
-        return (detections.map(\.silenceAfter).max() ?? Detection().silenceAfter) + AgentHello.longestReturn * 2
+        return (detections.map(\.silenceAfter).max() ?? Detection().silenceAfter) + AgentHello.maxReconnectTime * 2
     }
 
     /// `nil` for a single controller, which has no peers to inform.
@@ -65,14 +65,14 @@ extension Monitoring {
             let expected = agents.all(in: region) { $0.liveness.isExpected(at: now) }.count
             return UnheardAgents(
                 region: region,
-                agents: unheard.prefix(UnheardAgents.mostListed).map(\.id),
+                agents: unheard.prefix(UnheardAgents.maxListed).map(\.id),
                 hearsMajority: expected - unheard.count { $0.isExpected(at: now) } > expected / 2
             )
         }
     }
 
     private var stalledJournal: ControllerDefect? {
-        guard let stall = health.stall, now.instant >= stall.since + OwnHealth.longestStall else { return nil }
+        guard let stall = health.stall, now.instant >= stall.since + OwnHealth.maxStall else { return nil }
         return ControllerDefect(
             part: "its journal",
             reason:

@@ -18,7 +18,7 @@ struct QuorumWatch: Sendable {
     mutating func noteFailure(_ reason: String) { failure = reason }
 
     /// A restart of the store or a change of the leader is over by then; after that operators are paged.
-    static let patience = Duration.seconds(30)
+    static let gracePeriod = Duration.seconds(30)
     /// Operators' queries show the problem sooner. Longer than a leader's silence followed by that of one store member.
     static let doubt = Duration.seconds(5)
     /// From then on the status shows the silence, so that a console can switch controllers in time. No decision depends
@@ -39,7 +39,7 @@ extension Monitoring {
         if !watchesQuorum { quorumWatch.problem = nil }
         switch (quorumWatch.problem, persistentFault) {
         case (nil, let reason?) where watchesQuorum:
-            quorumWatch.problem = UndecidedView(since: now.wall + (.zero - QuorumWatch.patience), reason: reason)
+            quorumWatch.problem = UndecidedView(since: now.wall + (.zero - QuorumWatch.gracePeriod), reason: reason)
             return [.quorumLost(reason)]
         case (let problem?, nil) where snapshot.leader != nil:
             quorumWatch.problem = nil
@@ -50,8 +50,10 @@ extension Monitoring {
 
     /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.
     private var persistentFault: String? {
-        if silence(at: now) >= QuorumWatch.patience { return whyStoreIsSilent(at: now) }
-        guard let since = quorumWatch.leaderlessSince, now.instant - since >= QuorumWatch.patience else { return nil }
+        if silence(at: now) >= QuorumWatch.gracePeriod { return whyStoreIsSilent(at: now) }
+        guard let since = quorumWatch.leaderlessSince, now.instant - since >= QuorumWatch.gracePeriod else {
+            return nil
+        }
         return "no controller leads"
     }
 
@@ -66,7 +68,7 @@ extension Monitoring {
 
     var quorumDues: [Instant] {
         [quorumWatch.storeAnsweredAt ?? context.startedAt, quorumWatch.leaderlessSince].compactMap { $0 }
-            .map { $0 + QuorumWatch.patience }
+            .map { $0 + QuorumWatch.gracePeriod }
     }
 
     /// The leader. If the store has not confirmed the snapshot for a while, its leader is out of date and does not

@@ -96,14 +96,14 @@ struct LagSample: Hashable, Sendable {
 
     /// `nil` where the check does not say.
     fileprivate init?(_ observation: Observation, _ figure: ReplicationFigure, takenAt: Instant) {
-        guard let seconds = observation.figure(figure), seconds < Self.longest else { return nil }
+        guard let seconds = observation.figure(figure), seconds < Self.maxSeconds else { return nil }
         lag = .milliseconds(Int64(seconds * 1000))
         gapBytes = observation.figure(.gap)
         self.takenAt = takenAt
     }
 
     /// In seconds; a larger value means nothing.
-    private static let longest = 1e9
+    private static let maxSeconds = 1e9
 }
 
 /// The last seen WAL position of a database that is not a standby.
@@ -148,7 +148,7 @@ struct ReceivedLog: Hashable, Sendable {
         (self.position, self.timeline, self.takenAt) = (position, timeline, takenAt)
         history = older.flatMap { $0.timeline == timeline && $0.position <= position ? $0.history : nil } ?? []
         if history.last?.position != position { history.append(Mark(position: position, since: takenAt)) }
-        if history.count > Self.mostMarks { history.removeFirst() }
+        if history.count > Self.maxMarks { history.removeFirst() }
     }
 
     /// A position that it had reached by then; `nil` if none is known.
@@ -160,7 +160,7 @@ struct ReceivedLog: Hashable, Sendable {
     }
 
     /// Several seconds of a busy source, at the shortest usual period of a check.
-    private static let mostMarks = 16
+    private static let maxMarks = 16
 }
 
 /// The settings of a server that takes writes.

@@ -12,7 +12,7 @@ struct Verdicts: Sendable {
     fileprivate(set) var publishedAt = Instant.boot
 
     /// After this much silence an agent may count as missing, so its next report triggers a review.
-    fileprivate(set) var shortestSilence = Duration.zero
+    fileprivate(set) var minSilence = Duration.zero
     /// Since when the checks of each application's current plan are awaited.
     private(set) var plansSince: [ApplicationID: Instant] = [:]
 
@@ -48,9 +48,9 @@ struct TakenVerdict {
 // Judging every region of every plan, and publishing that.
 extension Monitoring {
     mutating func judge(publishing acknowledgements: [LinkAcknowledgement]) {
-        verdicts.shortestSilence = shortestSilence
+        verdicts.minSilence = minSilence
         excuseSilence()
-        self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
+        self.agents.chooseObservers(silentFor: observerSilenceTimeout, at: now.instant)
         verdicts.noteJudged(at: now.instant)
         var known: [Witnesses: [AgentView]] = [:]
         for state in cluster.applications.values {
@@ -204,7 +204,7 @@ extension Monitoring {
         )
     }
 
-    var shortestSilence: Duration { silences.min() ?? .zero }
+    var minSilence: Duration { silences.min() ?? .zero }
 
     /// When time alone may make a verdict take effect, or the publication count as lost.
     var verdictDues: [Instant] {
@@ -251,6 +251,6 @@ extension Trigger {
 
 extension Detection {
     /// By then the fence has closed, an agent that was restarted is back, and a region that has died is no longer healthy.
-    var toleratedLeaseHolderSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
-    static let patience = Duration.seconds(15)
+    var toleratedLeaseHolderSilence: Duration { max(lease.maxHold, silenceAfter + confirm) + Self.gracePeriod }
+    static let gracePeriod = Duration.seconds(15)
 }

@@ -9,7 +9,7 @@ extension Recovery {
             for group in state.plan.dns where state.adoptedDNS.contains(group.id) {
                 let key = DNSWatch.Key(application: application, group: group.id)
                 guard dnsWatch.isDue(key, at: now.instant) else { continue }
-                emitNow(.lookAtDNS(state.dnsTask(for: group)))
+                emitNow(.observeDNS(state.dnsTask(for: group)))
             }
         }
     }

@@ -8,8 +8,8 @@ extension Recovery {
 
     /// - Returns: whether the drill has begun; if not, the denial may clear at any time.
     mutating func beginTrip(for drill: Drill, of state: ApplicationState) -> Bool {
-        let order = Attribution(by: Self.planner, reason: "drill \(drill.id)", drill: drill.id)
-        let intent = Intent(application: state.plan.application, cause: .switchover(order))
+        let request = Attribution(by: Self.planner, reason: "drill \(drill.id)", drill: drill.id)
+        let intent = Intent(application: state.plan.application, cause: .switchover(request))
         let (target, denials) = judge(intent, state)
         guard let target, denials.isEmpty else {
             scheduleReview()
@@ -24,7 +24,7 @@ extension Recovery {
 
     /// An operator may leave an unhealthy region; a drill leaves only the home region, and only while it is healthy.
     func drillDenial(to cause: FailoverCause, _ state: ApplicationState) -> [Denial] {
-        guard case .switchover(let order) = cause, order.drill != nil else { return [] }
+        guard case .switchover(let request) = cause, request.drill != nil else { return [] }
         let (region, application) = (state.assignment.region, state.plan.application)
         guard region == state.plan.home else {
             let remedy = "holdfast failback \(application) --reason …"
@@ -69,8 +69,8 @@ extension Recovery {
         guard let trip = state.trip, let due = state.tripEndsAt, due <= now.wall, let home = state.plan.home,
             state.openProposal == nil
         else { return }
-        let order = Attribution(by: Self.planner, reason: "the end of drill \(trip.drill)", drill: trip.drill)
-        let intent = Intent(application: application, cause: .failback(order), target: home)
+        let request = Attribution(by: Self.planner, reason: "the end of drill \(trip.drill)", drill: trip.drill)
+        let intent = Intent(application: application, cause: .failback(request), target: home)
         let denials = judge(intent, state).denials
         guard !denials.isEmpty else {
             _ = begin(intent, moveTo: home)
@@ -79,7 +79,7 @@ extension Recovery {
         scheduleReview()
         // A fault makes the failback due at once, but not before the switchover has ended.
         let wantedSince = [due, cluster.presentMove(of: state)?.state.endedAt, state.lossSince].compactMap(\.self).max()
-        guard now.wall >= (wantedSince ?? due) + Self.patience, !denials.contains(where: { $0.gate == .freeze }),
+        guard now.wall >= (wantedSince ?? due) + Self.gracePeriod, !denials.contains(where: { $0.gate == .freeze }),
             let execution = state.drills[trip.drill]?.last?.execution
         else { return }
         raiseOnce(
@@ -91,7 +91,7 @@ extension Recovery {
     }
 
     /// A newly created standby needs time to catch up.
-    private static var patience: Duration { .seconds(300) }
+    private static var gracePeriod: Duration { .seconds(300) }
 
     // MARK: Notifications
 
@@ -199,8 +199,8 @@ extension Recovery {
         guard denials.isEmpty, isLeader, state.plan.movingScenario(of: planned.drill.id) != nil else {
             return denials
         }
-        let order = Attribution(by: "", reason: "", drill: planned.drill.id)
-        let intent = Intent(application: planned.application, cause: .switchover(order))
+        let request = Attribution(by: "", reason: "", drill: planned.drill.id)
+        let intent = Intent(application: planned.application, cause: .switchover(request))
         let question = cluster.questions.values.first { $0.isAbout(planned) }
         return judge(intent, state).denials.map(\.description)
             + (question.map { ["no one has agreed yet: \($0.question.approval)"] } ?? [])

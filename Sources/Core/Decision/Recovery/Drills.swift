@@ -75,11 +75,11 @@ extension Recovery {
             return answer(request, .refused, "a drill runs only while all is well with \(application): \(reasons)")
         }
         guard state.plan.movingScenario(of: id) == nil else {
-            let order = MoveRequest(kind: .switchover, application: application, target: nil, reason: reason)
-            return move(order, of: id, for: request, by: name)
+            let operatorRequest = MoveRequest(kind: .switchover, application: application, target: nil, reason: reason)
+            return move(operatorRequest, of: id, for: request, by: name)
         }
-        let order = Attribution(by: name, reason: reason)
-        guard let begun = begin(drill, of: state, order: order), let execution = cluster.executions[begun]
+        let operatorRequest = Attribution(by: name, reason: reason)
+        guard let begun = begin(drill, of: state, order: operatorRequest), let execution = cluster.executions[begun]
         else {
             return answer(request, .refused, "the plan does not have the scenario \(drill.scenario)")
         }

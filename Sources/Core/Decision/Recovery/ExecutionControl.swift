@@ -125,7 +125,7 @@ extension Recovery {
         // The others hear of the drain when it is committed.
         let rest =
             leaseHolders.keys.compactMap { monitoring.leases.drainedSince[$0] }
-            .map { now.instant.duration(to: $0 + QuorumWatch.doubt + longestHold(of: plan)) }.max() ?? .zero
+            .map { now.instant.duration(to: $0 + QuorumWatch.doubt + maxHold(of: plan)) }.max() ?? .zero
         return rest > .zero
             ? "the last lease of its drained agent may last for \(rest.roundedText) more: skip the step after that"
             : nil
@@ -141,11 +141,11 @@ extension Recovery {
     }
 
     /// A lease needs a majority, and a controller that shut down gracefully may have left the holder a longer grant.
-    fileprivate func longestHold(of plan: Plan) -> Duration {
+    fileprivate func maxHold(of plan: Plan) -> Duration {
         let hasNoLastGrants = snapshot.controllerSet.isMajority {
             context.isOnline($0) && snapshot.handOvers[$0] == nil
         }
         return hasNoLastGrants
-            ? plan.longestHold : max(plan.longestHold, snapshot.longestWaitForHandOver(of: plan.application))
+            ? plan.maxHold : max(plan.maxHold, snapshot.maxWaitForHandOver(of: plan.application))
     }
 }

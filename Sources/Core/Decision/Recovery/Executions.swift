@@ -95,7 +95,7 @@ extension Recovery {
     }
 
     private mutating func note(_ alert: Execution.Alert, about execution: Execution) {
-        if alert.needsPerson {
+        if alert.needsIntervention {
             let (id, step) = (execution.id, alert.step)
             let commands = (alert.mayTryAgain ? ["retry \(id) \(step)"] : []) + ["skip \(id) \(step)", "abort \(id)"]
             page(

@@ -27,14 +27,14 @@ extension Recovery {
         hooks.inspections[request.key] = HookDispatcher.Inspection(
             request: request,
             agent: agent,
-            deadline: now.instant + Self.inspectionPatience
+            deadline: now.instant + Self.inspectionGracePeriod
         )
         if monitoring.agents[agent]?.isConnected == true { emit(.send(.hookOrder(hook), to: agent)) }
     }
 
     /// A disconnected agent is back within this time. Shorter than an execution's own inspection timeout, so that the
     /// execution learns which agent is gone.
-    private static var inspectionPatience: Duration { .seconds(10) }
+    private static var inspectionGracePeriod: Duration { .seconds(10) }
 
     mutating func hear(_ status: HookStatus, from agent: AgentID) {
         let kept = cluster.printed[status.key.execution, default: []]
@@ -81,7 +81,7 @@ extension Recovery {
         where inspection.agent == agent {
             guard let request = hookRequest(inspection.request, purpose: .inspect) else { continue }
             emit(.send(.hookOrder(request), to: agent))
-            let deadline = now.instant + Self.inspectionPatience
+            let deadline = now.instant + Self.inspectionGracePeriod
             hooks.inspections[key]?.deadline = deadline
         }
     }
@@ -131,7 +131,7 @@ extension Recovery {
     /// The agents that run hooks for the application's runbooks. An absent agent is awaited until it would count as lost.
     func hookAgents(for application: ApplicationID) -> [HookAgent] {
         guard let plan = cluster.applications[application]?.plan else { return [] }
-        let patience = plan.detection.silenceAfter + plan.detection.confirm
+        let gracePeriod = plan.detection.silenceAfter + plan.detection.confirm
         let agents = monitoring.agents(of: plan).filter {
             !$0.isDrained && ($0.isConnected || $0.isExpected(at: now.instant))
         }
@@ -143,7 +143,7 @@ extension Recovery {
                 region: agent.region,
                 hooks: monitoring.hooks(of: agent, for: plan).map(Set.init),
                 ledger: agent.hello?.ledger,
-                awaitedUntil: agent.awaitedUntil(patience, at: now.instant)
+                awaitedUntil: agent.awaitedUntil(gracePeriod, at: now.instant)
             )
         }
     }

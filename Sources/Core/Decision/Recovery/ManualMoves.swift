@@ -157,7 +157,7 @@ extension Recovery {
         _ target: RegionID?,
         _ denials: [Denial]
     ) -> MoveView {
-        let wait = snapshot.longestWaitForHandOver(of: moveRequest.application)
+        let wait = snapshot.maxWaitForHandOver(of: moveRequest.application)
         let scenario = state.plan.movingScenario(for: cause)
         let early = state.stepsBeforeFence(for: cause).map(\.id)
         return MoveView(

@@ -18,7 +18,7 @@ extension Recovery {
         guard !scenario.movesRegion else {
             let message = """
                 \(id) moves \(application) to another region: while everything is healthy, run holdfast switchover \(application) --reason …; \
-                in an outage, \(state.failoverByHand)
+                in an outage, \(state.manualFailoverCommand)
                 """
             return answer(request, .usage, message)
         }
@@ -90,6 +90,6 @@ extension Recovery {
             PlannedRegion(id: $0.id, role: .active, endpoints: $0.endpoints)
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
-        return Lint.obstacles(to: plan, facts: monitoring.equipment(for: plan))
+        return Lint.obstacles(to: plan, facts: monitoring.capabilities(for: plan))
     }
 }

@@ -92,14 +92,14 @@ extension FailoverCause {
     fileprivate func command(toMove application: ApplicationID, to target: RegionID) -> String? {
         let name: String
         switch self {
-        case .switchover(let order) where order.drill != nil:
-            return order.drill.map { "holdfast drill run \(application) \($0) --reason …" }
+        case .switchover(let request) where request.drill != nil:
+            return request.drill.map { "holdfast drill run \(application) \($0) --reason …" }
         case .switchover: name = "switchover"
         case .failback: name = "failback"
         case .scenario, .failover, .declaration: return nil
         }
-        let loss = order?.acceptedLoss.map { " --accept-loss \($0.text)" } ?? ""
-        let gates = order?.overrides.map(\.rawValue).joined(separator: ",") ?? ""
+        let loss = operatorRequest?.acceptedLoss.map { " --accept-loss \($0.text)" } ?? ""
+        let gates = operatorRequest?.overrides.map(\.rawValue).joined(separator: ",") ?? ""
         let overrides = gates.isEmpty ? "" : " --override \(gates)"
         return "holdfast \(name) \(application) --to \(target)\(loss)\(overrides) --reason …"
     }

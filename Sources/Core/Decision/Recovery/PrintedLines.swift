@@ -34,7 +34,7 @@ struct PrintedLines: Sendable {
         let id = key.execution
         if buffers[id] == nil { begin(id, with: kept) }
         buffers[id]?.lines += texts.map { OutputLine(step: key.step, attempt: key.attempt, text: $0) }
-        let excess = (buffers[id]?.lines.count ?? 0) - Self.mostLines
+        let excess = (buffers[id]?.lines.count ?? 0) - Self.maxLines
         guard excess > 0 else { return }
         buffers[id]?.lines.removeFirst(excess)
         buffers[id]?.first += excess
@@ -75,11 +75,11 @@ struct PrintedLines: Sendable {
     private mutating func begin(_ id: ExecutionID, with kept: [OutputLine]) {
         buffers[id] = LineBuffer(lines: kept)
         order.append(id)
-        guard order.count > Self.mostExecutions else { return }
+        guard order.count > Self.maxExecutions else { return }
         buffers[order.removeFirst()] = nil
     }
 
     /// A screen's worth many times over; older lines are on the host that ran the hook.
-    private static let mostLines = 2000
-    private static let mostExecutions = 20
+    private static let maxLines = 2000
+    private static let maxExecutions = 20
 }

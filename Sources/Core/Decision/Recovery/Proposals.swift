@@ -17,7 +17,7 @@ extension Recovery {
             cause: intent.cause,
             proof: intent.cause.proof,
             deadline: now.wall + state.plan.detection.proposalDeadline
-                + snapshot.longestWaitForHandOver(of: intent.application),
+                + snapshot.maxWaitForHandOver(of: intent.application),
             preparation: intent.preparation
         )
         endDrill(of: intent.application, because: "\(intent.cause.summary) takes over")
@@ -112,7 +112,9 @@ extension Recovery {
             (scenario, passedOver) = scenario.rollingBack(from: proposal.source, at: now.wall)
         }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
-        if proposal.cause.order == nil, loss != nil || state.plan.mayLoseWrites { notifyOfLoss(loss, by: proposal) }
+        if proposal.cause.operatorRequest == nil, loss != nil || state.plan.mayLoseWrites {
+            notifyOfLoss(loss, by: proposal)
+        }
         notifyOfEndedTrip(of: state, because: proposal.cause.summary)
         endPreemptedExecution(in: proposal.application, to: proposal.epoch.next)
         let preparation = proposal.preparation.flatMap { cluster.executions[$0]?.state }
@@ -123,7 +125,7 @@ extension Recovery {
             from: proposal.source,
             to: proposal.target,
             epoch: proposal.epoch.next,
-            kind: proposal.cause.order == nil ? .automatic : .manual,
+            kind: proposal.cause.operatorRequest == nil ? .automatic : .manual,
             drill: proposal.cause.drill,
             prepared: preparation?.preparedSteps ?? passedOver
         )

@@ -26,13 +26,13 @@ extension Recovery {
         raise(
             subject,
             "\(application): the control plane was restored; say which region is active",
-            details: whatIsKnown(of: state) + [
+            details: knownFacts(of: state) + [
                 "no leases and no moves until you run: holdfast declare \(application) --active REGION --reason …"
             ]
         )
     }
 
-    private func whatIsKnown(of state: ApplicationState) -> [String] {
+    private func knownFacts(of state: ApplicationState) -> [String] {
         guard let before = state.assignmentOfBackup else {
             return ["the backup does not contain it, but agents know it"]
         }
@@ -87,7 +87,7 @@ extension Recovery {
 
     /// The hand-over grants issued after the backup are unknown.
     private func longestWait(of state: ApplicationState) -> Duration {
-        max(context.registration.longestTerms.longestHold, state.plan.detection.handOver.longestHold)
+        max(context.registration.longestTerms.maxHold, state.plan.detection.handOver.maxHold)
     }
 
     /// The controllers vote on the answer like on a move: a vote confirms that all grants of the controller's processes

@@ -42,7 +42,7 @@ struct Rollback: Hashable, Sendable {
 extension FailoverCause {
     /// Whether it is a rollback where there is one to its target.
     var permitsRollback: Bool {
-        if case .failover(let order) = self { order.overrides.contains(.oldPrimary) } else { false }
+        if case .failover(let request) = self { request.overrides.contains(.oldPrimary) } else { false }
     }
 }
 
@@ -83,20 +83,20 @@ extension Recovery {
     /// Whether the active region is judged lost, or the host there that the open move waits for.
     func isActiveRegionLost(_ state: ApplicationState) -> Bool {
         guard !state.isActiveRegionJudgedLost else { return true }
-        let patience = state.plan.detection.silenceAfter + state.plan.detection.confirm
+        let gracePeriod = state.plan.detection.silenceAfter + state.plan.detection.confirm
         let steps = cluster.openRecovery(of: state.plan.application).flatMap {
             $0.state.header.isMove ? $0.state.steps : nil
         }
         return (steps ?? []).filter { !$0.isDone }.compactMap { $0.agent.flatMap { monitoring.agents[$0] } }.contains {
-            $0.region == state.assignment.region && $0.isMissing(after: patience, at: now.instant)
+            $0.region == state.assignment.region && $0.isMissing(after: gracePeriod, at: now.instant)
         }
     }
 
     /// Whether the move under way has left the database a primary or a fenced one. The journal knows that also where no agent does:
     /// the server may be stopped, or no check measures it.
     func isLeftAsPrimary(_ database: String, in region: RegionID, _ state: ApplicationState) -> Bool {
-        let isUnderWay = !state.assignment.isActivated || cluster.isBeingRecovered(state.plan.application)
-        guard isUnderWay || state.openProposal?.cause.permitsRollback == true,
+        let isInProgress = !state.assignment.isActivated || cluster.isBeingRecovered(state.plan.application)
+        guard isInProgress || state.openProposal?.cause.permitsRollback == true,
             let move = cluster.presentMove(of: state)?.state, move.header.source == region, !move.hasDoneEveryStep,
             wasActivated(before: move.header)
         else { return false }
@@ -139,7 +139,7 @@ extension Recovery {
         let later = moves.filter { $0.header.epoch >= departure.epoch }
         guard let since = later.compactMap(\.startedAt).min() else { return nil }
         let ended = state.plan.fencing == .lease ? monitoring.writesEnded(of: state.plan.application) : nil
-        let lastWrite = ended ?? now.instant + state.plan.longestHold
+        let lastWrite = ended ?? now.instant + state.plan.maxHold
         guard later.contains(where: { $0.mayHaveLetWritesIn(before: now.wall + (lastWrite - now.instant)) }) else {
             return LossEstimate(loss: .zero, gapBytes: nil, sampleAge: .zero, since: since)
         }

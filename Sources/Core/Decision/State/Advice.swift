@@ -3,19 +3,19 @@ import OperatorAPI
 
 // Text and commands shared by pages, refusals and views.
 extension ApplicationState {
-    var failoverByHand: String { "holdfast failover \(plan.application) --reason …" }
+    var manualFailoverCommand: String { "holdfast failover \(plan.application) --reason …" }
 
     /// For a verdict on the active region that starts no scenario.
     func adviceWithoutScenario(on verdict: Verdict) -> String {
         let wait =
             "nothing happens automatically while \(assignment.region) is \(verdict.rawValue), since no scenario is for that"
         return plan.scenarios.contains(where: \.movesRegion)
-            ? "\(wait): repair it, or move the application: \(failoverByHand)" : wait
+            ? "\(wait): repair it, or move the application: \(manualFailoverCommand)" : wait
     }
 
     /// What others saw under the old plan does not count (safety contract, 3.3).
     var adviceToMove: String {
-        "other regions have not seen it up since the plan was applied, so nothing moves automatically: if it stays down, run \(failoverByHand)"
+        "other regions have not seen it up since the plan was applied, so nothing moves automatically: if it stays down, run \(manualFailoverCommand)"
     }
 
     /// Whether the verdict on the active region says that nothing can be done there.

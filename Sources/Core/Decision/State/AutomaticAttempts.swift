@@ -26,7 +26,7 @@ package struct AutomaticAttempts: Hashable, Sendable {
     mutating func giveUp(at time: Timestamp, on verdict: Verdict) {
         givenUp += 1
         switch verdict {
-        case .failed, .unreachable: pausesSince = givenUp < Self.most ? time : nil
+        case .failed, .unreachable: pausesSince = givenUp < Self.maxCount ? time : nil
         case .healthy, .degraded, .isolated, .unknown: pausesSince = nil
         }
     }
@@ -47,5 +47,5 @@ package struct AutomaticAttempts: Hashable, Sendable {
     }
 
     /// After this many consecutive abandoned attempts, the full cool-down applies and operators are asked.
-    package static let most = 3
+    package static let maxCount = 3
 }

@@ -86,8 +86,8 @@ extension ClusterState {
         case .reminded(.review(let application)):
             applications[application]?.review?.remindedAt = time
             applications[application]?.review?.changedAt = nil
-        case .equipped(let application, let equipment):
-            applications[application]?.equipment = equipment
+        case .equipped(let application, let capabilities):
+            applications[application]?.capabilities = capabilities
             compareInfrastructure(of: application, at: time)
         }
     }
@@ -203,7 +203,7 @@ extension ClusterState {
         guard var state = applications[proposal.application] else { return }
         state.openProposal = proposal
         state.lastProposal = proposal.number
-        state.recoveries.order(at: time)
+        state.recoveries.noteRequest(at: time)
         state.heldBy = []
         if case .scenario(let scenario, _) = proposal.cause {
             state.attempts.begin(at: time, state.plan.detection)

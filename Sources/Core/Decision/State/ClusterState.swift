@@ -203,7 +203,7 @@ package struct ApplicationState: Hashable, Sendable {
     package var announcementAnswers: [ChannelID: AnnouncementAnswer] = [:]
     package var review: ReviewState?
     /// The databases and other resources on its hosts, as journalled; `nil` while unknown.
-    var equipment: [String]?
+    var capabilities: [String]?
     /// The drill that is moving it, or has moved it and will move it back; `nil` if there is none.
     package var trip: DrillTrip?
 

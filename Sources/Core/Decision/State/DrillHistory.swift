@@ -24,7 +24,7 @@ package struct DrillHistory: Hashable, Sendable {
     /// When an operator last approved the run that was due; `nil` once it has begun.
     private(set) var approvedAt: Timestamp?
     /// When a run was last postponed before it began: an operator rejected it, or its move was abandoned.
-    private var putOffAt: Timestamp?
+    private var postponedAt: Timestamp?
 
     init(plannedAt time: Timestamp) { plannedAt = time }
 
@@ -53,12 +53,12 @@ package struct DrillHistory: Hashable, Sendable {
     }
 
     mutating func answer(isApproved: Bool, at time: Timestamp) {
-        if isApproved { approvedAt = time } else { putOff(at: time) }
+        if isApproved { approvedAt = time } else { postpone(at: time) }
     }
 
-    mutating func putOff(at time: Timestamp) {
+    mutating func postpone(at time: Timestamp) {
         approvedAt = nil
-        putOffAt = time
+        postponedAt = time
     }
 
     /// When the next run may begin. An aborted run proves nothing and is repeated early, but not at once, because the
@@ -67,7 +67,7 @@ package struct DrillHistory: Hashable, Sendable {
         let turn =
             last.map { $0.beganAt + ($0.end?.outcome == .aborted ? drill.every / 8 : drill.every) }
             ?? plannedAt + drill.distance
-        return max(turn, putOffAt.map { $0 + drill.every / 8 } ?? turn)
+        return max(turn, postponedAt.map { $0 + drill.every / 8 } ?? turn)
     }
 
     /// When operators are paged if no run has succeeded.
@@ -154,7 +154,7 @@ extension ApplicationState {
         guard let trip else { return }
         switch trip.stage {
         case .leaving:
-            drills[trip.drill]?.putOff(at: time)
+            drills[trip.drill]?.postpone(at: time)
             endTrip(.aborted, at: time)
         case .returning:
             self.trip?.stage = .away(until: time)
@@ -177,7 +177,7 @@ extension ApplicationState {
         guard assignment.region != plan.home else {
             return endTrip(trip.hasFailed || !hasSucceeded ? .failed : .succeeded, at: time)
         }
-        let stay = plan.drill(trip.drill)?.stay ?? Drill.usualStay
+        let stay = plan.drill(trip.drill)?.stay ?? Drill.defaultStay
         self.trip?.stage = .away(until: hasSucceeded ? time + stay : time)
     }
 

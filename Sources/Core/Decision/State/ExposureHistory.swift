@@ -10,7 +10,7 @@ package struct ExposureHistory: Hashable, Sendable {
     mutating func note(_ exposure: HourlyExposure, inHourFrom start: Timestamp) {
         let day = start.floored(to: .day)
         if days.last?.start != day { days.append(ExposureDay(start: day)) }
-        days.removeFirst(max(0, days.count - Self.mostDays))
+        days.removeFirst(max(0, days.count - Self.maxDays))
         days[days.count - 1].add(exposure, inHour: Int((start - day).components.seconds / 3600))
     }
 
@@ -24,7 +24,7 @@ package struct ExposureHistory: Hashable, Sendable {
         return nil
     }
 
-    private static var mostDays: Int { 14 }
+    private static var maxDays: Int { 14 }
 }
 
 extension HourlyExposure {
@@ -87,7 +87,7 @@ extension Plan {
 package struct RecoveryTimes: Hashable, Sendable {
     /// Since when the active region has not been healthy.
     private var unhealthySince: Timestamp?
-    private var orderedAt: Timestamp?
+    private var requestedAt: Timestamp?
     private var starts: [ExecutionID: Timestamp] = [:]
     /// The last execution that repairs the active region in place; earlier ones have not succeeded.
     private var recovering: ExecutionID?
@@ -101,11 +101,11 @@ package struct RecoveryTimes: Hashable, Sendable {
         (unhealthySince, recovering) = (nil, nil)
     }
 
-    mutating func order(at time: Timestamp) { orderedAt = time }
+    mutating func noteRequest(at time: Timestamp) { requestedAt = time }
 
     /// The application has moved, so faults in its former region no longer matter.
     mutating func begin(_ execution: ExecutionID) {
-        starts[execution] = unhealthySince ?? orderedAt
+        starts[execution] = unhealthySince ?? requestedAt
         (unhealthySince, recovering) = (nil, nil)
     }
 

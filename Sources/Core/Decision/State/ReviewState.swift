@@ -24,13 +24,13 @@ package struct ReviewState: Hashable, Sendable {
 
     /// After an outage or a change of the infrastructure the plan is reviewed soon.
     func due(every interval: Duration) -> Timestamp {
-        let lesson = outageEndedAt.flatMap { $0 > since ? $0 : nil }
-        return [lesson, changedAt].compactMap { $0.map { $0 + Self.soon } }.reduce(since + interval, min)
+        let lastOutageEnd = outageEndedAt.flatMap { $0 > since ? $0 : nil }
+        return [lastOutageEnd, changedAt].compactMap { $0.map { $0 + Self.soon } }.reduce(since + interval, min)
     }
 
     mutating func compare(_ present: Infrastructure, at time: Timestamp) {
         // Resources that are reported for the first time are the baseline, not a change.
-        seen.equipment = seen.equipment ?? present.equipment
+        seen.capabilities = seen.capabilities ?? present.capabilities
         let newer = present.changes(since: seen)
         guard newer != changes else { return }
         changes = newer
@@ -40,15 +40,15 @@ package struct ReviewState: Hashable, Sendable {
     /// What has changed, in one line; `nil` if nothing has.
     var changeSummary: String? {
         guard !changes.isEmpty else { return nil }
-        let rest = changes.count - Self.mostNamed
+        let rest = changes.count - Self.maxNamed
         let more = rest > 0 ? ["and \(rest) more: holdfast actions"] : []
         let before = version.map { "version \($0) was reviewed" } ?? "the first plan"
-        return "changed since \(before): " + (changes.prefix(Self.mostNamed) + more).joined(separator: "; ")
+        return "changed since \(before): " + (changes.prefix(Self.maxNamed) + more).joined(separator: "; ")
     }
 
     private static let soon = Duration.seconds(7 * 86_400)
     /// As many as a page can show.
-    private static let mostNamed = 10
+    private static let maxNamed = 10
 }
 
 /// An application's infrastructure, according to its plan and agents. When it changes, the plan may be out of date.
@@ -57,14 +57,14 @@ struct Infrastructure: Hashable, Sendable {
     var dns: [DNSGroup]
     /// The databases, backups, parameters and services of its hosts, each with its region; `nil` until all agents have
     /// reported.
-    var equipment: [String]?
+    var capabilities: [String]?
 
     /// The differences, one per line; none where the earlier state is unknown.
     func changes(since old: Infrastructure) -> [String] {
-        let equipment = zip([old.equipment].compactMap { $0 }, [equipment].compactMap { $0 })
+        let capabilities = zip([old.capabilities].compactMap { $0 }, [capabilities].compactMap { $0 })
         return Self.changes(from: old.regionsByName, to: regionsByName)
             + Self.changes(from: old.recordsByName, to: recordsByName)
-            + equipment.flatMap { Self.changes(from: Self.named($0), to: Self.named($1)) }
+            + capabilities.flatMap { Self.changes(from: Self.named($0), to: Self.named($1)) }
     }
 
     private static func changes<Part: Equatable>(from old: [String: Part], to new: [String: Part]) -> [String] {
@@ -75,8 +75,8 @@ struct Infrastructure: Hashable, Sendable {
         }
     }
 
-    private static func named(_ equipment: [String]) -> [String: Bool] {
-        Dictionary(equipment.map { ($0, true) }, uniquingKeysWith: { first, _ in first })
+    private static func named(_ capabilities: [String]) -> [String: Bool] {
+        Dictionary(capabilities.map { ($0, true) }, uniquingKeysWith: { first, _ in first })
     }
 
     private var regionsByName: [String: PlannedRegion] {
@@ -99,6 +99,6 @@ struct Infrastructure: Hashable, Sendable {
 
 extension ApplicationState {
     var infrastructure: Infrastructure {
-        Infrastructure(regions: plan.regions, dns: plan.dns, equipment: equipment)
+        Infrastructure(regions: plan.regions, dns: plan.dns, capabilities: capabilities)
     }
 }

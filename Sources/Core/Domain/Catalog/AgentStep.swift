@@ -113,7 +113,7 @@ package enum AgentNoun: String, Hashable, Sendable {
             case .service: ServiceAction.allCases.map { $0.hook(for: "").rawValue }
             }
         return prefixes.flatMap { prefix in
-            let own = hooks.filter { $0.rawValue.hasPrefix(prefix) && (self != .hook || !$0.isAgentsOwn) }
+            let own = hooks.filter { $0.rawValue.hasPrefix(prefix) && (self != .hook || !$0.isBuiltin) }
             return own.map { String($0.rawValue.dropFirst(prefix.count)) }
         }
     }
@@ -121,7 +121,7 @@ package enum AgentNoun: String, Hashable, Sendable {
 
 extension HookName {
     /// Whether agents generate hooks with this name from other resources in agent.yaml.
-    package var isAgentsOwn: Bool { isReserved || !AgentNoun.service.names(in: [self]).isEmpty }
+    package var isBuiltin: Bool { isReserved || !AgentNoun.service.names(in: [self]).isEmpty }
 
     /// Whether agent.yaml may not define a hook with this name. Service hook names are not reserved: services were
     /// added later, so a user-defined hook of the same name takes precedence.

@@ -53,13 +53,13 @@ package enum CheckKind: String, Kind {
     package var canMeasureLoss: Bool { traits.canMeasureLoss }
 
     /// Whether it probes a database on the agent's own host.
-    package var looksAtDatabase: Bool { traits.subject == .database }
+    package var probesDatabase: Bool { traits.subject == .database }
 
     /// Whether it reads the replication state of such a database, on whichever engine.
-    package var readsReplication: Bool { looksAtDatabase && measure == .replicationLag }
+    package var readsReplication: Bool { probesDatabase && measure == .replicationLag }
 
     /// Whether it queries an AWS service, which does not show whether customers can reach a region.
-    package var asksAWS: Bool { !entry.permissions.isEmpty }
+    package var queriesAWS: Bool { !entry.permissions.isEmpty }
 
     /// Where a check with these parameters connects to; `nil` for kinds that name no port, and for invalid parameters.
     package func endpoint(_ parameters: Parameters) -> (host: String, port: UInt16)? { traits.endpoint(parameters) }

@@ -26,7 +26,7 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
         guard let unheard else { return nil }
         guard let listed = unheard.first(where: { $0.region == region })?.agents else { return true }
         if listed.contains(agent) { return false }
-        let isBeyondList = listed.count == UnheardAgents.mostListed && listed.allSatisfy { $0 < agent }
+        let isBeyondList = listed.count == UnheardAgents.maxListed && listed.allSatisfy { $0 < agent }
         return isBeyondList ? nil : true
     }
 
@@ -39,13 +39,13 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
 /// The agents of one region that a controller receives no reports from.
 package struct UnheardAgents: Hashable, Codable, Sendable {
     package var region: RegionID
-    /// The first ``mostListed`` by name.
+    /// The first ``maxListed`` by name.
     package var agents: [AgentID]
     /// Whether it still receives reports from a majority of the region's expected agents.
     package var hearsMajority: Bool
 
     /// Keeps the publication small when a region with thousands of agents is lost.
-    package static let mostListed = 100
+    package static let maxListed = 100
 
     package init(region: RegionID, agents: [AgentID], hearsMajority: Bool) {
         self.region = region

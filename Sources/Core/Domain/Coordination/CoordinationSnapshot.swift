@@ -43,10 +43,10 @@ package struct CoordinationSnapshot: Hashable, Sendable {
     package func opinions(of controller: ControllerID) -> [VerdictOpinion]? { publications[controller]?.opinions }
 
     /// How long a vote may have to wait for the handover grants of a controller, if the wait begins now.
-    package func longestWaitForHandOver(of application: ApplicationID) -> Duration {
+    package func maxWaitForHandOver(of application: ApplicationID) -> Duration {
         let epoch = applications[application]?.assignment.epoch
         let left = handOvers.filter { controllerSet.everyone.contains($0.key) }.values.flatMap(\.entries)
-        return left.filter { $0.application == application && $0.epoch == epoch }.map(\.terms.longestHold).max()
+        return left.filter { $0.application == application && $0.epoch == epoch }.map(\.terms.maxHold).max()
             ?? .zero
     }
 }

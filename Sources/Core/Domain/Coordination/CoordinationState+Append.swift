@@ -75,7 +75,7 @@ extension CoordinationState {
     }
 
     private mutating func open(_ proposal: Proposal) throws(StoreRefusal) {
-        var application = try applicationBoard(proposal.application)
+        var application = try applicationSnapshot(proposal.application)
         try application.requireEpoch(proposal.epoch, of: proposal.application)
         if let open = application.openProposal {
             throw StoreRefusal("proposal \(open.number) of \(proposal.application) is open: close it first")
@@ -92,7 +92,7 @@ extension CoordinationState {
     }
 
     private mutating func close(_ number: ProposalNumber, of id: ApplicationID) throws(StoreRefusal) {
-        var application = try applicationBoard(id)
+        var application = try applicationSnapshot(id)
         try application.requireOpen(number, of: id)
         application.endProposal()
         snapshot.applications[id] = application
@@ -106,7 +106,7 @@ extension CoordinationState {
         at time: Timestamp
     ) throws(StoreRefusal) {
         let id = proposal.application
-        var application = try applicationBoard(id)
+        var application = try applicationSnapshot(id)
         try application.requireEpoch(proposal.epoch, of: id)
         try application.requireOpen(proposal.number, of: id)
         guard application.openProposal == proposal else {
@@ -168,7 +168,7 @@ extension CoordinationState {
     }
 
     private mutating func activate(_ epoch: Epoch, of id: ApplicationID) throws(StoreRefusal) {
-        var application = try applicationBoard(id)
+        var application = try applicationSnapshot(id)
         try application.requireEpoch(epoch, of: id)
         application.assignment.activatedEpoch = epoch
         snapshot.applications[id] = application

@@ -63,7 +63,7 @@ extension CoordinationState {
     package mutating func cast(_ vote: Vote) throws(StoreRefusal) {
         try requireCurrent(ControllerProcess(controller: vote.controller, process: vote.process))
         try requireMember(vote.controller)
-        var application = try applicationBoard(vote.application)
+        var application = try applicationSnapshot(vote.application)
         guard let sequence = application.sequences[vote.controller],
             sequence == vote.sequence || isPlanted(.lateVotesCount)
         else {
@@ -88,7 +88,7 @@ extension CoordinationState {
         epoch: Epoch
     ) throws(StoreRefusal) -> VoteSequence {
         try requireCurrent(process)
-        var application = try applicationBoard(id)
+        var application = try applicationSnapshot(id)
         try application.requireEpoch(epoch, of: id)
         let sequence = application.withdrawVote(of: process.controller)
         snapshot.applications[id] = application
@@ -203,7 +203,7 @@ extension CoordinationState {
         }
     }
 
-    func applicationBoard(_ id: ApplicationID) throws(StoreRefusal) -> ApplicationSnapshot {
+    func applicationSnapshot(_ id: ApplicationID) throws(StoreRefusal) -> ApplicationSnapshot {
         guard let application = snapshot.applications[id] else {
             throw StoreRefusal("the application \(id) has no epoch yet: apply its plan first")
         }

@@ -4,13 +4,13 @@ package struct DNSName: Hashable, Sendable {
     package let labels: [[UInt8]]
 
     /// The longest label, and the longest name as it is sent, root included (RFC 1035, 2.3.4).
-    package static let longestLabel = 63
-    package static let longestName = 255
+    package static let maxLabelLength = 63
+    package static let maxNameLength = 255
 
     /// - Returns: `nil` when a label or the whole is too long, or a label is empty.
     package init?(labels: [[UInt8]]) {
-        guard labels.allSatisfy({ (1...Self.longestLabel).contains($0.count) }),
-            labels.reduce(1, { $0 + 1 + $1.count }) <= Self.longestName
+        guard labels.allSatisfy({ (1...Self.maxLabelLength).contains($0.count) }),
+            labels.reduce(1, { $0 + 1 + $1.count }) <= Self.maxNameLength
         else { return nil }
         self.labels = labels.map { $0.map(\.lowercasedASCII) }
     }

@@ -161,8 +161,8 @@ extension FollowUpEvent {
             "plan of \(application) version \(version) reviewed by \(by): \(reason)"
         case .reminded(.action(let action)): "operators were reminded of action \(action)"
         case .reminded(.review(let application)): "operators were reminded to review the plan of \(application)"
-        case .equipped(let application, let equipment):
-            "hosts of \(application) have \(equipment.isEmpty ? "no databases or services" : equipment.joined(separator: ", "))"
+        case .equipped(let application, let capabilities):
+            "hosts of \(application) have \(capabilities.isEmpty ? "no databases or services" : capabilities.joined(separator: ", "))"
         }
     }
 }

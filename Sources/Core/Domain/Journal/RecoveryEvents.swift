@@ -151,13 +151,14 @@ extension ExecutionEvent {
 }
 
 extension ExecutionHeader {
-    fileprivate var operatorRequest: Attribution? { order ?? preparing?.order }
+    fileprivate var operatorRequest: Attribution? { order ?? preparing?.operatorRequest }
 
     fileprivate var beginning: String {
         let occasion = drill.map { "drill \($0)" } ?? kind.rawValue
-        let order = operatorRequest.map { " by \($0.by): \($0.reason)" } ?? ""
+        let request = operatorRequest.map { " by \($0.by): \($0.reason)" } ?? ""
         let time = preparing == nil ? "" : " before \(source) is fenced"
-        return "\(id): runbook \(scenario) begins\(time) (\(occasion), \(source) to \(target), epoch \(epoch))\(order)"
+        return
+            "\(id): runbook \(scenario) begins\(time) (\(occasion), \(source) to \(target), epoch \(epoch))\(request)"
     }
 }
 

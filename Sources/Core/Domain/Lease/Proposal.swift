@@ -59,24 +59,25 @@ package enum FailoverCause: Hashable, Codable, Sendable {
     case declaration(Attribution)
 
     /// The operator's request, if there was one.
-    package var order: Attribution? {
+    package var operatorRequest: Attribution? {
         switch self {
         case .scenario: nil
-        case .failover(let order), .switchover(let order), .failback(let order), .declaration(let order): order
+        case .failover(let request), .switchover(let request), .failback(let request), .declaration(let request):
+            request
         }
     }
 
     /// The drill that the move is part of, if it is part of one.
-    package var drill: DrillID? { order?.drill }
+    package var drill: DrillID? { operatorRequest?.drill }
 
     /// Why, in a few words.
     package var summary: String {
         switch self {
         case .scenario(let scenario, let verdict): "scenario \(scenario) on verdict \(verdict.rawValue)"
-        case .failover(let order): "failover by \(order.by): \(order.reason)"
-        case .switchover(let order): "switchover by \(order.by): \(order.reason)"
-        case .failback(let order): "failback by \(order.by): \(order.reason)"
-        case .declaration(let order): "declared by \(order.by): \(order.reason)"
+        case .failover(let request): "failover by \(request.by): \(request.reason)"
+        case .switchover(let request): "switchover by \(request.by): \(request.reason)"
+        case .failback(let request): "failback by \(request.by): \(request.reason)"
+        case .declaration(let request): "declared by \(request.by): \(request.reason)"
         }
     }
 }

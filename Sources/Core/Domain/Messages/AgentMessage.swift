@@ -48,7 +48,7 @@ package struct AgentHello: Hashable, Sendable {
     }
 
     /// The longest interval between an agent's attempts to reconnect to a controller.
-    package static let longestReturn = Duration.seconds(5)
+    package static let maxReconnectTime = Duration.seconds(5)
 }
 
 /// An agent's description of the fence that it has for an application.

@@ -17,7 +17,7 @@ package struct ReportAck: Hashable, Sendable {
     /// Checks of other regions need to run only on every nth interval: the region's other agents probe in between.
     package var outsideTurns: Int
     /// An upper limit, so a controller cannot stop an agent from probing altogether.
-    package static let mostOutsideTurns = 10_000
+    package static let maxOutsideTurns = 10_000
 
     package init(
         process: ProcessNumber,

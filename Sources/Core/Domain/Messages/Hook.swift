@@ -84,12 +84,12 @@ package struct PrintedEnd: Hashable, Sendable {
         guard !line.isEmpty else { return }
         lines.append(line)
         size += line.utf8.count + 1
-        while size > Self.mostBytes, lines.count > 1 { size -= lines.removeFirst().utf8.count + 1 }
+        while size > Self.maxBytes, lines.count > 1 { size -= lines.removeFirst().utf8.count + 1 }
     }
 
     /// A screen or two, which usually contains the reason for a failure. Controllers keep it in memory for every
     /// attempt ever made.
-    private static let mostBytes = 4096
+    private static let maxBytes = 4096
 }
 
 /// The state of a hook request.

@@ -18,7 +18,7 @@ extension Identifier {
     /// digits, `-`, `_` or `.`, beginning with a letter or a digit.
     package var isWellFormed: Bool {
         let bytes = rawValue.utf8
-        guard (1...Self.longestName).contains(bytes.count), let first = bytes.first, first.isLetterOrDigit else {
+        guard (1...Self.maxNameLength).contains(bytes.count), let first = bytes.first, first.isLetterOrDigit else {
             return false
         }
         return bytes.allSatisfy {
@@ -27,7 +27,7 @@ extension Identifier {
     }
 
     /// The length of a DNS label (RFC 1035, 2.3.4), so that a name may become one.
-    private static var longestName: Int { 63 }
+    private static var maxNameLength: Int { 63 }
 }
 
 extension UInt8 {
@@ -56,9 +56,9 @@ extension String {
         if parts.count > 1, parts.allSatisfy(names.contains) {
             return "write a list: [\(parts.joined(separator: ", "))]"
         }
-        let shown = names.prefix(Self.mostNames).joined(separator: ", ")
+        let shown = names.prefix(Self.maxNames).joined(separator: ", ")
         guard names.count > 1 else { return names.isEmpty ? "there is none" : "write \(shown)" }
-        return "write one of \(shown)\(names.count > Self.mostNames ? ", …" : "")"
+        return "write one of \(shown)\(names.count > Self.maxNames ? ", …" : "")"
     }
 
     /// A question with the name that was probably meant by this text; `nil` if none is similar.
@@ -83,7 +83,7 @@ extension String {
     }
 
     /// More would not be readable in one line.
-    private static var mostNames: Int { 20 }
+    private static var maxNames: Int { 20 }
 
     /// `us-east-1` for `east`, and `postgres.promote` for `promote`.
     private func onlyName(withPartIn names: [String]) -> String? {

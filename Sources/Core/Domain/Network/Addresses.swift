@@ -5,7 +5,7 @@ package enum HostName {
     package static func isHostName(_ text: some StringProtocol) -> Bool {
         let name = text.hasSuffix(".") ? text.dropLast() : text[...]
         let labels = name.split(separator: ".", omittingEmptySubsequences: false)
-        guard name.utf8.count <= longestName, let last = labels.last, !last.utf8.allSatisfy(\.isDigit) else {
+        guard name.utf8.count <= maxNameLength, let last = labels.last, !last.utf8.allSatisfy(\.isDigit) else {
             return false
         }
         return labels.allSatisfy { isLabel(Array($0.utf8)) }
@@ -25,14 +25,14 @@ package enum HostName {
 
     private static func isLabel(_ bytes: [UInt8]) -> Bool {
         let hyphen = UInt8(ascii: "-")
-        guard let first = bytes.first, let last = bytes.last, bytes.count <= longestLabel else { return false }
+        guard let first = bytes.first, let last = bytes.last, bytes.count <= maxLabelLength else { return false }
         return first != hyphen && last != hyphen
             && bytes.allSatisfy { $0.isLetter || $0.isDigit || $0 == hyphen || $0 == UInt8(ascii: "_") }
     }
 
     // RFC 1035, 2.3.4; the 255 octets of the wire form are 253 characters.
-    private static let longestName = 253
-    private static let longestLabel = 63
+    private static let maxNameLength = 253
+    private static let maxLabelLength = 63
 }
 
 /// An IPv4 or IPv6 address, in canonical form.
@@ -111,13 +111,13 @@ extension InternetAddress: CustomStringConvertible {
     private static func text(of octets: [UInt8]) -> String {
         let groups = stride(from: 0, to: 16, by: 2).map { UInt16(octets[$0]) << 8 | UInt16(octets[$0 + 1]) }
         let texts = groups.map { String($0, radix: 16) }
-        guard let zeros = longestZeros(groups) else { return texts.joined(separator: ":") }
+        guard let zeros = longestZeroRun(groups) else { return texts.joined(separator: ":") }
         return texts[..<zeros.lowerBound].joined(separator: ":") + "::"
             + texts[zeros.upperBound...].joined(separator: ":")
     }
 
     /// The first of the longest runs of at least two zero groups.
-    private static func longestZeros(_ groups: [UInt16]) -> Range<Int>? {
+    private static func longestZeroRun(_ groups: [UInt16]) -> Range<Int>? {
         var longest = 0..<0
         var start = 0
         for (position, group) in groups.enumerated() {

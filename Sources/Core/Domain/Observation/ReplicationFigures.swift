@@ -132,7 +132,7 @@ package struct SourceSamples: Hashable, Sendable {
         }
         if let last = samples.last, last.at >= moment || last.end > end { return }
         samples.append(Sample(end: end, at: moment, counts: counts))
-        guard samples.count > Self.most else { return }
+        guard samples.count > Self.maxCount else { return }
         // Dropping every other sample never underestimates a standby's lag.
         samples = samples.enumerated().filter { $0.offset.isMultiple(of: 2) }.map(\.element)
     }
@@ -152,5 +152,5 @@ package struct SourceSamples: Hashable, Sendable {
 
     package var newest: Sample? { samples.last }
 
-    private static let most = 256
+    private static let maxCount = 256
 }

@@ -71,7 +71,7 @@ package struct Channel: Hashable, Codable, Sendable {
     }
 
     /// Whether its service can be asked who has acknowledged a page.
-    package var tellsAcknowledgements: Bool { uses.kind == .pagerDuty && with["token_file"] != nil }
+    package var reportsAcknowledgements: Bool { uses.kind == .pagerDuty && with["token_file"] != nil }
 }
 
 /// Who is paged when an outage has not been acknowledged for some time.
@@ -123,7 +123,7 @@ package struct Announcement: Hashable, Codable, Sendable {
     ///   - isOver: whether service is restored.
     ///   - downtime: how long the outage has lasted; fills in `{{downtime}}`.
     /// - Returns: the text, of one line or more.
-    package func words(about application: ApplicationID, isOver: Bool, downtime: Duration) -> String {
+    package func sentence(about application: ApplicationID, isOver: Bool, downtime: Duration) -> String {
         let length = max(downtime.brief, .seconds(60))
         return (isOver ? over : text).replacing("{{application}}", with: application.rawValue)
             .replacing("{{downtime}}", with: length.text)

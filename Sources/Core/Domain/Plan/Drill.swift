@@ -9,7 +9,7 @@ package struct Drill: Hashable, Codable, Sendable {
     package var window: WeeklyWindow?
     /// Days on which it does not run; `nil` for none.
     package var blocked: [DayRange]?
-    /// How long the other region serves before the application moves back; `nil` for ``usualStay``.
+    /// How long the other region serves before the application moves back; `nil` for ``defaultStay``.
     package var stay: Duration?
     /// Whether it needs approval; `nil` if unset, in which case a drill that moves the application does.
     package var approval: Bool?
@@ -32,7 +32,7 @@ package struct Drill: Hashable, Codable, Sendable {
         self.approval = approval
     }
 
-    package static let usualStay = Duration.seconds(600)
+    package static let defaultStay = Duration.seconds(600)
 
     /// Whether the plan says on which days or at which hours it runs.
     package var hasCalendar: Bool { window != nil || blocked != nil }

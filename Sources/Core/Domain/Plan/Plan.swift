@@ -18,7 +18,7 @@ package struct Plan: Hashable, Codable, Sendable {
     package var owner: String?
 
     /// How long a region may write after its last grant.
-    package var longestHold: Duration { fencing == .lease ? detection.lease.longestHold : .zero }
+    package var maxHold: Duration { fencing == .lease ? detection.lease.maxHold : .zero }
 
     package init(
         application: ApplicationID,
@@ -160,7 +160,7 @@ package struct LeaseTerms: Hashable, Codable, Sendable {
     /// A lease is passed on to the fence, and to the agent's next process, for at most this long at a time. So a
     /// controller that has replaced a long grant with a shorter one need not confirm that they know
     /// (``LeaseGrantor/left(_:after:at:)``).
-    package static let longestPromise = Duration.seconds(15)
+    package static let maxPromise = Duration.seconds(15)
 
     /// How long a grant lasts, from the sending of the report it answers.
     package var ttl: Duration
@@ -179,7 +179,7 @@ package struct LeaseTerms: Hashable, Codable, Sendable {
 
     /// How long after a grant no lease holder can still write under it, measured by any clock: the lease holder's clock
     /// may be slow by `d` and this one fast by `d` (safety contract, 3.1 rule 3).
-    package var longestHold: Duration {
+    package var maxHold: Duration {
         let bound = Int(Self.clockRateErrorPerMille)
         if isPlanted(.waitsWithoutDrift) { return ttl + fenceTimeout }
         return (ttl + fenceTimeout) * (1000 + bound) / (1000 - bound)

@@ -129,10 +129,10 @@ package struct RetryPolicy: Hashable, Codable, Sendable {
 
     /// The wait after the given number of failed attempts.
     package func wait(afterFailures failures: Int) -> Duration {
-        let doublings = min(max(0, failures - 1), Self.mostDoublings)
+        let doublings = min(max(0, failures - 1), Self.maxDoublings)
         return min(longestBackoff, backoff * (1 << doublings))
     }
 
     /// Beyond this every sensible limit has been reached, and the multiplication still cannot overflow.
-    private static let mostDoublings = 16
+    private static let maxDoublings = 16
 }

@@ -23,11 +23,11 @@ package struct ResourceTracker: Sendable {
 
     package init() {}
 
-    /// - Parameter supplies: the current samples of all resources.
+    /// - Parameter resources: the current samples of all resources.
     /// - Returns: the resources that are running low.
-    package mutating func shortages(of supplies: [HostResource]) -> [Shortage] {
+    package mutating func shortages(of resources: [HostResource]) -> [Shortage] {
         var found: [String: Double] = [:]
-        let shortages = supplies.compactMap { resource -> Shortage? in
+        let shortages = resources.compactMap { resource -> Shortage? in
             let left = resource.percentLeft
             // Hysteresis: only a clear improvement counts.
             let before = steps[resource.subject].flatMap { left < $0 * 1.2 ? $0 : nil }

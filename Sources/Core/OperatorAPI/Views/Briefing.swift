@@ -106,7 +106,7 @@ package struct Briefing: Hashable, Codable, Sendable {
 
 extension Briefing.Service {
     /// The start of the headline for these applications.
-    package func words(about names: String) -> String {
+    package func sentence(about names: String) -> String {
         switch self {
         case .served: "Customers can use \(names)"
         case .unknown: "Customers may be without \(names)"
@@ -126,8 +126,8 @@ extension Briefing.Service {
 extension [ApplicationID] {
     /// Their names, or how many they are where names would hide the rest of a line.
     package var names: String {
-        count > Self.mostNames ? "\(count) applications" : map(\.rawValue).joined(separator: ", ")
+        count > Self.maxNames ? "\(count) applications" : map(\.rawValue).joined(separator: ", ")
     }
 
-    private static var mostNames: Int { 3 }
+    private static var maxNames: Int { 3 }
 }

@@ -28,7 +28,7 @@ extension Execution {
 
     /// The first step that waits for an operator.
     package var halt: Halt? {
-        guard ending == nil, let progress = state.steps.first(where: needsPerson) else { return nil }
+        guard ending == nil, let progress = state.steps.first(where: needsIntervention) else { return nil }
         return Halt(
             step: progress.step,
             reason: progress.compensation.stage.reason ?? progress.forward.stage.reason ?? "",
@@ -37,7 +37,7 @@ extension Execution {
         )
     }
 
-    private func needsPerson(_ progress: StepProgress) -> Bool {
+    private func needsIntervention(_ progress: StepProgress) -> Bool {
         (progress.isInDoubt || progress.isHalting && state.phase == .forward) && !state.endsWhenHalted
     }
 
@@ -68,7 +68,7 @@ extension Execution {
             if let text = movingText(of: progress, at: now) {
                 return "\(progress.isBeingUndone ? "undoing " : "")\(progress.step.id) \(text)"
             }
-            guard needsPerson(progress) else { return nil }
+            guard needsIntervention(progress) else { return nil }
             let verb = state.mayTryAgain(isCompensation: progress.isBeingUndone) ? "retry" : "skip"
             let place = state.header.preparing == nil ? "" : ", and \(state.header.source) stays active"
             return "an operator: \(progress.step.id) \(choiceText(of: progress))\(place); "
@@ -94,7 +94,7 @@ extension Execution {
         let seen = watch.lastSeen.map { ": \($0)" } ?? ""
         return switch watch.mode {
         case .performing, .asking: "to end (try \(progress.attempt))"
-        case .looking, .pausing: "to be seen as done or not\(seen)"
+        case .inspecting, .pausing: "to be seen as done or not\(seen)"
         }
     }
 

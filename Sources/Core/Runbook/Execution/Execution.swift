@@ -141,7 +141,7 @@ extension Execution {
     package struct Alert: Hashable, Sendable {
         package var step: StepID
         /// Whether the execution waits for an operator because of it.
-        package var needsPerson: Bool
+        package var needsIntervention: Bool
         package var text: String
         /// Whether the operator may retry the step.
         package var mayTryAgain: Bool

@@ -12,13 +12,13 @@ extension ExecutionPass {
             watch.doubt = watch.doubt ?? .answerLost(reason: reason)
             watch.lastSeen = reason
             execution.watches[key.step] = watch
-            if watch.mode == .performing { look(at: key.step) }
+            if watch.mode == .performing { beginInspection(at: key.step) }
         }
     }
 
     /// Handles the result of an inspection.
     mutating func takeInspection(_ inspection: Execution.Inspection, of key: HookKey) {
-        guard let watch = watch(of: key), case .looking = watch.mode else { return }
+        guard let watch = watch(of: key), case .inspecting = watch.mode else { return }
         switch inspection {
         case .done(let outputs, let summary): succeed(watch, outputs: outputs, summary: summary)
         case .failed(let reason): conclude(watch, with: .failed(reason: reason))
@@ -28,42 +28,42 @@ extension ExecutionPass {
             let isOverdue = now.instant >= watch.deadline
             inspectAgain(
                 watch,
-                until: isOverdue && watch.isToldToStop ? watch.giveUpAt : nil,
+                until: isOverdue && watch.isStopRequested ? watch.giveUpAt : nil,
                 seen: "it is still running"
             )
             if isOverdue { checkTime(of: key.step) }
         case .unknown(let reason):
-            if watch.order.isSafeToRepeat {
+            if watch.request.isSafeToRepeat {
                 conclude(watch, with: resultOfSafeDoubt(watch, reason: reason))
             } else {
-                inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
+                inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.maxTimeInDoubt, seen: reason)
             }
         case .unreachable(let reason):
-            inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
+            inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.maxTimeInDoubt, seen: reason)
         }
     }
 
     private func watch(of key: HookKey) -> Watch? {
-        guard let watch = execution.watches[key.step], watch.order.key == key else { return nil }
+        guard let watch = execution.watches[key.step], watch.request.key == key else { return nil }
         return watch
     }
 
     /// Outputs that the step does not declare are dropped: the plan decides what is kept, not the command.
     private mutating func succeed(_ watch: Watch, outputs: [String: String], summary: String) {
-        let asked = outputs.filter { watch.order.outputs.contains($0.key) }
+        let asked = outputs.filter { watch.request.outputs.contains($0.key) }
         conclude(watch, with: .succeeded(outputs: asked, summary: summary))
     }
 
     /// An agent that does not know now is unlikely to know later, so an operator is asked long before the step's
     /// timeout.
     private mutating func inspectAgain(_ watch: Watch, until giveUpAt: Instant?, seen: String) {
-        let step = watch.order.key.step
+        let step = watch.request.key.step
         if let giveUpAt, now.instant >= giveUpAt {
             return conclude(watch, with: .inDoubt(reason: "\(watch.reasonOfDoubt); inspection: \(seen)"))
         }
         execution.watches[step]?.giveUpAt = giveUpAt
         execution.watches[step]?.lastSeen = seen
-        execution.watches[step]?.mode = .pausing(until: now.instant.advanced(by: Watch.timeBetweenLooks))
+        execution.watches[step]?.mode = .pausing(until: now.instant.advanced(by: Watch.inspectionInterval))
     }
 
     /// If the outcome of the last attempt is unknown, the step is in doubt like any other: only another attempt would
@@ -75,14 +75,14 @@ extension ExecutionPass {
     }
 
     private func isLastTry(_ watch: Watch) -> Bool {
-        guard let progress = state.progress(of: watch.order.key.step) else { return true }
-        return state.isLastTry(of: progress, isCompensation: watch.order.isCompensation)
+        guard let progress = state.progress(of: watch.request.key.step) else { return true }
+        return state.isLastTry(of: progress, isCompensation: watch.request.isCompensation)
     }
 
     mutating func conclude(_ watch: Watch, with result: StepResult) {
-        let key = watch.order.key
+        let key = watch.request.key
         guard let index = state.index(of: key.step) else { return }
-        end(index, key.attempt, watch.order.isCompensation, with: result)
+        end(index, key.attempt, watch.request.isCompensation, with: result)
     }
 
     /// Records the end of an attempt, and alerts operators if needed.
@@ -115,7 +115,7 @@ extension Watch {
     fileprivate var wasCutShort: Bool {
         switch doubt {
         case .interrupted: true
-        case .answerLost: order.agent != nil && order.key.attempt < Self.mostAttemptsCutShort
+        case .answerLost: request.agent != nil && request.key.attempt < Self.maxAttemptsCutShort
         case .tookTooLong, .stopped, nil: false
         }
     }
@@ -124,7 +124,7 @@ extension Watch {
         switch doubt {
         case .interrupted, nil: "the controller that started it is gone"
         case .answerLost(let reason): "its answer was lost (\(reason))"
-        case .tookTooLong: "it took longer than \(order.timeout.text)"
+        case .tookTooLong: "it took longer than \(request.timeout.text)"
         case .stopped: "it was told to stop and did not answer"
         }
     }
@@ -132,10 +132,10 @@ extension Watch {
 
 extension ExecutionPass {
     /// Inspects an attempt in progress.
-    mutating func look(at step: StepID) {
+    mutating func beginInspection(at step: StepID) {
         guard let watch = execution.watches[step] else { return }
-        execution.watches[step]?.mode = .looking(answerBy: now.instant.advanced(by: Watch.longestLook))
-        order(.inspect(watch.order))
+        execution.watches[step]?.mode = .inspecting(answerBy: now.instant.advanced(by: Watch.inspectionTimeLimit))
+        emit(.inspect(watch.request))
     }
 
     /// Handles the expired timers of an attempt in progress.
@@ -144,36 +144,36 @@ extension ExecutionPass {
         if watch.giveUpAt == nil, now.instant >= watch.deadline { return handleTimeout(watch) }
         switch watch.mode {
         case .performing, .asking: break
-        case .looking(let answerBy):
-            let silence = Execution.Inspection.unknown(reason: "no answer within \(Watch.longestLook.text)")
-            if now.instant >= answerBy { takeInspection(silence, of: watch.order.key) }
+        case .inspecting(let answerBy):
+            let silence = Execution.Inspection.unknown(reason: "no answer within \(Watch.inspectionTimeLimit.text)")
+            if now.instant >= answerBy { takeInspection(silence, of: watch.request.key) }
         case .pausing(let until):
-            if now.instant >= until { look(at: step) }
+            if now.instant >= until { beginInspection(at: step) }
         }
     }
 
     private mutating func handleTimeout(_ watch: Watch) {
-        let step = watch.order.key.step
+        let step = watch.request.key.step
         if watch.mode == .asking {
-            return conclude(watch, with: .failed(reason: "nobody answered within \(watch.order.timeout.text)"))
+            return conclude(watch, with: .failed(reason: "nobody answered within \(watch.request.timeout.text)"))
         }
         let doubt = state.isAborting ? watch.doubt ?? .stopped : .tookTooLong
         execution.watches[step]?.doubt = doubt
-        execution.watches[step]?.giveUpAt = now.instant.advanced(by: Watch.longestDoubt)
-        execution.watches[step]?.isToldToStop = true
-        order(.stop(watch.order.key))
+        execution.watches[step]?.giveUpAt = now.instant.advanced(by: Watch.maxTimeInDoubt)
+        execution.watches[step]?.isStopRequested = true
+        emit(.stop(watch.request.key))
         switch watch.mode {
-        case .performing, .pausing: look(at: step)
-        case .looking, .asking: break
+        case .performing, .pausing: beginInspection(at: step)
+        case .inspecting, .asking: break
         }
     }
 
     /// Stops an attempt in progress, and shortens its deadline to a brief wait for the response.
     mutating func stop(_ watch: Watch) {
-        let deadline = now.instant.advanced(by: Watch.longestStop)
-        execution.watches[watch.order.key.step]?.deadline = min(watch.deadline, deadline)
-        execution.watches[watch.order.key.step]?.isToldToStop = true
-        order(.stop(watch.order.key))
+        let deadline = now.instant.advanced(by: Watch.maxStopTime)
+        execution.watches[watch.request.key.step]?.deadline = min(watch.deadline, deadline)
+        execution.watches[watch.request.key.step]?.isStopRequested = true
+        emit(.stop(watch.request.key))
     }
 }
 
@@ -225,7 +225,7 @@ extension ExecutionPass {
     /// Alerts operators to a step that failed or is in doubt.
     mutating func alert(_ index: Int, isCompensation: Bool) {
         guard let alert = alert(for: state.steps[index], isCompensation: isCompensation) else { return }
-        order(.alert(alert))
+        emit(.alert(alert))
     }
 
     func alert(for progress: StepProgress, isCompensation: Bool) -> Execution.Alert? {
@@ -237,13 +237,13 @@ extension ExecutionPass {
             let consequence =
                 waits ? "retry, skip or abort" : halts ? "the drill ends" : consequence(of: progress)
             let text = "\(what) failed: \(reason); \(consequence)"
-            return .init(step: step, needsPerson: waits, text: text, mayTryAgain: waits)
+            return .init(step: step, needsIntervention: waits, text: text, mayTryAgain: waits)
         case .inDoubt(let reason):
             let waits = !state.isAborting && !state.endsWhenHalted
             let consequence = waits ? "inspect it, then \(choices(isCompensation))" : "inspect it"
             let text = "\(what) is in doubt: \(reason); \(consequence)"
             let mayTryAgain = waits && state.mayTryAgain(isCompensation: isCompensation)
-            return .init(step: step, needsPerson: waits, text: text, mayTryAgain: mayTryAgain)
+            return .init(step: step, needsIntervention: waits, text: text, mayTryAgain: mayTryAgain)
         case .waiting, .running, .betweenTries, .succeeded, .passedOver, .skipped: return nil
         }
     }

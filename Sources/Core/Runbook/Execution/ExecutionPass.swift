@@ -30,7 +30,7 @@ struct ExecutionPass {
         case .abortRequested(let operatorName, let reason): abort(by: operatorName, reason: reason)
         case .retryRequested(let step, let operatorName, let reason): retry(step, by: operatorName, reason: reason)
         case .skipRequested(let step, let operatorName, let reason): skip(step, by: operatorName, reason: reason)
-        case .superseded(let epoch): giveWay(to: epoch)
+        case .superseded(let epoch): preempt(to: epoch)
         case .gatesSeen(let denial): endPreparation(denial)
         case .preempted(let reason): endAtOnce(reason)
         }
@@ -44,7 +44,7 @@ struct ExecutionPass {
         execution.apply(event, at: now.wall)
     }
 
-    mutating func order(_ effect: Execution.Effect) { outcome.effects.append(effect) }
+    mutating func emit(_ effect: Execution.Effect) { outcome.effects.append(effect) }
 
     private mutating func refuseIfAsked(_ event: Execution.Event) {
         switch event {
@@ -85,7 +85,7 @@ extension ExecutionPass {
             if !isCompensation, let unmet = try unmetCondition(of: progress) {
                 return record(.execution(.stepPassedOver(execution: header.id, step: progress.step.id, reason: unmet)))
             }
-            var request = try stepOrder(of: progress, attempt: attempt, isCompensation: isCompensation)
+            var request = try makeStepRequest(of: progress, attempt: attempt, isCompensation: isCompensation)
             let agent = execution.hookAgents.agent(for: request.action, only: progress.step.agent)
             if agent == nil, !isCompensation, let own = request.onlyAgent, isDoneByOthers(progress, request.action) {
                 let absence = "\(own) is not connected"
@@ -108,8 +108,8 @@ extension ExecutionPass {
             )
             let deadline = now.instant.advanced(by: request.timeout)
             if request.isApproval { return ask(request, deadline: deadline) }
-            execution.watches[progress.step.id] = Watch(order: request, mode: .performing, deadline: deadline)
-            self.order(.perform(request))
+            execution.watches[progress.step.id] = Watch(request: request, mode: .performing, deadline: deadline)
+            self.emit(.perform(request))
         } catch {
             // It never began, so there is an end without a start and nothing to inspect after a crash.
             end(index, attempt, isCompensation, with: .refused(reason: error.reason))
@@ -128,7 +128,7 @@ extension ExecutionPass {
 
     /// The rendered request for this attempt. The same state always yields the same request, so a new leader inspects
     /// exactly what the previous one sent.
-    func stepOrder(of progress: StepProgress, attempt: Int, isCompensation: Bool) throws(Unfit) -> StepRequest {
+    func makeStepRequest(of progress: StepProgress, attempt: Int, isCompensation: Bool) throws(Unfit) -> StepRequest {
         let action = isCompensation ? progress.step.compensation : progress.step.action
         guard let action else { throw Unfit(reason: "it has nothing that undoes it") }
         do {
@@ -202,7 +202,7 @@ extension ExecutionPass {
         repeat {
             seen = outcome.records.count
             concludeApprovals()
-            withdrawMootQuestions()
+            withdrawObsoleteQuestions()
             switch state.phase {
             case .forward: goForward()
             case .compensating(let step): compensateNext(because: step)
@@ -330,7 +330,7 @@ extension ExecutionPass {
         switch progress.track(isCompensation: isCompensation).stage {
         case .running: resumeTry(index, isCompensation: isCompensation)
         case .failed, .inDoubt:
-            if alert(for: progress, isCompensation: isCompensation)?.needsPerson == true {
+            if alert(for: progress, isCompensation: isCompensation)?.needsIntervention == true {
                 alert(index, isCompensation: isCompensation)
             }
         case .waiting, .betweenTries, .succeeded, .passedOver, .skipped: break
@@ -340,19 +340,19 @@ extension ExecutionPass {
     private mutating func resumeTry(_ index: Int, isCompensation: Bool) {
         let progress = state.steps[index]
         do {
-            let request = try stepOrder(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
+            let request = try makeStepRequest(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
             let deadline = deadline(of: progress.track(isCompensation: isCompensation), request)
             if request.isApproval { return resumeQuestion(request, progress, deadline: deadline) }
             if isPlanted(.interruptedStepsAreNotInspected) {
                 return end(index, progress.attempt, isCompensation, with: .interrupted(reason: "it was under way"))
             }
             execution.watches[progress.step.id] = Watch(
-                order: request,
+                request: request,
                 mode: .performing,
                 deadline: deadline,
                 doubt: .interrupted
             )
-            look(at: progress.step.id)
+            beginInspection(at: progress.step.id)
             checkTime(of: progress.step.id)
         } catch {
             end(
@@ -367,11 +367,11 @@ extension ExecutionPass {
     private mutating func resumeQuestion(_ request: StepRequest, _ progress: StepProgress, deadline: Instant) {
         switch progress.approval {
         case .asked(let question)?:
-            execution.watches[progress.step.id] = Watch(order: request, mode: .asking, deadline: deadline)
-            self.order(.ask(question))
+            execution.watches[progress.step.id] = Watch(request: request, mode: .asking, deadline: deadline)
+            self.emit(.ask(question))
             checkTime(of: progress.step.id)
         case .answered?:
-            execution.watches[progress.step.id] = Watch(order: request, mode: .asking, deadline: deadline)
+            execution.watches[progress.step.id] = Watch(request: request, mode: .asking, deadline: deadline)
         case nil: ask(request, deadline: deadline)
         }
     }
@@ -380,7 +380,7 @@ extension ExecutionPass {
     /// full timeout. An aborting execution uses the shorter stop timeout.
     private func deadline(of track: Track, _ request: StepRequest) -> Instant {
         let longest =
-            state.isAborting && !request.isApproval ? min(request.timeout, Watch.longestStop) : request.timeout
+            state.isAborting && !request.isApproval ? min(request.timeout, Watch.maxStopTime) : request.timeout
         let passed = track.since.map { max(.zero, now.wall - $0) } ?? .zero
         return now.instant.advanced(by: max(.zero, longest - passed))
     }

@@ -110,7 +110,7 @@ struct Watch: Hashable, Sendable {
         /// The answer of an operator. Ends with it, or at the deadline.
         case asking
         /// The answer of an inspection. Goes to `pausing` when it does not settle the matter.
-        case looking(answerBy: Instant)
+        case inspecting(answerBy: Instant)
         /// The next inspection. Goes to `looking`.
         case pausing(until: Instant)
     }
@@ -125,7 +125,7 @@ struct Watch: Hashable, Sendable {
         case stopped
     }
 
-    let order: StepRequest
+    let request: StepRequest
     var mode: Mode
     /// The attempt's timeout, at which it is stopped.
     var deadline: Instant
@@ -134,7 +134,7 @@ struct Watch: Hashable, Sendable {
     var giveUpAt: Instant?
     var doubt: Doubt?
     /// Whether this process has asked it to stop.
-    var isToldToStop = false
+    var isStopRequested = false
     /// What the last inspection saw.
     var lastSeen: String?
 
@@ -143,18 +143,18 @@ struct Watch: Hashable, Sendable {
         let untilDeadline = giveUpAt == nil ? deadline : nil
         return switch mode {
         case .performing, .asking: deadline
-        case .looking(let instant), .pausing(let instant): min(instant, untilDeadline ?? instant)
+        case .inspecting(let instant), .pausing(let instant): min(instant, untilDeadline ?? instant)
         }
     }
 
     /// Between two inspections. Short, since every recovery after a crash may wait for it; an inspection costs a read.
-    static let timeBetweenLooks = Duration.seconds(2)
+    static let inspectionInterval = Duration.seconds(2)
     /// How long an inspection may take: longer than an agent's reconnection and the `inspect` command of a hook.
-    static let longestLook = Duration.seconds(15)
+    static let inspectionTimeLimit = Duration.seconds(15)
     /// How long an attempt that was asked to stop, or whose outcome is unknown, is inspected before an operator is
     /// asked: longer than the restart of an agent.
-    static let longestDoubt = Duration.seconds(30)
-    static let mostAttemptsCutShort = 10
+    static let maxTimeInDoubt = Duration.seconds(30)
+    static let maxAttemptsCutShort = 10
     /// How long an aborted execution waits for the answer of an attempt before it inspects it.
-    static let longestStop = Duration.seconds(10)
+    static let maxStopTime = Duration.seconds(10)
 }

@@ -39,7 +39,7 @@ package enum Lint {
         RejoinRule(), SourceDependencyRule(), PreparationRule(),
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), VerificationRule(), NotFencedRule(),
         // Whether the plan is sufficient.
-        ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), PeopleRule(),
+        ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), AlertingRule(),
         FileNameRule(), SecretRule(),
     ]
 }

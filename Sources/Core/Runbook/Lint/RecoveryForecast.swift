@@ -22,7 +22,7 @@ package struct RecoveryForecast: Hashable, Sendable {
     package init(of runbook: [Step], _ bound: RecoveryBound, by times: StepTimes) {
         let forecasts = runbook.map { step in
             // The time that an approval took does not predict the next one.
-            let measured = step.asksPeople ? .zero : times[step]
+            let measured = step.isApprovalStep ? .zero : times[step]
             return StepForecast(step: step.id, takes: measured ?? step.longest, isMeasured: measured != nil)
         }
         let known = Dictionary(forecasts.map { ($0.step, $0) }) { first, _ in first }

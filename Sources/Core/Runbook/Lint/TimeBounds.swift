@@ -12,11 +12,11 @@ package struct RecoveryBound: Hashable, Sendable {
     package var longest: Duration { failover.commit + afterCommit }
     /// The bound if the region is lost while a controller whose vote is needed is gracefully stopped, counted from that
     /// controller's return.
-    package var longestAfterPlannedStop: Duration { failover.commitAfterPlannedStop + afterCommit }
+    package var maxAfterPlannedStop: Duration { failover.commitAfterPlannedStop + afterCommit }
 
     /// How long operators have to answer within the RTO, in whole seconds; `nil` if they are not asked, or no time is
     /// left.
-    package func timeForPeople(by objectives: Objectives) -> Duration? {
+    package func timeForOperators(by objectives: Objectives) -> Duration? {
         guard waitsForPeople, let rto = objectives.rto, rto >= longest else { return nil }
         return .seconds((rto - longest).components.seconds)
     }
@@ -61,12 +61,12 @@ extension [Step] {
 /// - *verdict*: the later of both, and `confirm`. That is counted from the first bad result where every agent of a vantage
 ///   region turns at once; where they turn one by one the region abstains in between, and only from there is it sure.
 /// - *proposal*: the trigger's `for`, or its `restart_grace` if that is longer and the agents still report; then `2 q`: verdicts are published, the leader proposes.
-/// - *votes*: `longestHold` after the last grant. To a silent region that was at most `q` after the failure, so it runs side
+/// - *votes*: `maxHold` after the last grant. To a silent region that was at most `q` after the failure, so it runs side
 ///   by side with detection. To a region whose agents still report it is as late as `q` after the proposal.
 /// - *commit*: `2 q`: votes, and the leader's transaction.
 ///
 /// A region that fails while a controller is gracefully stopped still holds that controller's handover grants. If its
-/// vote is needed, the vote comes `longestHold` of those grants after its return.
+/// vote is needed, the vote comes `maxHold` of those grants after its return.
 package struct FailoverBound: Hashable, Sendable {
     /// Until the verdict takes effect, at the latest of both cases.
     package let verdict: Duration
@@ -92,23 +92,23 @@ package struct FailoverBound: Hashable, Sendable {
         let detection = plan.detection
         let hearing = detection.reportEvery + roundTrip
         func seenDown(_ checks: [CheckDefinition]) -> Duration {
-            (checks.map(\.longestUntilDown).max() ?? .zero) + hearing
+            (checks.map(\.maxUntilDown).max() ?? .zero) + hearing
         }
         let whenSilent = max(seenDown(vantage), detection.silenceAfter + roundTrip) + detection.confirm
         let whenReporting = seenDown(vantage + local) + detection.confirm
         let standing = scenario.when.standing ?? .zero
-        let hold = plan.longestHold
+        let hold = plan.maxHold
         self.verdict = max(whenSilent, whenReporting)
         commitWhenSilent = max(whenSilent + standing + roundTrip * 2, roundTrip + hold) + roundTrip * 2
         let grace = max(standing, scenario.when.restartGrace ?? .zero)
         commitWhenReporting = whenReporting + grace + roundTrip * 3 + hold + roundTrip * 2
-        let longHold = plan.fencing == .lease ? detection.handOver.longestHold : .zero
+        let longHold = plan.fencing == .lease ? detection.handOver.maxHold : .zero
         commitAfterPlannedStop = max(commitWhenSilent, commitWhenReporting, longHold + roundTrip * 2)
     }
 }
 
 extension CheckDefinition {
-    fileprivate var longestUntilDown: Duration { every + timeout + max(every, timeout) * (downAfter - 1) }
+    fileprivate var maxUntilDown: Duration { every + timeout + max(every, timeout) * (downAfter - 1) }
 }
 
 /// How long a runbook can take, if every step needs all its attempts and each takes all its time. Time spent waiting
@@ -119,31 +119,31 @@ package struct RunbookBound: Hashable, Sendable {
 
     package init(_ steps: [Step]) {
         longest = CriticalPath(through: steps, taking: \.longest).length
-        waitsForPeople = steps.contains(where: \.asksPeople)
+        waitsForPeople = steps.contains(where: \.isApprovalStep)
     }
 }
 
 extension Step {
     /// How long it can take, excluding waits for operators.
     package var longest: Duration {
-        guard !asksPeople else { return .zero }
+        guard !isApprovalStep else { return .zero }
         return timeout * tries + backoffs
     }
 
     /// The waits between all its attempts, together.
     var backoffs: Duration { (1..<tries).reduce(.zero) { $0 + retry.wait(afterFailures: $1) } }
 
-    private var tries: Int { min(max(1, retry.attempts), Self.mostTries) }
+    private var tries: Int { min(max(1, retry.attempts), Self.maxTries) }
 
     /// It may have to copy all data, and interrupts no one.
     fileprivate var makesStandby: Bool {
         action.databaseAction == .rejoin || action.databaseAction == .follow
     }
 
-    var asksPeople: Bool { action.uses.kind == .approval }
+    var isApprovalStep: Bool { action.uses.kind == .approval }
 
     /// The most that lint allows; more would only make this slow.
-    private static var mostTries: Int { 100 }
+    private static var maxTries: Int { 100 }
 }
 
 /// How long a drill that moves the application can take, excluding waits for operators and for databases that become
@@ -158,13 +158,13 @@ package struct DrillBound: Hashable, Sendable {
     /// - Returns: `nil` for a drill that moves nothing.
     package init?(_ drill: Drill, of plan: Plan) {
         guard let scenario = plan.movingScenario(of: drill.id), let failback = plan.failback else { return nil }
-        there = Self.longestMove(by: scenario, plan)
-        stay = drill.stay ?? Drill.usualStay
-        back = Self.longestMove(by: failback, plan)
+        there = Self.maxMoveTime(by: scenario, plan)
+        stay = drill.stay ?? Drill.defaultStay
+        back = Self.maxMoveTime(by: failback, plan)
     }
 
     /// A proposal without its votes is abandoned at its deadline.
-    private static func longestMove(by scenario: Scenario, _ plan: Plan) -> Duration {
+    private static func maxMoveTime(by scenario: Scenario, _ plan: Plan) -> Duration {
         let steps = scenario.runbook.filter { !$0.makesStandby }
         return plan.detection.proposalDeadline + RunbookBound(steps).longest
     }

@@ -31,7 +31,7 @@ extension Plan {
         guard scenario.movesRegion else { return scenario.changes }
         let move = LastingChange(
             what: "it moves \(application) to another region, and customers cannot write meanwhile",
-            undoing: "after \((drill.stay ?? Drill.usualStay).text) it moves back in the same way"
+            undoing: "after \((drill.stay ?? Drill.defaultStay).text) it moves back in the same way"
         )
         let rejoins = scenario.runbook.filter { $0.action.databaseAction == .rejoin }.map { step in
             LastingChange(

@@ -55,13 +55,13 @@ struct BackupInventory: Hashable, Sendable {
 
     /// What would have been lost just before a backup was complete, at the better of the last two times: a single late
     /// backup is over, but two in a row show how they are made. Where the WAL is archived, this does not matter.
-    var usualLoss: Duration? {
+    var typicalLoss: Duration? {
         guard log == nil, whole.count > 2 else { return nil }
         return zip(whole, whole.dropFirst()).suffix(2).map { $1.end - $0.begin }.min()
     }
 
     /// The expected size of the newest backup: the median of those before it. An incremental one may have any size.
-    var usualBytes: Int64? {
+    var typicalBytes: Int64? {
         guard whole.last?.kind == .full else { return nil }
         let sizes = whole.dropLast().filter { $0.kind == .full }.suffix(Self.compared).map(\.bytes).sorted()
         return sizes.isEmpty ? nil : sizes[sizes.count / 2]
@@ -70,25 +70,25 @@ struct BackupInventory: Hashable, Sendable {
     private static let compared = 7
 
     /// Everything that is wrong with them.
-    func complaints(by limits: BackupLimits, at now: Timestamp) -> [String] {
+    func problems(by limits: BackupLimits, at now: Timestamp) -> [String] {
         guard let newest = whole.last else {
             let begun = unfinished.last.map { "; \($0) is incomplete" } ?? ""
             return ["there is no backup\(begun)"]
         }
-        return [complaint(about: newest, limits.size), lossComplaint(limits, at: now), depthComplaint(limits, at: now)]
+        return [problem(about: newest, limits.size), lossProblem(limits, at: now), depthProblem(limits, at: now)]
             .compactMap { $0 }
     }
 
-    private func complaint(about newest: Backup, _ share: Int) -> String? {
+    private func problem(about newest: Backup, _ share: Int) -> String? {
         guard newest.bytes > 0 else { return "the newest backup, \(newest.name), is empty" }
-        guard let usual = usualBytes, newest.bytes * 100 < usual * Int64(share) else { return nil }
+        guard let usual = typicalBytes, newest.bytes * 100 < usual * Int64(share) else { return nil }
         return "the newest backup, \(newest.name), has \(newest.bytes.asSize), those before it \(usual.asSize)"
     }
 
-    private func lossComplaint(_ limits: BackupLimits, at now: Timestamp) -> String? {
+    private func lossProblem(_ limits: BackupLimits, at now: Timestamp) -> String? {
         guard let limit = limits.age, let loss = loss(at: now) else { return nil }
         guard loss <= limit else { return "a restore would lose \(loss.rough), the limit is \(limit.text)\(hint)" }
-        guard let usual = usualLoss, usual > limit else { return nil }
+        guard let usual = typicalLoss, usual > limit else { return nil }
         return "just before the next backup is complete a restore would lose \(usual.rough), the limit is \(limit.text)"
     }
 
@@ -98,7 +98,7 @@ struct BackupInventory: Hashable, Sendable {
         return log.reaches == nil ? "; no archived WAL follows the newest backup" : ""
     }
 
-    private func depthComplaint(_ limits: BackupLimits, at now: Timestamp) -> String? {
+    private func depthProblem(_ limits: BackupLimits, at now: Timestamp) -> String? {
         guard let limit = limits.depth else { return nil }
         let gap = log?.gap.map { ": the WAL archive lacks \($0)" } ?? ""
         guard let depth = depth(at: now) else { return "no restore to an earlier time is possible\(gap)" }

@@ -96,7 +96,7 @@ package struct PostgresBackups: BackupDriver {
 extension BackupJudgement {
     fileprivate init(_ inventory: BackupInventory, by limits: BackupLimits, at now: Timestamp) {
         self.init(
-            complaints: inventory.complaints(by: limits, at: now),
+            problems: inventory.problems(by: limits, at: now),
             summary: inventory.summary(at: now),
             figures: inventory.figures(at: now)
         )

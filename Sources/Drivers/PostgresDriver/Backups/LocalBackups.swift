@@ -193,8 +193,8 @@ struct FileTree: Hashable {
         guard kind == S_IFREG || kind == S_IFDIR else { return nil }
         let changed = Timestamp(status.stx_mtime)
         // Not every file system stores when a file was made.
-        let isMadeKnown = status.stx_mask & UInt32(STATX_BTIME) != 0
-        begin = isMadeKnown ? min(changed, Timestamp(status.stx_btime)) : changed
+        let hasBirthTime = status.stx_mask & UInt32(STATX_BTIME) != 0
+        begin = hasBirthTime ? min(changed, Timestamp(status.stx_btime)) : changed
         end = changed
         isDirectory = kind == S_IFDIR
         bytes = isDirectory ? 0 : Int64(clamping: status.stx_size)

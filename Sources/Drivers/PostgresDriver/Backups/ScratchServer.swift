@@ -25,7 +25,7 @@ struct ScratchServer: Sendable {
         }
         guard await isOpen.value else {
             let end = await end
-            throw PortError(.rejected, "the server on the copy: \(log.complaint ?? end.summary)")
+            throw PortError(.rejected, "the server on the copy: \(log.problem ?? end.summary)")
         }
         let result: Result<Value, PortError>
         do throws(PortError) { result = .success(try await work()) } catch { result = .failure(error) }
@@ -61,17 +61,17 @@ struct ScratchServer: Sendable {
 
 /// What a server logs while it starts.
 private final class ServerLog: Sendable {
-    private let state = Mutex((lines: LineCutter(), complaint: String?.none))
+    private let state = Mutex((lines: LineCutter(), problem: String?.none))
 
     /// The last reason that it gave for its end.
-    var complaint: String? { state.withLock { $0.complaint } }
+    var problem: String? { state.withLock { $0.problem } }
 
     /// Consumes a piece of the server log. Returns whether the server accepts connections.
     func take(_ piece: ArraySlice<UInt8>) -> Bool {
         state.withLock { state in
             let lines = state.lines.cut(piece)
             for line in lines where line.hasPrefix("FATAL: ") || line.hasPrefix("PANIC: ") {
-                state.complaint = line.drop { $0 != " " }.trimmed
+                state.problem = line.drop { $0 != " " }.trimmed
             }
             // A standby accepts "read-only connections".
             return lines.contains { $0.contains("database system is ready to accept ") }
@@ -175,7 +175,7 @@ struct ScratchPrograms: Sendable {
     static let limits = CommandLimits(
         timeout: CommandLimits.day,
         grace: .seconds(30),
-        starting: CommandLimits.patientStart
+        starting: CommandLimits.slowStartTimeout
     )
 
     private static let enclosed = [

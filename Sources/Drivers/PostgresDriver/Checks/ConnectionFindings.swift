@@ -24,7 +24,7 @@ extension DatabaseDefinition {
         let text: String
         do throws(PortError) { text = try place.connectionString(of: name, in: environment) } catch { return defects }
         let answer = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
-            Result { () throws(PostgresFailure) in try ServerState(of: text, writes: false, within: Self.patience) }
+            Result { () throws(PostgresFailure) in try ServerState(of: text, writes: false, within: Self.timeLimit) }
         }
         switch answer {
         case .success(let state):
@@ -44,5 +44,5 @@ extension DatabaseDefinition {
         }
     }
 
-    private static var patience: Duration { .seconds(5) }
+    private static var timeLimit: Duration { .seconds(5) }
 }

@@ -78,10 +78,10 @@ package struct PostgresChecks: Sendable {
     }
 
     private func judge(_ state: ServerState, by check: AssignedCheck, _ took: Duration) -> Observation {
-        let complaints = state.complaints(by: check)
+        let problems = state.problems(by: check)
         let (outcome, summary): (Observation.Outcome, String) =
-            if !complaints.isEmpty {
-                (.failed, complaints.joined(separator: "; "))
+            if !problems.isEmpty {
+                (.failed, problems.joined(separator: "; "))
             } else if let unknown = state.unknown(to: check) {
                 (.notRun, unknown)
             } else {
@@ -94,12 +94,12 @@ package struct PostgresChecks: Sendable {
         let (lag, timeline) = sampler.lag(of: standby, probeTook: took)
         let stop = sampler.stoppedStream(of: standby)
         let position = standby.figures(timeline, isStopped: stop != nil)
-        if let hindrance = standby.hindrance, lag == nil || !sampler.mayPrepare {
+        if let blocker = standby.blocker, lag == nil || !sampler.mayPrepare {
             let (outcome, mark): (Observation.Outcome, String) =
                 sampler.mayPrepare ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
             // The lag that was seen counts all the same.
             let figures = position.merging(lag?.figures ?? [:]) { position, _ in position }
-            return Observation(outcome: outcome, summary: mark + hindrance, took: took, figures: figures)
+            return Observation(outcome: outcome, summary: mark + blocker, took: took, figures: figures)
         }
         guard let lag else {
             let summary = (["the standby cannot determine its replication lag"] + [stop?.cause].compactMap(\.self))
@@ -110,15 +110,15 @@ package struct PostgresChecks: Sendable {
         }
         let isTooOld = check.duration("fail_above").map { lag.behind > $0 } ?? false
         let isOld = check.duration("warn_above").map { lag.behind > $0 } ?? false
-        let complaints =
-            [standby.hindrance, stop?.cause ?? standby.complaintOfSource].compactMap { $0 }
-            + standby.slots.compactMap(\.complaintOfStandby)
+        let problems =
+            [standby.blocker, stop?.cause ?? standby.sourceProblem].compactMap { $0 }
+            + standby.slots.compactMap(\.standbyProblem)
             + (standby.mayBePromoted || isManaged
                 ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
-        let warning = isOld || standby.receiver == nil || !complaints.isEmpty ? "warning: " : ""
+        let warning = isOld || standby.receiver == nil || !problems.isEmpty ? "warning: " : ""
         return Observation(
             outcome: isTooOld ? .failed : .passed,
-            summary: (isTooOld ? "" : warning) + ([standby.summary(lag)] + complaints).joined(separator: "; "),
+            summary: (isTooOld ? "" : warning) + ([standby.summary(lag)] + problems).joined(separator: "; "),
             took: took,
             figures: position.merging(lag.figures) { position, _ in position }
         )
@@ -129,7 +129,7 @@ package struct PostgresChecks: Sendable {
     package func describe(for application: ApplicationID?) async -> DatabaseDescription {
         var description = DatabaseDescription(name: name, application: application)
         let seen = await sampler.probe { place throws(PostgresFailure) in
-            try ServerState(trying: place, writes: true, within: Self.longestWrite)
+            try ServerState(trying: place, writes: true, within: Self.maxWriteTime)
         }
         switch seen {
         case .success(let state):
@@ -147,7 +147,7 @@ package struct PostgresChecks: Sendable {
     package func diagnoseReplication() async { await sampler.diagnoseStream() }
 
     /// Customers do not wait longer either.
-    private static let longestWrite = Duration.seconds(5)
+    private static let maxWriteTime = Duration.seconds(5)
 }
 
 extension AssignedCheck {
@@ -157,27 +157,27 @@ extension AssignedCheck {
 extension ServerState {
     fileprivate var summary: String {
         let role = isStandby ? "standby" : writing == nil ? "primary" : "primary, takes writes"
-        return connections.map { "\(role), \($0) of \(mostConnections) connections" } ?? role
+        return connections.map { "\(role), \($0) of \(maxConnections) connections" } ?? role
     }
 
-    fileprivate func complaints(by check: AssignedCheck) -> [String] {
-        var complaints: [String] = []
+    fileprivate func problems(by check: AssignedCheck) -> [String] {
+        var problems: [String] = []
         if let fence {
-            complaints.append("the server is fenced (\(fence)) and takes no writes: \(ReplicationState.Fenced.remedy)")
+            problems.append("the server is fenced (\(fence)) and takes no writes: \(ReplicationState.Fenced.remedy)")
         }
-        if isReadOnly { complaints.append("the server takes no writes: it is read-only") }
-        if hasDiskSpace == false { complaints.append("the server takes no writes: its disk is full") }
+        if isReadOnly { problems.append("the server takes no writes: it is read-only") }
+        if hasDiskSpace == false { problems.append("the server takes no writes: its disk is full") }
         if let waitingCommits, let longestWait, longestWait > check.duration("latency_above") ?? check.timeout {
-            complaints.append(
+            problems.append(
                 "\(waitingCommits) commits wait for a synchronous standby, the oldest for \(longestWait.text)"
             )
         }
         if let limit = check.duration("latency_above"), (writing ?? connecting) > limit {
-            complaints.append(
+            problems.append(
                 writing.map { "a write took \($0.roundedText)" } ?? "a connection took \(connecting.roundedText)"
             )
         }
-        return complaints
+        return problems
     }
 
     /// Warnings for operators. They must not cause a working server to be replaced, nor keep a standby from taking over.
@@ -189,9 +189,9 @@ extension ServerState {
             )
         }
         if let limit = check.with["connections_above"]?.scalarText.flatMap({ Int($0) }), let connections,
-            connections * 100 > limit * mostConnections
+            connections * 100 > limit * maxConnections
         {
-            warnings.append("\(connections) of \(mostConnections) connections are in use")
+            warnings.append("\(connections) of \(maxConnections) connections are in use")
         }
         if let limit = check.duration("transaction_above"), let oldest = oldestTransaction, oldest > limit {
             warnings.append("a transaction has been open for \(oldest.roundedText)")
@@ -201,8 +201,8 @@ extension ServerState {
 
     /// Why a limit of the check cannot be judged.
     fileprivate func unknown(to check: AssignedCheck) -> String? {
-        let needsRights = check.with["connections_above"] != nil || check.with["transaction_above"] != nil
-        guard needsRights, connections == nil else { return nil }
+        let needsPrivileges = check.with["connections_above"] != nil || check.with["transaction_above"] != nil
+        guard needsPrivileges, connections == nil else { return nil }
         return "the agent's role cannot see other connections: GRANT pg_monitor to it"
     }
 
@@ -210,7 +210,7 @@ extension ServerState {
         var figures = ["connect_ms": connecting.inMilliseconds, "writable": writing == nil ? 0 : 1]
         figures["write_ms"] = writing?.inMilliseconds
         figures["connections"] = connections.map { Double($0) }
-        figures["connections_limit"] = Double(mostConnections)
+        figures["connections_limit"] = Double(maxConnections)
         figures["waiting_commits"] = waitingCommits.map { Double($0) }
         figures["oldest_transaction_seconds"] = oldestTransaction.map { $0.inMilliseconds / 1000 }
         return figures
@@ -222,16 +222,16 @@ extension ServerState {
         if isStandby { return "it is a standby" + (source.map { " of \($0)" } ?? "") }
         if isReadOnly { return "it is read-only" }
         if hasDiskSpace == false { return "its disk is full" }
-        guard let longestWait, longestWait > Self.longestCommit else { return nil }
+        guard let longestWait, longestWait > Self.maxCommitTime else { return nil }
         return "its commits wait for a synchronous standby: start that, or correct synchronous_standby_names"
     }
 
-    private static var longestCommit: Duration { .seconds(5) }
+    private static var maxCommitTime: Duration { .seconds(5) }
 }
 
 extension ReplicationState.Slot {
     /// A warning for operators; `nil` if the slot is in use.
-    fileprivate var complaint: String? {
+    fileprivate var problem: String? {
         let slot = (isLogical ? "logical slot " : "slot ") + name
         if isLost {
             return
@@ -241,24 +241,24 @@ extension ReplicationState.Slot {
     }
 
     /// Slots stay on a replaced server, and keep its WAL although nothing reads it.
-    fileprivate var complaintOfStandby: String? {
+    fileprivate var standbyProblem: String? {
         guard !isCopied else { return nil }
-        return complaint.map { "\($0): run SELECT pg_drop_replication_slot('\(name)') there unless it is still needed" }
+        return problem.map { "\($0): run SELECT pg_drop_replication_slot('\(name)') there unless it is still needed" }
     }
 }
 
 extension ReplicationState.Primary {
     fileprivate func observation(_ took: Duration, testWrites: Int) -> Observation {
-        let complaints = slots.compactMap(\.complaint)
+        let problems = slots.compactMap(\.problem)
         let place = timeline.map { " on timeline \($0)" } ?? ""
         let summary = "primary\(place) at \(end), \(standbys) standbys stream"
         let left = slots.filter { $0.isLogical && !$0.isCopied }.map(\.name).joined(separator: ", ")
         let note = left.isEmpty ? [] : ["no standby has logical slot \(left): after a move its reader needs a new one"]
         return Observation(
             outcome: .passed,
-            summary: (complaints.isEmpty ? "" : "warning: ") + ([summary] + complaints + note).joined(separator: "; "),
+            summary: (problems.isEmpty ? "" : "warning: ") + ([summary] + problems + note).joined(separator: "; "),
             took: took,
-            figures: figures(idleSlots: complaints.count, testWrites: testWrites)
+            figures: figures(idleSlots: problems.count, testWrites: testWrites)
         )
     }
 
@@ -315,7 +315,7 @@ extension ReplicationState.Standby {
     }
 
     /// What may be wrong at a source that sends nothing. Only the source knows whether it has the slot.
-    fileprivate var complaintOfSource: String? {
+    fileprivate var sourceProblem: String? {
         guard !isReceiving, let neededSlot else { return nil }
         return """
             if its source is up, it may lack replication slot \(neededSlot): run \

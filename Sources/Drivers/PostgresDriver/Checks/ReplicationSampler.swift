@@ -78,7 +78,8 @@ final class ReplicationSampler: Sendable {
             return settings.state
         }
         let directories =
-            ["\(server.programs)"] + Self.usualPath + (environment["PATH"] ?? "").split(separator: ":").map(String.init)
+            ["\(server.programs)"] + Self.defaultPath
+            + (environment["PATH"] ?? "").split(separator: ":").map(String.init)
         let paths = program.hasPrefix("/") ? [program] : directories.map { "\($0)/\(program)" }
         func isMissing(below root: String) -> Bool {
             paths.allSatisfy { access(root + $0, F_OK) != 0 && errno == ENOENT }
@@ -88,7 +89,7 @@ final class ReplicationSampler: Sendable {
         return isMissing(below: "/proc/\(process)/root") ? .missingProgram : .on
     }
 
-    private static let usualPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
+    private static let defaultPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
 
     /// Whether its connection string leads to this host; `nil` if it has none.
     private var isLocal: Bool? {

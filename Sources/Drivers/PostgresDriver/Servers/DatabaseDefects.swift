@@ -99,14 +99,14 @@ extension ServerDefinition {
         guard !isSame else { return .mistake("\(key) leads to this server itself, and must lead to the other one") }
         let files = ServerFiles(self, within: .seconds(30)) { _ in }
         guard let refusal = await files.refusal(by: others) else { return await Self.missingRights(at: others, key) }
-        func shutOut(_ words: some StringProtocol) -> SourceFault {
-            .mistake("\(key): the other server does not let this one in: \(words)\(others.noteOnAddress)")
+        func shutOut(_ message: some StringProtocol) -> SourceFault {
+            .mistake("\(key): the other server does not let this one in: \(message)\(others.noteOnAddress)")
         }
         // It may have been asked twice, with encryption and without.
-        if let words = refusal.firstMatch(of: /FATAL: +(.*?)(?: connection to server |$)/)?.1 {
-            guard !words.contains("the database system is") else { return nil }
-            guard !words.contains("max_wal_senders") else { return await Self.lackOfSenders(for: place, key) }
-            guard !others.files.isEmpty, words.contains("no encryption") else { return shutOut(words) }
+        if let message = refusal.firstMatch(of: /FATAL: +(.*?)(?: connection to server |$)/)?.1 {
+            guard !message.contains("the database system is") else { return nil }
+            guard !message.contains("max_wal_senders") else { return await Self.lackOfSenders(for: place, key) }
+            guard !others.files.isEmpty, message.contains("no encryption") else { return shutOut(message) }
         }
         // The server's owner may be unable to read a passfile or certificates. A rejoin passes them on, so the agent's
         // own login counts.

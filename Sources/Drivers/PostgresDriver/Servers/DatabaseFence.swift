@@ -20,7 +20,7 @@ package struct DatabaseFence: DatabaseWork {
     package init(_ operation: ServerOperation, stops: Bool) {
         self.operation = operation
         self.stops = stops
-        files = operation.files(within: Self.longestProgram)
+        files = operation.files(within: Self.programTimeout)
         processes = ServerProcesses(data: files.data)
     }
 
@@ -37,7 +37,7 @@ package struct DatabaseFence: DatabaseWork {
             try await files.leaveStopped()
             operation.print("is stopped")
         } else {
-            await comeBack()
+            await restartForReaders()
         }
         try requireNoWrites()
         if !isLeftAlone, try !files.isFenced {
@@ -62,7 +62,7 @@ package struct DatabaseFence: DatabaseWork {
     /// everything was applied. A busy standby is rarely seen with everything applied.
     private var isStandbyAtRest: Bool {
         get async {
-            let deadline = SystemTime().instant + Self.longestRush
+            let deadline = SystemTime().instant + Self.fastStopTimeout
             while case .standby(let standby)? = try? operation.probe(), standby.isReceiving {
                 if standby.replayed == standby.received { return true }
                 guard SystemTime().instant < deadline else { return false }
@@ -127,9 +127,9 @@ package struct DatabaseFence: DatabaseWork {
     }
 
     /// Lets readers continue. This is not waited for long, and its failure does not matter.
-    private func comeBack() async {
-        let deadline = SystemTime().instant + Self.longestStart
-        do throws(PortError) { try await files.start(within: Self.longestStart) } catch {
+    private func restartForReaders() async {
+        let deadline = SystemTime().instant + Self.maxStartTime
+        do throws(PortError) { try await files.start(within: Self.maxStartTime) } catch {
             operation.print("\(error.message): the server is fenced nevertheless")
             return
         }
@@ -143,7 +143,7 @@ package struct DatabaseFence: DatabaseWork {
     }
 
     /// How long each program may take that works on the files.
-    private static let longestProgram = Duration.seconds(2)
-    private static let longestRush = Duration.seconds(2)
-    private static let longestStart = Duration.seconds(10)
+    private static let programTimeout = Duration.seconds(2)
+    private static let fastStopTimeout = Duration.seconds(2)
+    private static let maxStartTime = Duration.seconds(10)
 }

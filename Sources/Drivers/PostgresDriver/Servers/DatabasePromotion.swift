@@ -95,7 +95,7 @@ package struct DatabasePromotion: DatabaseWork {
             let isFenced = (try? oldPrimary?.files().fence) != nil
             guard request.acceptsPrimary || isCurrentPrimary == true, !isFenced, let outcome = try promotion.outcome()
             else {
-                let role = try? ReplicationState(of: place, within: Self.shortPatience).role
+                let role = try? ReplicationState(of: place, within: Self.shortTimeout).role
                 print("not done: \(role ?? "the server does not answer")")
                 return false
             }
@@ -122,12 +122,12 @@ package struct DatabasePromotion: DatabaseWork {
     /// promoted since; `nil` while another server does not answer.
     private var isCurrentPrimary: Bool? {
         guard let end, let source, request.wasMadeInEpoch,
-            case .primary(let own)? = try? ReplicationState(of: place, within: Self.shortPatience), own.end >= end,
+            case .primary(let own)? = try? ReplicationState(of: place, within: Self.shortTimeout), own.end >= end,
             let timeline = own.timeline, let others = try? ConnectionString(source).servers
         else { return false }
         var isCertain = true
         for other in others {
-            guard let state = try? ReplicationState(of: other.text, within: Self.shortPatience),
+            guard let state = try? ReplicationState(of: other.text, within: Self.shortTimeout),
                 let latest = state.timeline
             else {
                 isCertain = false
@@ -142,9 +142,9 @@ package struct DatabasePromotion: DatabaseWork {
     /// `at_least` is the output of a fence. If that fenced another server than this one's source, the source still
     /// accepts writes, which would be lost.
     private static func requireFenced(_ source: String, of place: String) throws(PostgresFailure) {
-        guard case .standby(let standby)? = try? ReplicationState(of: place, within: shortPatience) else { return }
+        guard case .standby(let standby)? = try? ReplicationState(of: place, within: shortTimeout) else { return }
         for other in try ConnectionString(source).servers {
-            guard case .primary(let primary)? = try? ReplicationState(of: other.text, within: shortPatience),
+            guard case .primary(let primary)? = try? ReplicationState(of: other.text, within: shortTimeout),
                 // A server on an earlier timeline was replaced, and is not fenced yet.
                 primary.timeline ?? 0 >= standby.timeline ?? 0
             else { continue }
@@ -160,8 +160,8 @@ package struct DatabasePromotion: DatabaseWork {
         named name: DatabaseName
     ) throws(PostgresFailure) {
         for other in try ConnectionString(others).servers {
-            guard case .standby(let ahead)? = try? ReplicationState(of: other.text, within: shortPatience),
-                case .standby(let own)? = try? ReplicationState(of: place, within: shortPatience),
+            guard case .standby(let ahead)? = try? ReplicationState(of: other.text, within: shortTimeout),
+                case .standby(let own)? = try? ReplicationState(of: place, within: shortTimeout),
                 own.system == ahead.system, let end = ahead.received, let received = own.received, end > received
             else { continue }
             let message = """
@@ -174,7 +174,7 @@ package struct DatabasePromotion: DatabaseWork {
     }
 
     /// A source that was stopped may not even refuse the connection.
-    private static let shortPatience = Duration.seconds(3)
+    private static let shortTimeout = Duration.seconds(3)
 
     private func report(_ outcome: Promotion.Outcome) {
         if let received = outcome.received { print("::output received=\(received)") }
@@ -225,8 +225,8 @@ actor StandbyPreparation {
     /// A standby pauses when its source has raised settings that it has not, and shuts down when it is promoted like that
     /// (PostgreSQL 15, 27.4.3).
     private func raiseSettings() async throws(PortError) -> Bool {
-        guard let least = try? await files.control().leastSettings,
-            let own = try? ReplayObstacles(of: place, within: ServerOperation.patience).settings
+        guard let least = try? await files.control().minSettings,
+            let own = try? ReplayObstacles(of: place, within: ServerOperation.timeLimit).settings
         else { return false }
         let isLower = least.contains { name, value in own[name].map { $0 < value } ?? false }
         if isLower { try await restart(with: least) }
@@ -238,7 +238,7 @@ actor StandbyPreparation {
         guard (try? await files.isRunning()) == false, let control = try? await files.control(),
             try files.isStandby(control), try !files.isFenced
         else { return false }
-        try await restart(with: control.leastSettings)
+        try await restart(with: control.minSettings)
         return true
     }
 
@@ -252,7 +252,7 @@ actor StandbyPreparation {
 
     /// A new `max_standby_streaming_delay` would not help: the replay rereads its settings only when it continues.
     private func endSessions() {
-        guard let sessions = try? ReplayObstacles(of: place, within: ServerOperation.patience).sessions,
+        guard let sessions = try? ReplayObstacles(of: place, within: ServerOperation.timeLimit).sessions,
             !sessions.isEmpty
         else { return }
         let count = ServerProcesses(data: files.data).end(sessions: sessions)

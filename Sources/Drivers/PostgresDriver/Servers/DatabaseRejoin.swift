@@ -82,7 +82,7 @@ package struct DatabaseRejoin {
     /// Exports the rows that only the old data has, once the standby is running: nothing has to wait for that.
     private func finishKept() async throws(PortError) {
         // A failback runbook does not wait for a rejoin that an operator has started.
-        guard operation.isByHand || answer != nil, try !files.unfinished().isEmpty else { return }
+        guard operation.isManual || answer != nil, try !files.unfinished().isEmpty else { return }
         let lock = try await files.lock()
         defer { lock.release() }
         for kept in try files.unfinished() {
@@ -117,7 +117,7 @@ package struct DatabaseRejoin {
 
     /// A new primary has no logical slots but those that PostgreSQL 17 has copied, and their readers find nothing there.
     private func reportMissing(_ slots: [ReplicationState.Slot], at primary: ReplicationSource) {
-        let present = (try? ReplicationState(of: primary.place.text, within: ServerOperation.patience))?.slots.map(
+        let present = (try? ReplicationState(of: primary.place.text, within: ServerOperation.timeLimit))?.slots.map(
             \.name
         )
         let missing = slots.filter { $0.isLogical && present?.contains($0.name) == false }.map(\.name)
@@ -150,7 +150,7 @@ package struct DatabaseRejoin {
             let primary = try operation.newestSource()
             guard await operation.isFollowing(primary) else {
                 operation.reportNotDone()
-                if operation.isByHand { await reportDivergence(from: primary) }
+                if operation.isManual { await reportDivergence(from: primary) }
                 return false
             }
             operation.reportFollowing(primary)
@@ -170,7 +170,7 @@ package struct DatabaseRejoin {
         try await files.restoreSettingsOfHost()
         try await files.follow(primary.place)
         if try await files.dropRecoveryTargets() { try await files.stop() }
-        if let settings = try? await files.control().leastSettings { try await files.raiseSettings(to: settings) }
+        if let settings = try? await files.control().minSettings { try await files.raiseSettings(to: settings) }
         try await files.start()
         return try await operation.waitUntilFollowing(primary)
     }
@@ -263,12 +263,12 @@ package struct DatabaseRejoin {
         case (false, false): return try await writesSincePromotion(control, beside: primary)
         case (false, true):
             try await requireOtherServer(than: primary)
-            return .unknown("both take writes on timeline \(primary.timeline); \(DivergedTransactions.caution)")
+            return .unknown("both take writes on timeline \(primary.timeline); \(DivergedTransactions.precaution)")
         case (true, false): return .unknown(Self.otherPast)
         case (true, true):
             // A source sends only what is on its disk. If it has less, it was restored since.
             guard let end = await furthestPosition(control), end > primary.end,
-                let source = try? ReplicationSource(at: primary.place, within: ServerOperation.patience),
+                let source = try? ReplicationSource(at: primary.place, within: ServerOperation.timeLimit),
                 end > source.end
             else { return .none }
             return .unknown("the source lacks writes that this server has")
@@ -288,11 +288,11 @@ package struct DatabaseRejoin {
         _ control: ControlData,
         beside primary: ReplicationSource
     ) async throws(PortError) -> DivergedTransactions {
-        guard let theirs = try? primary.history(within: ServerOperation.patience),
+        guard let theirs = try? primary.history(within: ServerOperation.timeLimit),
             let fork = files.history(of: control.timeline)?
                 .fork(from: theirs, on: primary.timeline, endingAt: primary.end),
             let commits = try await files.divergedCommits(after: fork, control)
-        else { return .unknown("\(Self.otherPast); \(DivergedTransactions.caution)") }
+        else { return .unknown("\(Self.otherPast); \(DivergedTransactions.precaution)") }
         return .promoted(commits, after: fork)
     }
 
@@ -343,7 +343,7 @@ package struct DatabaseRejoin {
                 "the source runs PostgreSQL \(primary.version), and \(files.definition.programs) has the programs of \(own): \(remedy)"
             )
         }
-        guard let settings = try? primary.leastSettings(within: ServerOperation.patience) else { return }
+        guard let settings = try? primary.minSettings(within: ServerOperation.timeLimit) else { return }
         try await files.requireRaisable(settings)
     }
 
@@ -371,7 +371,7 @@ package struct DatabaseRejoin {
     private func requireOtherServer(than primary: ReplicationSource) async throws(PortError) {
         guard try await files.isRunning() else { return }
         let starts = [operation.place, primary.place.text].compactMap {
-            try? ServerState.start(of: $0, within: ServerOperation.patience)
+            try? ServerState.start(of: $0, within: ServerOperation.timeLimit)
         }
         guard Set(starts).count < 2 else { return }
         let key = "databases.\(operation.name).server.\(operation.definition.sourceKey)"
@@ -403,10 +403,10 @@ extension ReplicationSource {
         var fork: LogPosition?
         while true {
             do throws(PostgresFailure) {
-                fork = try history(within: ServerOperation.patience).end(of: timeline)
+                fork = try history(within: ServerOperation.timeLimit).end(of: timeline)
                 break
             } catch {
-                guard error.mayPass, SystemTime().instant - start < Self.longestSilence else {
+                guard error.mayPass, SystemTime().instant - start < Self.maxSilence else {
                     throw PortError(.rejected, "the source: \(error.message)")
                 }
             }
@@ -419,5 +419,5 @@ extension ReplicationSource {
         return fork
     }
 
-    private static var longestSilence: Duration { .seconds(30) }
+    private static var maxSilence: Duration { .seconds(30) }
 }

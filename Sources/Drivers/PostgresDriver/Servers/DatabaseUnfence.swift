@@ -114,7 +114,7 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
     /// Another server with a pending promotion will eventually accept writes, even if nothing waits for it any more. It
     /// stops following this one as soon as it has applied everything that this one has.
     private func waitForFollowers(on timeline: Int) async throws(PortError) {
-        let deadline = SystemTime().instant + Self.longestReturn
+        let deadline = SystemTime().instant + Self.maxReconnectTime
         var pace = Pace()
         while !isAlone {
             let others = try requirePlace(on: timeline)
@@ -158,8 +158,8 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         do throws(PortError) {
             for server in try operation.others().servers {
                 do throws(PostgresFailure) {
-                    let patience = isAlone ? Self.shortPatience : ServerOperation.patience
-                    seen.append(try ReplicationState(of: server.text, within: patience))
+                    let timeLimit = isAlone ? Self.shortTimeout : ServerOperation.timeLimit
+                    seen.append(try ReplicationState(of: server.text, within: timeLimit))
                 } catch {
                     guard isAlone else { throw PortError(.rejected, error.message) }
                 }
@@ -191,9 +191,9 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
 
     private static let remedy = "; if you know that no other server takes writes, run this by hand with --alone"
     /// For servers that are said to be lost: customers wait meanwhile.
-    private static let shortPatience = Duration.seconds(2)
+    private static let shortTimeout = Duration.seconds(2)
     /// A standby tries to reach its source every 5 s (`wal_retrieve_retry_interval`).
-    private static let longestReturn = Duration.seconds(8)
+    private static let maxReconnectTime = Duration.seconds(8)
 }
 
 extension ReplicationState {

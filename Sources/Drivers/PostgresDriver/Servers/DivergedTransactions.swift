@@ -39,14 +39,14 @@ enum DivergedTransactions: Hashable {
             return Self.summary(of: commits) + bytes
         case .promoted(let commits, let fork):
             let own = commits.count > 0 ? Self.summary(of: commits) : "nothing was committed here since"
-            return "this server was promoted at \(fork), and the source did not follow it: \(own); \(Self.caution)"
+            return "this server was promoted at \(fork), and the source did not follow it: \(own); \(Self.precaution)"
         case .unknown(let reason): return "it is not known what exists only here: \(reason)"
         }
     }
 }
 
 extension DivergedTransactions {
-    static let caution = "go on only if holdfast status says that the source's region is active"
+    static let precaution = "go on only if holdfast status says that the source's region is active"
 
     /// How many they are, and from when.
     static func summary(of commits: DivergedCommits) -> String {
@@ -186,7 +186,7 @@ struct DivergedChanges: Hashable {
     /// Reads a line of `pg_waldump`.
     mutating func take(_ line: String) {
         guard let record = WALRecord(line), diverged.contains(Int(record.transaction)),
-            let relation = Relation(record.details), rows[relation] != nil || rows.count < Self.mostRelations
+            let relation = Relation(record.details), rows[relation] != nil || rows.count < Self.maxRelations
         else { return }
         // `MULTI_INSERT+INIT 5 tuples flags …`
         let words = record.details.split(separator: " ", maxSplits: 2)
@@ -202,7 +202,7 @@ struct DivergedChanges: Hashable {
     }
 
     /// More than an operator would read.
-    private static let mostRelations = 2000
+    private static let maxRelations = 2000
 }
 
 extension DivergedChanges.Relation {

@@ -33,8 +33,8 @@ struct OwnerPrograms: Sendable {
         guard end != .exited(0) else { return }
         let name = arguments[0].split(separator: "/").last ?? ""
         let text = reason.withLock { $0 }.text
-        let words = text.isEmpty ? end.summary : text
-        throw PortError(.rejected, words.hasPrefix("\(name): ") ? words : "\(name): \(words)")
+        let message = text.isEmpty ? end.summary : text
+        throw PortError(.rejected, message.hasPrefix("\(name): ") ? message : "\(name): \(message)")
     }
 
     /// How the program ends, and its last line.
@@ -45,7 +45,7 @@ struct OwnerPrograms: Sendable {
         report: @escaping @Sendable (String) -> Void = { _ in }
     ) async -> (CommandEnd, String) {
         let command = command(arguments, environment: environment, input: input)
-        return await command.run(within: limit, tell: report)
+        return await command.run(within: limit, onOutput: report)
     }
 
     /// The program, ready to run.

@@ -71,7 +71,7 @@ extension ServerFiles {
     /// Gives old data a configuration with which they can be read and nothing else: they cannot accept writes, be reached
     /// from elsewhere, replicate or archive.
     func makeReadable(_ kept: Kept) async throws(PortError) {
-        let least = try await files(of: kept).control().leastSettings.map { "\($0) = \($1)" }.sorted()
+        let least = try await files(of: kept).control().minSettings.map { "\($0) = \($1)" }.sorted()
         let settings = ([Self.readingSettings] + least).joined(separator: "\n")
         try await programs.run(["sh", "-euc", Self.preparation, "sh", kept.place, settings])
     }

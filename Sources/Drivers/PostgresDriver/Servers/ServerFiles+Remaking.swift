@@ -241,7 +241,7 @@ extension ServerFiles {
         guard case .whole(let control) = try await condition, diverged != .none else { return }
         guard control.canBeRewound, case .known = diverged else { return try await requireDiskSpace(toCopy: source) }
         // A source that does not report its size, or only slowly, is not known to be too large.
-        guard let sizes = try? source.sizes(within: Self.longestCount) else { return }
+        guard let sizes = try? source.sizes(within: Self.fileCountTimeout) else { return }
         let own = try await size { $0 != "pg_wal" && $0 != "pg_tblspc" }
         var needs = [(max(0, sizes.data - own), data), (sizes.log, Self.resolved("\(data)/pg_wal"))]
         // With everything that their links lead to.
@@ -251,7 +251,7 @@ extension ServerFiles {
 
     /// The present data stay until all of the others are there.
     func requireDiskSpace(toCopy source: ReplicationSource) async throws(PortError) {
-        guard let sizes = try? source.sizes(within: Self.longestCount) else { return }
+        guard let sizes = try? source.sizes(within: Self.fileCountTimeout) else { return }
         let spaces = sizes.tablespaces.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
         try Self.requireDiskSpace(for: [(sizes.data, data)] + spaces)
     }
@@ -289,5 +289,5 @@ extension ServerFiles {
     }
 
     /// A server with many files needs a while to count them.
-    private static let longestCount = Duration.seconds(120)
+    private static let fileCountTimeout = Duration.seconds(120)
 }

@@ -247,12 +247,12 @@ extension ServerFiles {
             program("psql"), "--no-psqlrc", "--no-password", "--output=/dev/null", "--command=IDENTIFY_SYSTEM",
             "--dbname=\(source.withoutPassword) connect_timeout=10 replication=true",
         ]
-        let said = Mutex<[String]>([])
+        let output = Mutex<[String]>([])
         let (end, _) = await programs.end(of: arguments, environment: source.environment) { line in
-            said.withLock { $0.append(line) }
+            output.withLock { $0.append(line) }
         }
         // The connection failed (PostgreSQL 15, psql, "Exit Status").
-        return end == .exited(2) ? said.withLock { $0.joined(separator: " ") } : nil
+        return end == .exited(2) ? output.withLock { $0.joined(separator: " ") } : nil
     }
 
     /// Hands on to the server's owner what only the agent can read, as `pg_basebackup --write-recovery-conf` does with a password:
@@ -284,7 +284,7 @@ extension ServerFiles {
     /// - Throws: ``PortError/Code/rejected`` where the server's settings cannot be changed.
     func provideSlot(at source: ConnectionString, isWaiting: Bool) async throws(PortError) {
         guard let name = await setting("primary_slot_name"), !name.isEmpty,
-            case .primary(let primary)? = try? ReplicationState(of: source.text, within: ServerOperation.patience)
+            case .primary(let primary)? = try? ReplicationState(of: source.text, within: ServerOperation.timeLimit)
         else { return }
         let old = primary.slots.first { $0.name == name }
         if let old, !old.isLost, !old.isActive || !isWaiting { return }
@@ -334,34 +334,34 @@ extension ServerFiles {
         let words = label.first { $0.hasPrefix("START WAL LOCATION: ") }?.split(separator: " ") ?? []
         guard words.count == 6, let start = LogPosition(String(words[3])) else { return true }
         // The first segment may have come by any timeline. The one in which the source has left that must be of a later one.
-        var needed = [(place: start, leastTimeline: 0)]
+        var needed = [(place: start, minTimeline: 0)]
         if let timeline = Int(words[5].prefix(8), radix: 16),
-            let fork = try? primary.history(within: ServerOperation.patience).end(of: timeline)
+            let fork = try? primary.history(within: ServerOperation.timeLimit).end(of: timeline)
         {
             needed.append((fork, timeline + 1))
         }
         let size = try await control().segmentBytes
         let own = try walFileNames().compactMap { WALArchive.Segment($0, segmentBytes: size) }
         needed.removeAll { need in
-            own.contains { $0.number == need.place.bytes / size && $0.timeline >= need.leastTimeline }
+            own.contains { $0.number == need.place.bytes / size && $0.timeline >= need.minTimeline }
         }
         // An archive may have the WAL.
         guard !needed.isEmpty, await setting("restore_command") == "" else { return true }
-        return needed.allSatisfy { (try? primary.hasWAL(from: $0.place, within: ServerOperation.patience)) != false }
+        return needed.allSatisfy { (try? primary.hasWAL(from: $0.place, within: ServerOperation.timeLimit)) != false }
     }
 
     /// The reason that the server last gave for the end of one of its processes, such as the one that receives the WAL.
-    var complaint: String? {
+    var problem: String? {
         get async {
             guard let first = ServerProcesses(data: data).first else { return nil }
-            let (end, line) = await programs.end(of: ["sh", "-c", Self.lastComplaint, "sh", data, "\(first)"])
+            let (end, line) = await programs.end(of: ["sh", "-c", Self.lastProblem, "sh", data, "\(first)"])
             return end == .exited(0) && !line.isEmpty ? String(line.prefix(300)) : nil
         }
     }
 
     /// Its standard error is a file, or one of its processes writes one. Connections that come too early cause such a
     /// line too.
-    private static let lastComplaint = """
+    private static let lastProblem = """
         exec 2>/dev/null; cd "$1" && log=/proc/$2/fd/2
         [ -f "$log" ] || log=$(sed -n 's/^stderr //p' current_logfiles)
         [ -f "$log" ] && tail -c 65536 "$log" | grep -a 'FATAL: ' | grep -v 'FATAL:  the database system is ' | tail -n 1

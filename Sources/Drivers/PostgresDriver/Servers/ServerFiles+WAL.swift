@@ -77,7 +77,7 @@ extension ServerFiles {
     func hasPast(of primary: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
         guard let own = history(of: timeline), let fork = own.last else { return true }
         do throws(PostgresFailure) {
-            guard try primary.history(within: ServerOperation.patience).begins(as: own) else { return false }
+            guard try primary.history(within: ServerOperation.timeLimit).begins(as: own) else { return false }
             // Two servers that were promoted at the same position differ in their first record, which contains the
             // time.
             let segment = fork.segment(of: control.segmentBytes, on: timeline)
@@ -86,7 +86,7 @@ extension ServerFiles {
             // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
             let head = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
             guard let first = read(head, of: segment, at: offset),
-                let others = try primary.log(in: segment, at: offset, bytes: head, within: ServerOperation.patience)
+                let others = try primary.log(in: segment, at: offset, bytes: head, within: ServerOperation.timeLimit)
             else { return true }
             return Hex.encode(first) == others
         } catch {
@@ -164,7 +164,7 @@ struct ControlData: Hashable {
     /// Whether it has noted all along what `pg_rewind` needs.
     var canBeRewound: Bool
     /// The settings of its source that its own must not be lower than while it is a standby (PostgreSQL 15, 27.4.3).
-    var leastSettings: [String: Int]
+    var minSettings: [String: Int]
 
     /// Parses the output of the program; `nil` if something is missing.
     init?(_ lines: [String]) {
@@ -187,7 +187,7 @@ struct ControlData: Hashable {
         redo = values["Latest checkpoint's REDO location"].flatMap { LogPosition($0) } ?? checkpoint
         self.segmentBytes = segmentBytes
         canBeRewound = values["wal_log_hints setting"] == "on" || (values["Data page checksum version"] ?? "0") != "0"
-        leastSettings = Self.settings.compactMapValues { values[$0 + " setting"].flatMap { Int($0) } }
+        minSettings = Self.settings.compactMapValues { values[$0 + " setting"].flatMap { Int($0) } }
         isStandby = state == "in archive recovery" || state == "shut down in recovery"
         isClean = state == "shut down" || state == "shut down in recovery"
     }

@@ -84,7 +84,7 @@ struct ServerFiles: Sendable {
     func control() async throws(PortError) -> ControlData {
         let lines = Mutex<[String]>([])
         try await programs.run([program("pg_controldata"), "-D", data]) { line in
-            lines.withLock { if $0.count < Self.mostLines { $0.append(line) } }
+            lines.withLock { if $0.count < Self.maxLines { $0.append(line) } }
         }
         guard var control = ControlData(lines.withLock { $0 }) else {
             throw PortError(.rejected, "the output of pg_controldata for \(data) is incomplete or unknown")
@@ -100,8 +100,8 @@ struct ServerFiles: Sendable {
     var version: Int? {
         get async {
             // `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`
-            let (_, words) = await programs.end(of: [program("pg_controldata"), "--version"])
-            return words.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
+            let (_, message) = await programs.end(of: [program("pg_controldata"), "--version"])
+            return message.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
         }
     }
 
@@ -112,7 +112,7 @@ struct ServerFiles: Sendable {
         guard try await isRunning() else { return }
         report("stopping the server")
         async let ending: Void = endOnceSaved()
-        do throws(PortError) { try await runCommand(definition.stop.words, "stop", within: Self.patience) } catch {
+        do throws(PortError) { try await runCommand(definition.stop.words, "stop", within: Self.timeLimit) } catch {
             // The command may give up while the server only waits for its archive.
             guard try await control().isClean, (try? await ending) != nil else { throw error }
         }
@@ -126,7 +126,7 @@ struct ServerFiles: Sendable {
         var (before, waiting, isSaved) = (Int.max, try unarchivedSegments, false)
         while !isSaved || waiting != before {
             if ServerProcesses(data: data).isEmpty { return }
-            try await Task.sleep(for: Self.longestArchiving)
+            try await Task.sleep(for: Self.maxArchiving)
             (before, waiting) = (waiting, try unarchivedSegments)
             isSaved = try await control().isClean
         }
@@ -142,12 +142,12 @@ struct ServerFiles: Sendable {
     }
 
     /// For one segment.
-    private static let longestArchiving = Duration.seconds(10)
+    private static let maxArchiving = Duration.seconds(10)
 
     /// Makes the supervisor of the server leave it stopped, even if it has stopped already.
     func leaveStopped() async throws(PortError) {
-        try await forgetStranger()
-        let (_, lastLine) = await Command(definition.stop.words).run(within: Self.patience, tell: { _ in })
+        try await removeStalePIDFile()
+        let (_, lastLine) = await Command(definition.stop.words).run(within: Self.timeLimit, onOutput: { _ in })
         guard try await !isRunning() else {
             throw PortError(
                 .rejected,
@@ -156,9 +156,9 @@ struct ServerFiles: Sendable {
         }
     }
 
-    func start(within limit: Duration = Self.patience) async throws(PortError) {
+    func start(within limit: Duration = Self.timeLimit) async throws(PortError) {
         guard try await !isRunning() else { return }
-        try await forgetStranger()
+        try await removeStalePIDFile()
         report("starting the server")
         do throws(PortError) { try await runCommand(definition.start.words, "start", within: limit) } catch {
             // It may take longer to recover than the start command waits.
@@ -169,12 +169,12 @@ struct ServerFiles: Sendable {
 
     /// After a crash, the server's pid file may name a process that is another program's now: `pg_ctl stop` would end
     /// that, and the server would not start beside it.
-    private func forgetStranger() async throws(PortError) {
-        if namesStranger { try await programs.run(["rm", "-f", "\(data)/postmaster.pid"]) }
+    private func removeStalePIDFile() async throws(PortError) {
+        if hasStalePIDFile { try await programs.run(["rm", "-f", "\(data)/postmaster.pid"]) }
     }
 
     /// Whether the process in the server's pid file works elsewhere, and none works here.
-    private var namesStranger: Bool {
+    private var hasStalePIDFile: Bool {
         guard let line = TextFile.read("\(data)/postmaster.pid")?.prefix(while: { !$0.isNewline }),
             let process = pid_t(line.trimmed), process > 0,
             let place = DirectoryIdentity("/proc/\(process)/cwd"), let own = DirectoryIdentity(data)
@@ -186,7 +186,7 @@ struct ServerFiles: Sendable {
     func isRunning() async throws(PortError) -> Bool {
         let (end, lastLine) = await programs.end(of: [program("pg_ctl"), "-D", data, "status"])
         switch end {
-        case .exited(0): return !namesStranger
+        case .exited(0): return !hasStalePIDFile
         // It does not run; there is no data.
         case .exited(3), .exited(4): return false
         case .exited, .signalled, .timedOut, .stopped, .notStarted, .leftBehind:
@@ -195,7 +195,7 @@ struct ServerFiles: Sendable {
     }
 
     private func runCommand(_ arguments: [String], _ name: String, within limit: Duration) async throws(PortError) {
-        let (end, lastLine) = await Command(arguments).run(within: limit, tell: { _ in })
+        let (end, lastLine) = await Command(arguments).run(within: limit, onOutput: { _ in })
         guard end != .exited(0) else { return }
         throw PortError(.rejected, "\(name): \(end.summary(with: lastLine))")
     }
@@ -252,8 +252,8 @@ struct ServerFiles: Sendable {
     }
 
     /// How long the server may take to stop or to start.
-    private static let patience = Duration.seconds(600)
-    private static let mostLines = 200
+    private static let timeLimit = Duration.seconds(600)
+    private static let maxLines = 200
 }
 
 /// A directory that only root may change, such as `/srv`, with an entry that belongs to a server's owner. The owner can

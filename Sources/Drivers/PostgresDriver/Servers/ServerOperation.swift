@@ -50,7 +50,7 @@ package struct ServerOperation: Sendable {
         self.print = print
     }
 
-    var isByHand: Bool { origin == nil }
+    var isManual: Bool { origin == nil }
     /// When it was requested, and by whom, for display.
     var reason: String { "\(SystemTime().wall) \(origin.map { "by \($0.execution)" } ?? cause)" }
 
@@ -82,7 +82,7 @@ package struct ServerOperation: Sendable {
     func newestSource() throws(PostgresFailure) -> ReplicationSource {
         let others: ConnectionString
         do throws(PortError) { others = try self.others() } catch { throw PostgresFailure(.unusable, error.message) }
-        return try ReplicationSource.newest(of: others, within: Self.patience)
+        return try ReplicationSource.newest(of: others, within: Self.timeLimit)
     }
 
     // MARK: Conditions
@@ -107,7 +107,7 @@ package struct ServerOperation: Sendable {
     // MARK: Probing
 
     func probe() throws(PostgresFailure) -> ReplicationState {
-        try ReplicationState(of: place, within: Self.patience)
+        try ReplicationState(of: place, within: Self.timeLimit)
     }
 
     /// Whether that server's WAL arrives here. Where the WAL does not reach back far enough, the connection ends as
@@ -116,7 +116,7 @@ package struct ServerOperation: Sendable {
         guard let standby = standby(of: primary) else { return false }
         await Pace().pause()
         // This holds however far away the source is: probing it takes longer than its refusal.
-        guard let source = try? ReplicationSource(at: primary.place, within: Self.patience),
+        guard let source = try? ReplicationSource(at: primary.place, within: Self.timeLimit),
             !source.lacks(writesOf: standby)
         else { return false }
         return self.standby(of: primary)?.receiver?.process == standby.receiver?.process
@@ -145,7 +145,7 @@ package struct ServerOperation: Sendable {
             do throws(PostgresFailure) {
                 let primary = try newestSource()
                 guard isSettled else { return primary }
-                if try primary.settle(within: Self.longestCheckpoint) { return primary }
+                if try primary.settle(within: Self.maxCheckpoint) { return primary }
             } catch {
                 guard error.mayPass else { throw PortError(.rejected, "the source: \(error.message)") }
                 status = "waiting for the source: \(error.message)\((try? others())?.noteOnAddress ?? "")"
@@ -177,20 +177,20 @@ package struct ServerOperation: Sendable {
             try await confirm()
             let (now, place) = (SystemTime().instant, place(of: files, segmentBytes))
             if place != halt?.place { halt = place.map { ($0, now) } }
-            if let halt, now - halt.since >= Self.longestHalt {
-                guard (try? primary.hasWAL(from: halt.place, within: Self.patience)) != false else { return false }
+            if let halt, now - halt.since >= Self.maxReplicationPause {
+                guard (try? primary.hasWAL(from: halt.place, within: Self.timeLimit)) != false else { return false }
                 try requireNothingLost(by: primary)
             }
             if pace.isDue {
                 // One that cannot be asked may well have its connection.
                 let isCut = if case .standby(let standby)? = try? probe() { !standby.isReceiving } else { false }
                 if !isCut { lastConnection = now }
-                let isWaiting = now - lastConnection > Self.longestGhost
+                let isWaiting = now - lastConnection > Self.staleConnectionTimeout
                 try await files.provideSlot(at: primary.place, isWaiting: isWaiting)
-                let complaint = await files.complaint.map { "; its log says: \($0)" } ?? ""
-                print("waiting for this server to follow the source: \(progress)\(complaint)")
+                let problem = await files.problem.map { "; its log says: \($0)" } ?? ""
+                print("waiting for this server to follow the source: \(progress)\(problem)")
                 absence = (try? await files.isRunning()) == false ? absence ?? now : nil
-                if let absence, now - absence >= Self.longestAbsence {
+                if let absence, now - absence >= Self.maxAbsence {
                     throw PortError(.rejected, "the server does not run: its log says why")
                 }
             }
@@ -212,7 +212,7 @@ package struct ServerOperation: Sendable {
             }
             // A source that does not answer is waited for.
             if (try? newestSource()) != nil { since = since ?? SystemTime().instant }
-            guard since.map({ SystemTime().instant - $0 < Self.longestRefusal }) ?? true else {
+            guard since.map({ SystemTime().instant - $0 < Self.maxRefusalTime }) ?? true else {
                 throw PortError(
                     .rejected,
                     "this server cannot log in to the source as databases.\(name).server.\(definition.sourceKey) says, "
@@ -252,7 +252,7 @@ package struct ServerOperation: Sendable {
 
     private func requireNothingLost(by primary: ReplicationSource) throws(PortError) {
         guard case .standby(let standby)? = try? probe(),
-            let source = try? ReplicationSource(at: primary.place, within: Self.patience),
+            let source = try? ReplicationSource(at: primary.place, within: Self.timeLimit),
             source.lacks(writesOf: standby)
         else { return }
         let remedy = "to go on without them: holdfast-agent database rejoin \(name)"
@@ -276,18 +276,18 @@ package struct ServerOperation: Sendable {
     }
 
     /// How long one probe may take.
-    static let patience = Duration.seconds(10)
+    static let timeLimit = Duration.seconds(10)
     /// A standby tries every 5 s (`wal_retrieve_retry_interval`), and may have an archive to get its WAL from.
-    private static let longestHalt = Duration.seconds(10)
+    private static let maxReplicationPause = Duration.seconds(10)
     /// The supervisor of the server may be about to start it again.
-    private static let longestAbsence = Duration.seconds(30)
+    private static let maxAbsence = Duration.seconds(30)
     /// Its connections may all be in use for a moment.
-    private static let longestRefusal = Duration.seconds(15)
+    private static let maxRefusalTime = Duration.seconds(15)
     /// A source notices after 60 s that a standby is gone (`wal_sender_timeout`).
-    private static let longestGhost = Duration.seconds(70)
+    private static let staleConnectionTimeout = Duration.seconds(70)
     /// A fence also asks where the data are, and must not be held up by that.
-    private static let shortPatience = Duration.milliseconds(500)
-    private static let longestCheckpoint = Duration.seconds(600)
+    private static let shortTimeout = Duration.milliseconds(500)
+    private static let maxCheckpoint = Duration.seconds(600)
 }
 
 extension ReplicationSource {

@@ -31,11 +31,11 @@ struct ServerProcesses: Sendable {
     /// - Throws: ``PortError/Code/unavailable`` when one of them does not vanish because the kernel holds it.
     func end() async throws(PortError) {
         let failure: PortError? = await DedicatedThread.run {
-            let doomed = living
+            let victims = living
             // Sessions end at once, and everything committed reaches the disk and the standbys.
-            if end(doomed, by: SIGINT, within: Self.longestFarewell) { return nil }
-            if end(doomed, by: SIGQUIT, within: Self.longestFlight) { return nil }
-            return kill(doomed)
+            if end(victims, by: SIGINT, within: Self.gracefulStopTimeout) { return nil }
+            if end(victims, by: SIGQUIT, within: Self.immediateStopTimeout) { return nil }
+            return kill(victims)
         }
         if let failure { throw failure }
     }
@@ -45,32 +45,32 @@ struct ServerProcesses: Sendable {
     /// - Parameter sessions: the process ids that the server knows.
     /// - Returns: how many were there.
     func end(sessions: [pid_t]) -> Int {
-        let doomed = living.filter { $0.servesSession && $0.innerID.map(sessions.contains) ?? false }
-        for process in doomed { Glibc.kill(process.pid, SIGTERM) }
-        let deadline = SystemTime().instant + Self.longestFarewell
-        while doomed.contains(where: { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }),
+        let victims = living.filter { $0.servesSession && $0.innerID.map(sessions.contains) ?? false }
+        for process in victims { Glibc.kill(process.pid, SIGTERM) }
+        let deadline = SystemTime().instant + Self.gracefulStopTimeout
+        while victims.contains(where: { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }),
             SystemTime().instant < deadline
         {
             usleep(Self.pollMicroseconds)
         }
-        return doomed.count
+        return victims.count
     }
 
     /// Sends a signal to the first process of the server (PostgreSQL 15, 19.5). Returns whether all have ended.
-    private func end(_ doomed: [ProcessEntry], by signal: Int32, within limit: Duration) -> Bool {
-        for process in doomed.heads { Glibc.kill(process.pid, signal) }
+    private func end(_ victims: [ProcessEntry], by signal: Int32, within limit: Duration) -> Bool {
+        for process in victims.heads { Glibc.kill(process.pid, signal) }
         let deadline = SystemTime().instant + limit
-        while !left(of: doomed).isEmpty {
+        while !left(of: victims).isEmpty {
             guard SystemTime().instant < deadline else { return false }
             usleep(Self.pollMicroseconds)
         }
         return true
     }
 
-    private func kill(_ doomed: [ProcessEntry]) -> PortError? {
-        let deadline = SystemTime().instant + Self.longestDeath
+    private func kill(_ victims: [ProcessEntry]) -> PortError? {
+        let deadline = SystemTime().instant + Self.killTimeout
         // The first process goes together with its children, because it would replace them.
-        while let process = left(of: doomed).heads.first {
+        while let process = left(of: victims).heads.first {
             guard case .failure(let failure) = ProcessTree.kill(process.pid, until: deadline) else { continue }
             return PortError(.unavailable, "the server: \(failure)")
         }
@@ -78,10 +78,10 @@ struct ServerProcesses: Sendable {
     }
 
     /// The live ones, including processes whose server has died: they would continue their work.
-    private func left(of doomed: [ProcessEntry]) -> [ProcessEntry] {
+    private func left(of victims: [ProcessEntry]) -> [ProcessEntry] {
         let all = living
         return all.filter { process in
-            doomed.contains { process.isSame(as: $0) && process.pid == $0.pid }
+            victims.contains { process.isSame(as: $0) && process.pid == $0.pid }
                 || !all.contains { $0.pid == process.parent } && process.servesSession
         }
     }
@@ -100,10 +100,10 @@ struct ServerProcesses: Sendable {
     private func link(_ path: String) -> String? { try? FileManager.default.destinationOfSymbolicLink(atPath: path) }
 
     /// How long a server may take to stop by itself.
-    private static let longestFarewell = Duration.seconds(3)
+    private static let gracefulStopTimeout = Duration.seconds(3)
     /// How long it may take when it saves nothing but its WAL.
-    private static let longestFlight = Duration.seconds(1)
-    private static let longestDeath = Duration.seconds(2)
+    private static let immediateStopTimeout = Duration.seconds(1)
+    private static let killTimeout = Duration.seconds(2)
     private static let pollMicroseconds: UInt32 = 10_000
 }
 

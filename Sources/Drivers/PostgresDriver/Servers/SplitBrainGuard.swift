@@ -40,7 +40,7 @@ package actor SplitBrainGuard {
     package init(_ operation: ServerOperation, standing: @escaping @Sendable () -> Standing) {
         self.operation = operation.because("after a split brain")
         self.standing = standing
-        files = operation.files(within: Self.longestProgram)
+        files = operation.files(within: Self.programTimeout)
     }
 
     /// - Parameter sample: asks the server; it is called after the guardian's state was read.
@@ -119,7 +119,7 @@ package actor SplitBrainGuard {
     private static let blocked = "the agent keeps the server read-only until it holds the lease again"
     /// A server still carries out what it had received when the fence closed, though no client gets the result.
     private static let grace = Duration.milliseconds(900)
-    private static let longestProgram = Duration.seconds(30)
+    private static let programTimeout = Duration.seconds(30)
 }
 
 /// Counts the transactions in a server's WAL that have changed users' tables and committed (PostgreSQL 15, `pg_waldump`).

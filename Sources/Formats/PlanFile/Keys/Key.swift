@@ -158,8 +158,8 @@ struct KeyTable<Model: Sendable>: Sendable {
             let others = keys.map(\.name).filter { !namedFirst.contains($0) }
             let remedy = entry.key.remedy(among: likelyKey(for: entry, in: section).map { [$0] } ?? namedFirst + others)
             // In `{verdict: failed, unreachable}`, the key was meant as a second value.
-            let isLone = entry.value.kind == "nothing" && entry.keyPlace.line == section.tree.place.line
-            let list = isLone ? "; for several values write [ONE, OTHER]" : ""
+            let isBareKey = entry.value.kind == "nothing" && entry.keyPlace.line == section.tree.place.line
+            let list = isBareKey ? "; for several values write [ONE, OTHER]" : ""
             section.refuse(.unknownKey, "unknown key \"\(entry.key)\"; \(remedy)\(list)", at: entry.keyPlace)
         }
     }

@@ -70,7 +70,7 @@ extension Drill {
             \.stay,
             .duration,
             "how long the other region serves before the application moves back",
-            default: Drill.usualStay.text
+            default: Drill.defaultStay.text
         ),
         .optional(
             "approval",

@@ -21,7 +21,7 @@ struct Bypasses: Sendable {
     }
 
     /// What was seen on a path.
-    struct Sightings: Hashable, Sendable {
+    struct Observations: Hashable, Sendable {
         let first: Instant
         fileprivate(set) var last: Instant
         fileprivate(set) var program = ""
@@ -38,13 +38,13 @@ struct Bypasses: Sendable {
         fileprivate var forgottenAt: Instant { last + min(max(last - first, .seconds(30)), .seconds(300)) }
     }
 
-    private(set) var paths: [Path: Sightings] = [:]
+    private(set) var paths: [Path: Observations] = [:]
 
     /// Records the sessions that bypass the fence at the moment.
     mutating func note(_ sessions: [ClientSession], at now: Instant) {
         paths = paths.filter { $0.value.forgottenAt > now }
-        for session in sessions where paths.count < Self.mostPaths || paths[Path(session)] != nil {
-            var seen = paths[Path(session)] ?? Sightings(first: now, last: now)
+        for session in sessions where paths.count < Self.maxPaths || paths[Path(session)] != nil {
+            var seen = paths[Path(session)] ?? Observations(first: now, last: now)
             seen.last = now
             if !session.isAdministration || seen.isAdministration { seen.program = session.program }
             seen.isAdministration = seen.isAdministration && session.isAdministration
@@ -56,5 +56,5 @@ struct Bypasses: Sendable {
 
     private static let writesOfJob = 3
     /// One is enough to block a failover; more are only informational.
-    private static let mostPaths = 1000
+    private static let maxPaths = 1000
 }

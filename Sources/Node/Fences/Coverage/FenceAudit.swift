@@ -124,7 +124,7 @@ extension FenceAudit.Guarding {
         behind fence: FenceDefinition,
         in environment: [String: String]
     ) -> SplitBrainGuard? {
-        let order = try? ServerOperation(
+        let operation = try? ServerOperation(
             on: database,
             named: name,
             for: nil,
@@ -133,9 +133,9 @@ extension FenceAudit.Guarding {
         ) { [log] in
             log.warning("guarding against split brain", metadata: ["database": "\(name)", "news": "\($0)"])
         }
-        guard let order, let application = database.server?.application else { return nil }
-        return SplitBrainGuard(order) { [status] in
-            guard let holder = status.guardian(of: application), holder.epoch > 0 else { return .undecided }
+        guard let operation, let application = database.server?.application else { return nil }
+        return SplitBrainGuard(operation) { [status] in
+            guard let holder = status.leaseHolder(of: application), holder.epoch > 0 else { return .undecided }
             guard let since = holder.fencedSince else { return holder.leaseEnd == nil ? .undecided : .holdsLease }
             // Another agent of the region may keep a fence inside the database open.
             return fence.kind == .postgres && !holder.isDeposed

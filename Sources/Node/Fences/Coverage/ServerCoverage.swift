@@ -80,7 +80,7 @@ actor ServerCoverage {
         let present = Set(sessions.map(\.id))
         isCovered = isCovered.filter { present.contains($0.key) }
         relayed = relayed.filter { $0.value > clock.instant }
-        let unknown = sessions.filter { $0.endpoint != nil && isCovered[$0.id] == nil && $0.idleFor < Self.longestIdle }
+        let unknown = sessions.filter { $0.endpoint != nil && isCovered[$0.id] == nil && $0.idleFor < Self.maxIdleTime }
         guard !unknown.isEmpty else { return }
         let clients = unknown.compactMap { session in session.endpoint.map { ($0, asked - session.idleFor) } }
         for (session, isSeen) in zip(unknown, await fence.ports.hasSeen(clients)) {
@@ -99,7 +99,7 @@ actor ServerCoverage {
         let isRelayed = await DedicatedThread.run {
             HostSockets.ownerListens(on: ports, whoHas: client.address, port: client.port)
         }
-        if isRelayed == true { relayed[Bypasses.Path(session)] = clock.instant + Self.trustInRelay }
+        if isRelayed == true { relayed[Bypasses.Path(session)] = clock.instant + Self.relayCacheLifetime }
         return isRelayed
     }
 
@@ -115,7 +115,7 @@ actor ServerCoverage {
                 return error.isOurs && !error.isAboutDroppedObject ? true : nil
             }
         }
-        if let answer { rights[path] = (answer, clock.instant + Self.trustInRights) }
+        if let answer { rights[path] = (answer, clock.instant + Self.privilegeCacheLifetime) }
         return answer ?? false
     }
 
@@ -133,7 +133,7 @@ actor ServerCoverage {
             """
     }
 
-    private func advice(on path: Bypasses.Path, _ seen: Bypasses.Sightings, port: UInt16) -> String {
+    private func advice(on path: Bypasses.Path, _ seen: Bypasses.Observations, port: UInt16) -> String {
         let key = "fences.\(ruleset.application)"
         let client =
             "role \(path.role)\(seen.program.isEmpty ? "" : " (\(seen.program))") bypasses the fence in database \(path.database)"
@@ -153,9 +153,9 @@ actor ServerCoverage {
     }
 
     /// Well within ``NFTablesRuleset/clientMemory``.
-    private static let longestIdle = Duration.seconds(15)
-    private static let trustInRights = Duration.seconds(10)
-    private static let trustInRelay = Duration.seconds(10)
+    private static let maxIdleTime = Duration.seconds(15)
+    private static let privilegeCacheLifetime = Duration.seconds(10)
+    private static let relayCacheLifetime = Duration.seconds(10)
 }
 
 extension PostgresFailure {

@@ -84,7 +84,7 @@ extension ServiceUnit {
     }
 
     /// The path of the agent's unit when installed from the packages.
-    package static let usualPath = "/lib/systemd/system/holdfast-agent.service"
+    package static let defaultPath = "/lib/systemd/system/holdfast-agent.service"
 
     /// The service of systemd that this process belongs to, by its control group (cgroups(7)); `nil` outside of one.
     package static var own: String? {
@@ -95,7 +95,7 @@ extension ServiceUnit {
 
     private static func loaded(_ name: String) async -> ServiceUnit? {
         let properties = ["LoadState", "WatchdogUSec", "WatchdogSignal", "ExecStopPost"].map { "--property=\($0)" }
-        let output = OutputTail(size: longestAnswer)
+        let output = OutputTail(size: maxResponseSize)
         let command = Command(["systemctl", "show"] + properties + ["--", name], environment: ["LC_ALL": "C"])
         let limits = CommandLimits(timeout: .seconds(2), starting: .seconds(1))
         guard await CommandRun(command, limits: limits).run(output: { output.append($0) }) == .exited(0) else {
@@ -151,5 +151,5 @@ extension ServiceUnit {
         "/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient", "/etc/systemd/system",
         "/run/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system",
     ]
-    private static let longestAnswer = 65_536
+    private static let maxResponseSize = 65_536
 }

@@ -5,14 +5,14 @@ package struct Supervision: Hashable, Sendable {
     /// The time from then until a process runs that closes the fence.
     package var kill: Duration
 
-    package init(watchdog: Duration, kill: Duration = Supervision.usualKill) {
+    package init(watchdog: Duration, kill: Duration = Supervision.typicalKillTime) {
         self.watchdog = watchdog
         self.kill = kill
     }
 
     /// The time that systemd needs on an unloaded host to kill a process, notice its end, and start `ExecStopPost` and
     /// the transient unit that closes the fence, with some margin.
-    package static let usualKill = Duration.milliseconds(500)
+    package static let typicalKillTime = Duration.milliseconds(500)
 
     /// The argument with which an agent binary closes, at the deadline, the fences that a dead agent has left open.
     package static let fenceArgument = "--fence-expired"
@@ -21,13 +21,13 @@ package struct Supervision: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - unit: the unit.
-    ///   - told: the watchdog interval that this process got at its start, if any.
+    ///   - reported: the watchdog interval that this process got at its start, if any.
     /// - Returns: the supervision, or why there is none, in one sentence.
     package static func promised(
         by unit: ServiceUnit,
-        watchdog told: Duration? = nil
+        watchdog reported: Duration? = nil
     ) -> Result<Supervision, SupervisionDefect> {
-        guard let watchdog = told ?? unit.duration(of: "WatchdogSec") else {
+        guard let watchdog = reported ?? unit.duration(of: "WatchdogSec") else {
             return .failure(SupervisionDefect("the unit sets no WatchdogSec, so nothing would end an agent that hangs"))
         }
         guard ["SIGKILL", "9", "KILL"].contains(unit.value(of: "WatchdogSignal") ?? "") else {

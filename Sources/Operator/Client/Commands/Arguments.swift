@@ -27,12 +27,14 @@ package struct DurationArgument: ExpressibleByArgument {
     package let duration: Duration
 
     package init?(argument: String) {
-        guard let duration = Duration(text: argument), duration > .zero, duration <= Self.longest else { return nil }
+        guard let duration = Duration(text: argument), duration > .zero, duration <= Self.maxDuration else {
+            return nil
+        }
         self.duration = duration
     }
 
     /// A century. It is bounded because it is added to the current time.
-    private static let longest = Duration.seconds(36_525 * 86_400)
+    private static let maxDuration = Duration.seconds(36_525 * 86_400)
 }
 
 /// Names of gates as one argument, with commas between them.

@@ -15,11 +15,11 @@ package protocol OperatorLink: Sendable {
     ///
     /// - Parameters:
     ///   - body: the request.
-    ///   - patience: the response timeout, counted from when the connection is established.
+    ///   - timeLimit: the response timeout, counted from when the connection is established.
     /// - Returns: the answer.
     /// - Throws: `unavailable` if the request was certainly not sent, `outcomeUnknown` if it was sent but not answered,
     ///   `rejected` if the controller refused the connection or the request.
-    func ask(_ body: [UInt8], patience: Duration) async throws(PortError) -> [UInt8]
+    func ask(_ body: [UInt8], timeLimit: Duration) async throws(PortError) -> [UInt8]
 }
 
 /// The operator's client for a cluster. Queries go to any controller that responds, mutating commands to the leader.
@@ -127,7 +127,7 @@ package final class Cluster: Sendable {
         }
         do throws(PortError) {
             let answer = try read(
-                try await link.ask(try body(of: .status), patience: Self.longTimeout),
+                try await link.ask(try body(of: .status), timeLimit: Self.longTimeout),
                 from: link
             )
             if answer.outcome == .done { preferred.link.withLock { $0 = link } }
@@ -153,7 +153,7 @@ package final class Cluster: Sendable {
                     throw PortError(.unavailable, "there was no time left to ask \(link.address)")
                 }
                 let body = try body(of: command)
-                let answer = try read(try await link.ask(body, patience: timeout(for: command, route)), from: link)
+                let answer = try read(try await link.ask(body, timeLimit: timeout(for: command, route)), from: link)
                 if answer.outcome == .noQuorumOrLeader {
                     withoutLeader.append(answer)
                     if let leader = answer.leader { route.turn(to: leader, reach) }

@@ -46,7 +46,7 @@ package struct ConnectionOptions: ParsableArguments {
     /// The configuration file in effect; `nil` if there is none.
     package func file(in environment: CommandEnvironment) -> String? {
         if let named = config ?? environment.variables["HOLDFAST_CONFIG"], !named.isEmpty { return named }
-        return ConnectionSettings.usualFile(in: environment).flatMap { TextFile.exists($0) ? $0 : nil }
+        return ConnectionSettings.defaultFile(in: environment).flatMap { TextFile.exists($0) ? $0 : nil }
     }
 
     /// The options of a command line that has at most `--config`.
@@ -123,7 +123,7 @@ package struct ConnectionSettings: Hashable, Sendable {
     }
 
     /// The current user's default configuration file, whether or not it exists; `nil` without `HOME`.
-    package static func usualFile(in environment: CommandEnvironment) -> String? {
+    package static func defaultFile(in environment: CommandEnvironment) -> String? {
         environment.variables["HOME"].map { $0 + placeInHome }
     }
 
@@ -161,7 +161,7 @@ package struct ConnectionSettings: Hashable, Sendable {
         guard now < end else {
             throw CommandFailure(.failed, "\(path) expired on \(environment.times.clock(end)); \(advice)")
         }
-        guard end - now < CertificateLife.warning else { return }
+        guard end - now < CertificateLifetime.warning else { return }
         environment.warn("\(path) expires \(environment.times.relative(end)); \(advice)")
     }
 

@@ -105,7 +105,7 @@ package struct HostAnswer: Sendable {
     package var lastLine: String { lines.last ?? "" }
 
     /// In bytes: the capacity of a pipe.
-    package static let longestScript = 65_536
+    package static let maxScriptSize = 65_536
 }
 
 /// Periodically reports the progress of a long command on an interactive terminal.
@@ -133,12 +133,12 @@ package struct Progress {
 package struct OutageTolerance {
     private let environment: CommandEnvironment
     /// The longest tolerated outage; `nil` for no limit.
-    private let longest: Duration?
+    private let maxDuration: Duration?
     private var since: Instant?
 
-    package init(_ environment: CommandEnvironment, longest: Duration? = Self.longest) {
+    package init(_ environment: CommandEnvironment, maxDuration: Duration? = Self.maxDuration) {
         self.environment = environment
-        self.longest = longest
+        self.maxDuration = maxDuration
     }
 
     /// A controller has answered.
@@ -158,12 +158,12 @@ package struct OutageTolerance {
         // The command was cancelled, which the next wait reports. That is not a controller failure.
         guard !Task.isCancelled else { return }
         let now = environment.time.now.instant
-        let isOver = longest.map { now - (since ?? now) >= $0 } ?? false
+        let isOver = maxDuration.map { now - (since ?? now) >= $0 } ?? false
         guard failure.outcome == .noQuorumOrLeader, !isOver else { throw failure }
         if since == nil, !isSilent { environment.warn("\(failure.message); trying again") }
         since = since ?? now
     }
 
     /// Longer than any election or restart. After that, an operator has to investigate.
-    package static let longest = Duration.seconds(120)
+    package static let maxDuration = Duration.seconds(120)
 }

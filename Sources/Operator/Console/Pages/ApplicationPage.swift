@@ -160,7 +160,7 @@ struct ApplicationPage {
             return """
                 <tr><td>\(view.link(region.region, to: view.places.place(of: region.region, for: id)))</td>\
                 <td>\(mark.html()) \(HTML(region.judgement))\(text: down)</td><td>\(HTML(region.agentCount))</td>\
-                <td>\(HTML(region.guardians(isActive: isActive)))</td><td>\(role)</td></tr>
+                <td>\(HTML(region.leaseHolders(isActive: isActive)))</td><td>\(role)</td></tr>
                 """
         }
         return """

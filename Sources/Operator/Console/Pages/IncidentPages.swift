@@ -21,7 +21,7 @@ extension Page {
         }
         let more: HTML = "<p>Older ones: <code>holdfast incidents list --all</code></p>"
         let past: HTML =
-            "<section><h2>Over</h2>\(rows(over.prefix(mostPast), .ok))\(more, if: over.count > mostPast)</section>"
+            "<section><h2>Over</h2>\(rows(over.prefix(maxPastIncidents), .ok))\(more, if: over.count > maxPastIncidents)</section>"
         let main: HTML = #"<h1 aria-live="polite">\#(text: title)</h1>\#(rows(open, .no))\#(past, if: !over.isEmpty)"#
         return Page(title: title, main: main)
     }
@@ -64,5 +64,5 @@ extension Page {
         return Page(title: "Report of \(id)", layout: .narrow, main: main, isLive: false)
     }
 
-    private static let mostPast = 100
+    private static let maxPastIncidents = 100
 }

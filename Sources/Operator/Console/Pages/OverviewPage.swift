@@ -55,7 +55,7 @@ struct OverviewPage {
     }
 
     private var lead: HTML {
-        let rows = status.openIncidents.prefix(Self.mostIncidents).map { incident -> HTML in
+        let rows = status.openIncidents.prefix(Self.maxIncidents).map { incident -> HTML in
             """
             <p class="lead">\(view.link(incident.id, to: view.places.place(of: incident.id))) \(text: incident.title) \
             <span class="soft">· \(text: view.times.relative(incident.openedAt)) ·</span> \(HTML(IncidentText.state(of: incident)))</p>
@@ -121,5 +121,5 @@ struct OverviewPage {
         return #"<section id="well"><h2>Nothing to do for \#(text: applications.count)</h2>\#(each: groups)</section>"#
     }
 
-    private static let mostIncidents = 3
+    private static let maxIncidents = 3
 }

@@ -126,9 +126,9 @@ struct Page {
 }
 
 extension Page {
-    static func signIn(_ places: ConsolePaths, _ complaint: String? = nil) -> Page {
+    static func signIn(_ places: ConsolePaths, _ problem: String? = nil) -> Page {
         let main: HTML = """
-            <h1>Sign in</h1>\(maybe: complaint.map { #"<p class="bad">\#(text: $0)</p>"# })
+            <h1>Sign in</h1>\(maybe: problem.map { #"<p class="bad">\#(text: $0)</p>"# })
             <p>Each URL is a single-use sign-in link. Press Enter where <code>holdfast console</code> runs to get another.</p>
             <form id="sign-in" method="post" action="\(text: places.place(["sign-in"]))">
             <label>The address that it has printed<input name="code" autocomplete="off" required></label><button>Sign in</button></form>

@@ -40,7 +40,7 @@ actor ActionDispatcher {
     func take(_ action: ConsoleAction, key: String, seen: ConfirmedCost?) async -> Outcome {
         if submission(key) == nil {
             let work = Task { note(await execute(action, seen: seen), of: key) }
-            submissions = submissions.suffix(Self.mostKept - 1) + [(key, Submission(action: action), work)]
+            submissions = submissions.suffix(Self.maxKept - 1) + [(key, Submission(action: action), work)]
         }
         let work = submissions.first { $0.key == key }?.work
         _ = await environment.result(within: .seconds(3)) { await work?.value }
@@ -76,7 +76,7 @@ actor ActionDispatcher {
             ? "The state has changed, and this choice is no longer offered" : seen.objection(to: ConfirmedCost(choices))
     }
 
-    private static let mostKept = 1000
+    private static let maxKept = 1000
 }
 
 extension Cluster {

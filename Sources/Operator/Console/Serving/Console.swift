@@ -159,7 +159,7 @@ final class Console: Sendable {
         var view = viewpoint
         view.here = view.places.own(fields["back"])
         let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
-        var (status, complaint, again) = (400, "The form is incomplete", view.here)
+        var (status, problem, again) = (400, "The form is incomplete", view.here)
         do throws(CommandFailure) {
             let action = try ConsoleAction(fields["order"] ?? "", written: written, root: root)
             if let key = fields["key"], key.count == 64 {
@@ -167,17 +167,17 @@ final class Console: Sendable {
                 guard case .withheld(let why) = outcome else {
                     return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
                 }
-                (status, complaint) = (409, why)
+                (status, problem) = (409, why)
                 if action.move != nil {
                     again = view.places.confirmation(of: action.text, back: view.here, written: written)
                 }
             }
         } catch {
-            complaint = error.message
+            problem = error.message
         }
         view.polled = await poller.latest()
         let kept = written == RenderContext.oneClickReason ? "" : written
-        return Page.undone(complaint, written: kept, way: view.link("Look again", to: again)).reply(status, view)
+        return Page.undone(problem, written: kept, way: view.link("Look again", to: again)).reply(status, view)
     }
 
     private static func file(_ text: String, _ type: String) -> PageReply {

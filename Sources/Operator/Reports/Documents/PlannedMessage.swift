@@ -31,7 +31,8 @@ package struct PlannedMessage: Encodable {
         for announcement in communications.announcements {
             let limit = announcement.publishAfter.map { "; without an answer it is published after \($0.text)" } ?? ""
             let asked = announcement.needsApproval ? " (an operator is asked first\(limit))" : ""
-            let text = announcement.words(about: plan.application, isOver: false, downtime: announcement.after) + asked
+            let text =
+                announcement.sentence(about: plan.application, isOver: false, downtime: announcement.after) + asked
             let after = announcement.after == .zero ? "at once" : announcement.after.text
             let to = "customers, by \(announcement.channel)"
             timed.append((announcement.after, PlannedMessage(after: after, to: to, text: text)))

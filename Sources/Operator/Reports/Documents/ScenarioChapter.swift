@@ -70,7 +70,7 @@ struct ScenarioChapter {
     private var duration: String {
         let steps = "The steps take at most \(RunbookBound(scenario.runbook.untilServed).longest.text)"
         guard scenario.movesRegion else { return "\(steps)." }
-        let rest = RecoveryBound(plan: plan, scenario: scenario, roundTrip: LintFacts().roundTrip)?.timeForPeople(
+        let rest = RecoveryBound(plan: plan, scenario: scenario, roundTrip: LintFacts().roundTrip)?.timeForOperators(
             by: plan.objectives
         )
         let loss =

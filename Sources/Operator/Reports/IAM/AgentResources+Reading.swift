@@ -20,8 +20,8 @@ extension AgentResources {
         let text = try TextFile.read(path)
         let file = try? Tree(yaml: text)
         for entry in file?.entries ?? [] {
-            guard let complaint = complaint(about: entry.key) else { continue }
-            throw CommandFailure(.failed, "\(path):\(entry.keyPlace.line): \(complaint)")
+            guard let problem = complaint(about: entry.key) else { continue }
+            throw CommandFailure(.failed, "\(path):\(entry.keyPlace.line): \(problem)")
         }
         if let file, let resources = try? AgentResources(from: TreeDecoder(file)) { return resources }
         throw CommandFailure(.failed, "\(path) is no agent.yaml: holdfast-agent --check --config \(path) says why")

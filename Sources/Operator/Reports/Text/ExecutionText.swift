@@ -40,7 +40,7 @@ package enum ExecutionText {
             lines.append(branch + name + "  " + (ending.isEmpty ? StyledText(step.uses, .faint) : kind + "  " + ending))
             if let undoing = step.undoing { lines.append(StyledText(isLast ? "     ↩ " : "│    ↩ ", .faint) + undoing) }
         }
-        return lines + footing(execution)
+        return lines + footer(execution)
     }
 
     /// The result of an ended execution, in one line.
@@ -60,7 +60,7 @@ package enum ExecutionText {
             + state(of: execution) + StyledText(took, .faint)
     }
 
-    private static func footing(_ execution: ExecutionView) -> [StyledText] {
+    private static func footer(_ execution: ExecutionView) -> [StyledText] {
         let reason = execution.reason.flatMap { $0.isEmpty ? nil : [StyledText($0)] } ?? []
         return reason + execution.waitingFor.map { StyledText("waiting for ", .faint) + StyledText($0) }
     }

@@ -12,13 +12,13 @@ package struct FollowLog: Hashable, Sendable {
     }
 
     private var known: [String: Known] = [:]
-    private let isUnderWay: Bool
+    private let isInProgress: Bool
     private var isBegun = false
     /// What it was last waiting for, while that needed an operator.
     private var awaited: [String] = []
 
-    /// - Parameter isUnderWay: whether the first view may be of an execution that began long ago.
-    package init(isUnderWay: Bool) { self.isUnderWay = isUnderWay }
+    /// - Parameter isInProgress: whether the first view may be of an execution that began long ago.
+    package init(isInProgress: Bool) { self.isInProgress = isInProgress }
 
     /// Takes the latest view and the hook output since the previous one, and returns the new lines.
     package mutating func take(_ view: ExecutionView, _ output: [OutputLine]) -> [StyledText] {
@@ -26,7 +26,7 @@ package struct FollowLog: Hashable, Sendable {
         var output = output
         if !isBegun {
             isBegun = true
-            if isUnderWay { output = output.filter(view.isCurrent) }
+            if isInProgress { output = output.filter(view.isCurrent) }
             let why = "\(view.scenario) (\(view.occasion)), \(view.source) → \(view.target), epoch \(view.epoch)"
             lines.append(StyledText("\(view.id)", .strong) + StyledText(" · \(why)", .faint))
         }

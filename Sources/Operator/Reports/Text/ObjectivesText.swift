@@ -55,7 +55,7 @@ package enum ObjectivesText {
         }
         let ink = ink(view.expected, within: limit)
         let expected = StyledText("about \(TimeText.short(view.expected))", ink)
-        return expected + StyledText(" (\(view.grounds)), ", .faint) + most + operatorTime + excess(ink)
+        return expected + StyledText(" (\(view.basis)), ", .faint) + most + operatorTime + excess(ink)
     }
 
     package static func ink(_ value: Duration, within limit: Duration?) -> Ink {
@@ -75,9 +75,9 @@ package enum ObjectivesText {
 
 extension RecoveryView {
     /// The basis of the estimate.
-    fileprivate var grounds: String {
-        let guesses = steps.filter { !$0.isMeasured }.map(\.step.rawValue)
-        return guesses.isEmpty ? "measured" : "measured except \(guesses.joined(separator: ", "))"
+    fileprivate var basis: String {
+        let estimated = steps.filter { !$0.isMeasured }.map(\.step.rawValue)
+        return estimated.isEmpty ? "measured" : "measured except \(estimated.joined(separator: ", "))"
     }
 
     /// An upper bound above the objective is only a warning while the measured time is within it.

@@ -34,7 +34,7 @@ extension RegionView {
     }
 
     /// The number of open and of fenced lease holders.
-    package func guardians(isActive: Bool) -> StyledText {
+    package func leaseHolders(isActive: Bool) -> StyledText {
         let open = guardiansOpen == 0 ? [] : [StyledText("\(guardiansOpen) open", isActive ? .good : .bad)]
         let fenced = guardiansFenced == 0 ? [] : [StyledText("\(guardiansFenced) fenced", isActive ? .warning : .faint)]
         let all = open + fenced

@@ -187,7 +187,7 @@ private struct ClusterExpansion {
             rm -r "$work"
             """
         let text = try await read(script).joined(separator: "\n")
-        guard text.utf8.count < HostAnswer.longestScript / 2 else {
+        guard text.utf8.count < HostAnswer.maxScriptSize / 2 else {
             throw Self.byHand("/etc/holdfast on \(old.host) has too much to be copied")
         }
         return text
@@ -291,7 +291,7 @@ private struct ClusterExpansion {
 
     private func wait(
         for what: String,
-        _ longest: Duration = OutageTolerance.longest,
+        _ longest: Duration = OutageTolerance.maxDuration,
         until condition: () async throws(CommandFailure) -> Bool
     ) async throws(CommandFailure) {
         let end = environment.time.now.instant + longest

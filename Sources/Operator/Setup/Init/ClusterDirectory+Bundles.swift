@@ -78,9 +78,9 @@ extension ClusterDirectory {
     {
         let (own, cluster) = (etcdAuthority, try pki.index().cluster)
         if !TextFile.exists(own.indexFile) {
-            try own.create(cluster: cluster, days: CertificateLife.authority, now: now)
+            try own.create(cluster: cluster, days: CertificateLifetime.authority, now: now)
         }
-        let days = Int((try own.certificate().notAfter - now) / CertificateLife.day)
+        let days = Int((try own.certificate().notAfter - now) / CertificateLifetime.day)
         let issued = try issue(.controller(node.id), names: node.names, by: own, days: days, now)
         let files = [
             HostBundle.put("etcd-ca.crt", try read(own.certificateFile)),
@@ -98,7 +98,7 @@ extension ClusterDirectory {
         return HostBundle(host: host, cluster: try pki.index().cluster, common: files, end: Self.end(now))
     }
 
-    static func end(_ issue: Timestamp) -> Timestamp { issue + CertificateLife.day * CertificateLife.issued }
+    static func end(_ issue: Timestamp) -> Timestamp { issue + CertificateLifetime.day * CertificateLifetime.issued }
 
     /// An agent with the configuration that all hosts of its region share.
     func agent(on host: HostAddress, of region: RegionID, _ now: Timestamp) throws(CommandFailure)

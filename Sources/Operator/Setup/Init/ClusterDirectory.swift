@@ -40,7 +40,7 @@ struct ClusterDirectory: Hashable, Sendable {
             throw CommandFailure(.refused, "\(path) is there already and stays as it is: \(advice)")
         }
         do throws(CommandFailure) {
-            try pki.create(cluster: outline.cluster, days: CertificateLife.authority, now: now)
+            try pki.create(cluster: outline.cluster, days: CertificateLifetime.authority, now: now)
             for folder in ["hosts", "agents", "operator"] { try makeFolder(folder) }
             try write(plan.text, to: "\(path)/\(plan.fileName)", .everyone)
             try makeOperator(outline, now)

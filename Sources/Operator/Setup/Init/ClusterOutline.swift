@@ -36,7 +36,7 @@ struct Startup: Hashable, Sendable {
     let time: Duration?
 
     /// Matches how long the first plan waits for the hook and for the page.
-    static let longest = Duration.seconds(300)
+    static let maxDuration = Duration.seconds(300)
 }
 
 /// A region and its hosts, in the form `us-east-1=10.1.0.5,10.1.0.6`.

@@ -195,11 +195,11 @@ struct StoredBundle {
 
     /// From now on the host's controller is set up by that script, which runs after this one.
     mutating func replaceController(by bundle: HostBundle) {
-        let seam = "\n# The controller of this host, from holdfast add-controllers:\n"
-        if let earlier = text.firstRange(of: seam) { text.removeSubrange(earlier.lowerBound...) }
+        let separatorComment = "\n# The controller of this host, from holdfast add-controllers:\n"
+        if let earlier = text.firstRange(of: separatorComment) { text.removeSubrange(earlier.lowerBound...) }
         text.replace(/(?s) *put (controller\.\w+) \w+ <<'end of \1'\n.*?\nend of \1\n/, with: "")
         text.replace("  start holdfast-controller\n", with: "  : # See below.\n")
-        text += seam + bundle.text
+        text += separatorComment + bundle.text
     }
 
     func save() throws(CommandFailure) { try TextFile.replace(path, with: text, .ownerOnly) }

@@ -29,9 +29,11 @@ extension InitOptions {
             given: controllers,
             as: Self.count
         )
-        let usualPlace = witness.map { "\($0.region)=\($0.first)" } ?? ""
-        let controller = try await interview.answer(Questions.controller(defaultAnswer: usualPlace), given: controller)
-        {
+        let defaultPlace = witness.map { "\($0.region)=\($0.first)" } ?? ""
+        let controller = try await interview.answer(
+            Questions.controller(defaultAnswer: defaultPlace),
+            given: controller
+        ) {
             text throws(CommandFailure) in
             try Self.controller(text, outside: [active, standby])
         }
@@ -149,9 +151,9 @@ extension InitOptions {
         guard let time = Duration(text: text), time >= .zero else {
             throw CommandFailure(.usage, "write a duration, such as 90s or 2m")
         }
-        guard time <= Startup.longest else {
+        guard time <= Startup.maxDuration else {
             let advice = "for more, raise restart_grace and the times of take-over and verify in the plan afterwards"
-            throw CommandFailure(.usage, "write at most \(Startup.longest.text); \(advice)")
+            throw CommandFailure(.usage, "write at most \(Startup.maxDuration.text); \(advice)")
         }
         return time
     }

@@ -131,7 +131,7 @@ extension SetUp {
     /// Never overwrites another cluster's configuration.
     private static func operatorCommand(_ directory: ClusterDirectory, _ environment: CommandEnvironment) -> String {
         let files = ShellText.word(directory.operatorFolder)
-        guard ConnectionSettings.usualFile(in: environment).map(TextFile.exists) ?? false else {
+        guard ConnectionSettings.defaultFile(in: environment).map(TextFile.exists) ?? false else {
             return "install -D -m 600 -t ~/.config/holdfast \(files)/*"
         }
         return "export HOLDFAST_CONFIG=$(realpath \(files)/config.yaml)"

@@ -49,7 +49,7 @@ private struct PKIInitCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let directory = pki.directory
-        try directory.create(cluster: cluster, days: days?.days ?? CertificateLife.authority, now: environment.now)
+        try directory.create(cluster: cluster, days: days?.days ?? CertificateLifetime.authority, now: environment.now)
         let end = environment.times.both(try directory.certificate().notAfter)
         let message = "the authority of \(cluster) is in \(directory.path), valid until \(end)"
         switch output.output {
@@ -168,7 +168,7 @@ private struct PKIRevocationListCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let directory = pki.directory
-        let (days, now) = (days?.days ?? CertificateLife.revocationList, environment.now)
+        let (days, now) = (days?.days ?? CertificateLifetime.revocationList, environment.now)
         try directory.change { (index, authority) throws(CommandFailure) in
             try directory.writeList(of: &index, signedBy: authority, days: days, now: now)
         }
@@ -190,12 +190,12 @@ struct DaysArgument: ExpressibleByArgument {
     let days: Int
 
     init?(argument: String) {
-        guard let days = Int(argument), (1...Self.most).contains(days) else { return nil }
+        guard let days = Int(argument), (1...Self.maxDays).contains(days) else { return nil }
         self.days = days
     }
 
     /// A hundred years: times beyond 2049 have another form in certificates, and some readers fail on it.
-    private static let most = 36_500
+    private static let maxDays = 36_500
 }
 
 /// Renders certificates as text.
@@ -222,10 +222,10 @@ private enum CertificateText {
         let rest = entry.expiresAt - times.now
         guard certificate.isNewest else { return StyledText(rest > .zero ? "superseded" : "expired", .faint) }
         guard rest > .zero else { return StyledText("expired", .bad) }
-        return rest < CertificateLife.warning ? StyledText("expires soon", .warning) : StyledText("in use", .good)
+        return rest < CertificateLifetime.warning ? StyledText("expires soon", .warning) : StyledText("in use", .good)
     }
 
-    /// One warning for each item that expires within ``CertificateLife/warning``. Only a holder's newest certificate
+    /// One warning for each item that expires within ``CertificateLifetime/warning``. Only a holder's newest certificate
     /// counts.
     static func warnings(
         _ view: IndexView,
@@ -235,7 +235,7 @@ private enum CertificateText {
         _ times: TimeText
     ) -> [String] {
         var warnings: [String] = []
-        let soon = times.now + CertificateLife.warning
+        let soon = times.now + CertificateLifetime.warning
         if authorityEnd < soon {
             warnings.append("the authority expires \(times.both(authorityEnd)): create another with holdfast pki init")
         }

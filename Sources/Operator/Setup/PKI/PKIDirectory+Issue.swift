@@ -105,9 +105,9 @@ extension PKIDirectory {
         _ authority: CertificateAuthority,
         _ now: Timestamp
     ) -> Validity {
-        let start = now + (.zero - CertificateLife.clockSkew)
-        if let days = spec.days { return Validity(notBefore: start, notAfter: now + CertificateLife.day * days) }
-        let end = now + CertificateLife.day * CertificateLife.issued
+        let start = now + (.zero - CertificateLifetime.clockSkew)
+        if let days = spec.days { return Validity(notBefore: start, notAfter: now + CertificateLifetime.day * days) }
+        let end = now + CertificateLifetime.day * CertificateLifetime.issued
         return Validity(notBefore: start, notAfter: min(end, authority.certificate.notAfter))
     }
 
@@ -120,7 +120,7 @@ extension PKIDirectory {
             }
             // Revoking twice is not an error: the first attempt may have failed to write the list.
             index.certificates[place].revokedAt = index.certificates[place].revokedAt ?? now
-            try writeList(of: &index, signedBy: authority, days: CertificateLife.revocationList, now: now)
+            try writeList(of: &index, signedBy: authority, days: CertificateLifetime.revocationList, now: now)
             return index.certificates[place]
         }
     }
@@ -188,7 +188,7 @@ struct CertificateHolder: Hashable, Sendable {
     }
 
     /// Where the program looks for them there, without `.crt` or `.key`.
-    var usualFile: String {
+    var defaultFile: String {
         switch kind {
         case .agent, .controller: "/etc/holdfast/\(kind.rawValue)"
         case .operator: "~/.config/holdfast/operator"

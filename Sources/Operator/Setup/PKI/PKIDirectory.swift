@@ -27,15 +27,15 @@ struct PKIDirectory: Hashable, Sendable {
         try withLock { () throws(CommandFailure) in
             try CommandFailure.wrapping { () throws(CryptographyError) in
                 let validity = Validity(
-                    notBefore: now + (.zero - CertificateLife.clockSkew),
-                    notAfter: now + CertificateLife.day * days
+                    notBefore: now + (.zero - CertificateLifetime.clockSkew),
+                    notAfter: now + CertificateLifetime.day * days
                 )
                 let authority = try CertificateAuthority.create(name: "\(cluster) authority", validity: validity)
                 try PEMFile.create(keyFile, authority.keyPEM)
                 try PEMFile.create(certificateFile, authority.certificatePEM, access: .everyone)
             }
             var index = PKIIndex(cluster: cluster)
-            try writeList(of: &index, signedBy: try authority(), days: CertificateLife.revocationList, now: now)
+            try writeList(of: &index, signedBy: try authority(), days: CertificateLifetime.revocationList, now: now)
         }
     }
 
@@ -88,7 +88,7 @@ struct PKIDirectory: Hashable, Sendable {
                 revoked: revoked,
                 number: number,
                 thisUpdate: now,
-                nextUpdate: now + CertificateLife.day * days
+                nextUpdate: now + CertificateLifetime.day * days
             )
             try PEMFile.replace(listFile, list, access: .everyone)
         }

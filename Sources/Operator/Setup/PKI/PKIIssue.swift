@@ -132,8 +132,8 @@ private struct IssueOptions: ParsableArguments {
         let end = "valid until \(environment.times.both(entry.expiresAt)), serial \(entry.serial)"
         let lines = [
             StyledText("issued \(holder.title)\(entry.roleSuffix)\(hosts.isEmpty ? "" : " for \(hosts)"), \(end)"),
-            StyledText("copy to \(holder.place), as \(holder.usualFile).crt: \(report.certificate)"),
-            StyledText("copy there, readable by its user only, as \(holder.usualFile).key: \(report.key)"),
+            StyledText("copy to \(holder.place), as \(holder.defaultFile).crt: \(report.certificate)"),
+            StyledText("copy there, readable by its user only, as \(holder.defaultFile).key: \(report.key)"),
             StyledText(
                 "copy there too: \(report.trust)\(holder.kind == .operator ? "" : " and \(pki.directory.listFile)")"
             ),

@@ -43,8 +43,8 @@ extension TemporaryCredentials {
     /// credentials from instance metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
     ///
     /// - Returns: `nil` for anything without credentials.
-    init?(json answer: [UInt8]) {
-        guard let temporary = try? JSONDecoder().decode(Answer.self, from: Data(answer)), temporary.version ?? 1 == 1
+    init?(json response: [UInt8]) {
+        guard let temporary = try? JSONDecoder().decode(Answer.self, from: Data(response)), temporary.version ?? 1 == 1
         else {
             return nil
         }
@@ -61,8 +61,8 @@ extension TemporaryCredentials {
     /// Parses an STS response (AWS Security Token Service API Reference, "Credentials").
     ///
     /// - Returns: `nil` for anything without credentials.
-    init?(xml answer: [UInt8]) {
-        guard let temporary = XMLNode(answer)?.first("Credentials"), let id = temporary["AccessKeyId"],
+    init?(xml response: [UInt8]) {
+        guard let temporary = XMLNode(response)?.first("Credentials"), let id = temporary["AccessKeyId"],
             let secret = temporary["SecretAccessKey"], let token = temporary["SessionToken"],
             let end = temporary["Expiration"].flatMap({ Timestamp(ofAWS: $0) })
         else { return nil }

@@ -83,7 +83,7 @@ struct CredentialSearch {
             )
         }
         if let command = profile["credential_process"] { return .command(command, at: profile.place) }
-        if let sign = Self.signsOfSignIn.first(where: { profile[$0] != nil }) {
+        if let sign = Self.signInKeys.first(where: { profile[$0] != nil }) {
             let remedy = "use one with keys, role_arn or credential_process"
             throw failure("\(profile.place): the profile \(name) needs an interactive sign-in (\(sign)): \(remedy)")
         }
@@ -111,12 +111,12 @@ struct CredentialSearch {
             guard !borrowers.contains(source) else {
                 throw failure("\(place) is its own source_profile in the end: name one with keys")
             }
-            guard let lender = try origin(in: source, region: region, for: borrowers + [name]) else {
+            guard let sourceCredentials = try origin(in: source, region: region, for: borrowers + [name]) else {
                 throw failure(
                     "\(place) has the source_profile \(source), which has no credentials: correct one of them"
                 )
             }
-            return .role(role, by: lender)
+            return .role(role, by: sourceCredentials)
         case (nil, let source?):
             return .role(role, by: try origin(named: source, place))
         case (_, _):
@@ -176,7 +176,7 @@ struct CredentialSearch {
             }
             return .container(ContainerService(url: url, authorization: authorization))
         }
-        return .container(ContainerService(url: ContainerService.usualOrigin + path, authorization: authorization))
+        return .container(ContainerService(url: ContainerService.defaultOrigin + path, authorization: authorization))
     }
 
     private var authorization: ContainerService.Authorization {
@@ -212,5 +212,5 @@ struct CredentialSearch {
 
     /// Settings that mark interactive sign-in profiles (AWS CLI User Guide, "IAM Identity Center authentication",
     /// "Login for AWS local development").
-    private static let signsOfSignIn = ["sso_session", "sso_start_url", "login_session"]
+    private static let signInKeys = ["sso_session", "sso_start_url", "login_session"]
 }

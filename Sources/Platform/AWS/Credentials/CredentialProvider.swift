@@ -112,7 +112,9 @@ final class CredentialProvider: Sendable {
 
     private func renew(_ origin: CredentialOrigin, at now: Timestamp) async throws(AWSFailure) -> AWSCredentials {
         let result: Result<TemporaryCredentials, AWSFailure>
-        do throws(AWSFailure) { result = .success(try await lend(origin, at: now)) } catch { result = .failure(error) }
+        do throws(AWSFailure) { result = .success(try await fetchCredentials(origin, at: now)) } catch {
+            result = .failure(error)
+        }
         let wasStopped = Task.isCancelled
         let (waiting, held) = state.withLock { state in
             defer { state.waiting = nil }
@@ -141,20 +143,22 @@ final class CredentialProvider: Sendable {
     /// After a failure while the old ones are still valid.
     private static let pause = Duration.seconds(30)
 
-    private func lend(_ origin: CredentialOrigin, at now: Timestamp) async throws(AWSFailure) -> TemporaryCredentials {
+    private func fetchCredentials(_ origin: CredentialOrigin, at now: Timestamp) async throws(AWSFailure)
+        -> TemporaryCredentials
+    {
         switch origin {
         case .keys(let keys): return TemporaryCredentials(credentials: keys, end: nil)
         case .command(let line, let place):
             let command = CredentialCommand(line: line, place: place)
             let environment = environment.merging(["HOME": home]) { own, _ in own }
             return try await DedicatedThread.run { () throws(AWSFailure) in try command.run(environment) }
-        case .role(let role, let lender):
-            let holder = try await lend(lender, at: now).credentials
-            return try await role.service.lend(role, to: holder, at: now, over: web)
+        case .role(let role, let sourceCredentials):
+            let holder = try await fetchCredentials(sourceCredentials, at: now).credentials
+            return try await role.service.fetchCredentials(role, to: holder, at: now, over: web)
         case .webIdentity(let role, let file):
-            return try await role.service.lend(role, for: try await TokenFile.read(file), over: web)
-        case .container(let service): return try await service.lend(over: web)
-        case .instance(let service): return try await InstanceRole(service: service, web: web).lend()
+            return try await role.service.fetchCredentials(role, for: try await TokenFile.read(file), over: web)
+        case .container(let service): return try await service.fetchCredentials(over: web)
+        case .instance(let service): return try await InstanceRole(service: service, web: web).fetchCredentials()
         }
     }
 

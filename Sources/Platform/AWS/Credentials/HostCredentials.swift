@@ -9,7 +9,7 @@ struct InstanceRole: Sendable {
     let web: WebClient
 
     /// - Throws: if the host is not such an instance, or has no role.
-    func lend() async throws(AWSFailure) -> TemporaryCredentials {
+    func fetchCredentials() async throws(AWSFailure) -> TemporaryCredentials {
         do throws(AWSFailure) { return try await credentials() } catch {
             throw Self.failure(error.message, isPassing: error.isPassing)
         }
@@ -35,16 +35,16 @@ struct InstanceRole: Sendable {
 
     private func ask(
         _ path: String,
-        _ method: WebClient.Question.Method,
+        _ method: WebClient.Request.Method,
         _ headers: [String: String]
     ) async throws(AWSFailure) -> [UInt8] {
-        let question = WebClient.Question(
+        let request = WebClient.Request(
             method,
             url: "\(service)/latest/\(path)",
             headers: headers.map { ($0.key, $0.value) },
-            longestBody: WebClient.longestLoan
+            maxBodySize: WebClient.maxCredentialsSize
         )
-        return try await web.fetchBody(question, for: path, of: service, within: Self.timeout)
+        return try await web.fetchBody(request, for: path, of: service, within: Self.timeout)
     }
 
     /// The service is on the host itself; elsewhere the address does not answer.
@@ -65,7 +65,7 @@ struct ContainerService: Equatable, Sendable {
 
     static let relativeVariable = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"
     static let fullVariable = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
-    static let usualOrigin = "http://169.254.170.2"
+    static let defaultOrigin = "http://169.254.170.2"
 
     /// Whether the credentials are encrypted on their way, or stay on this host.
     static func isAllowed(_ url: String) -> Bool {
@@ -75,16 +75,16 @@ struct ContainerService: Equatable, Sendable {
 
     private static let ownHosts = ["localhost", "::1", "169.254.170.2", "169.254.170.23", "fd00:ec2::23"]
 
-    func lend(over web: WebClient) async throws(AWSFailure) -> TemporaryCredentials {
+    func fetchCredentials(over web: WebClient) async throws(AWSFailure) -> TemporaryCredentials {
         var headers: [(name: String, value: String)] = []
         switch authorization {
         case .none: break
         case .text(let token): headers = [("authorization", token.text)]
         case .file(let path): headers = [("authorization", try await TokenFile.read(path))]
         }
-        let question = WebClient.Question(url: url, headers: headers, longestBody: WebClient.longestLoan)
-        let answer = try await web.fetchBody(question, for: "credentials", of: url, within: .seconds(2))
-        guard let temporary = TemporaryCredentials(json: answer) else {
+        let request = WebClient.Request(url: url, headers: headers, maxBodySize: WebClient.maxCredentialsSize)
+        let response = try await web.fetchBody(request, for: "credentials", of: url, within: .seconds(2))
+        guard let temporary = TemporaryCredentials(json: response) else {
             throw AWSFailure("\(url) provides no credentials", isOurs: true)
         }
         return temporary
@@ -92,24 +92,24 @@ struct ContainerService: Equatable, Sendable {
 }
 
 extension WebClient {
-    fileprivate static let longestLoan = 65_536
+    fileprivate static let maxCredentialsSize = 65_536
 
     /// The body of a response with status 200.
     fileprivate func fetchBody(
-        _ question: Question,
+        _ request: Request,
         for what: String,
         of service: String,
         within timeout: Duration
     ) async throws(AWSFailure) -> [UInt8] {
-        let answer: WebAnswer
-        do throws(WebFailure) { answer = try await ask(question, within: timeout) } catch {
+        let response: WebResponse
+        do throws(WebFailure) { response = try await ask(request, within: timeout) } catch {
             throw AWSFailure("\(service): \(error.message)", isOurs: true, isPassing: true)
         }
-        let status = answer.status ?? 0
+        let status = response.status ?? 0
         guard status == 200 else {
             let isPassing = status >= 500 || status == 429
             throw AWSFailure("\(service): status \(status) for \(what)", isOurs: true, isPassing: isPassing)
         }
-        return answer.body
+        return response.body
     }
 }

@@ -94,8 +94,8 @@ struct CredentialCommand {
     ///
     /// - Throws: how it failed. What it printed on standard error is where this program's is.
     func run(_ environment: [String: String]) throws(AWSFailure) -> TemporaryCredentials {
-        let (pid, output) = try start(["/usr/bin/timeout", "--signal=KILL", "\(Self.longestRun)"] + words, environment)
-        let answer = [UInt8](unsafeUninitializedCapacity: Self.longestAnswer) { buffer, count in
+        let (pid, output) = try start(["/usr/bin/timeout", "--signal=KILL", "\(Self.maxRun)"] + words, environment)
+        let response = [UInt8](unsafeUninitializedCapacity: Self.maxResponseSize) { buffer, count in
             while count < buffer.count {
                 let piece = read(output, buffer.baseAddress.map { $0 + count }, buffer.count - count)
                 guard piece > 0 else { return }
@@ -106,13 +106,13 @@ struct CredentialCommand {
         var status: Int32 = 0
         while waitpid(pid, &status, 0) < 0, errno == EINTR {}
         // The lower bits are the signal that ended it (wait(2)).
-        guard status & 0x7F == 0 else { throw failure("did not end within \(Self.longestRun) s") }
+        guard status & 0x7F == 0 else { throw failure("did not end within \(Self.maxRun) s") }
         switch status >> 8 {
         case 0: break
         case 126, 127: throw failure("cannot run: there is no program \(words.first ?? "")")
         case let status: throw failure("ended with status \(status), see what it printed before this")
         }
-        guard let temporary = TemporaryCredentials(json: answer) else {
+        guard let temporary = TemporaryCredentials(json: response) else {
             throw failure("printed no credentials: it has to print JSON with Version 1")
         }
         return temporary
@@ -168,6 +168,6 @@ struct CredentialCommand {
     }
 
     /// Seconds.
-    private static let longestRun = 60
-    private static let longestAnswer = 65_536
+    private static let maxRun = 60
+    private static let maxResponseSize = 65_536
 }

@@ -27,7 +27,7 @@ struct TokenService: Hashable, Sendable {
     ]
 
     /// Assumes a role, using other credentials.
-    func lend(
+    func fetchCredentials(
         _ role: AssumedRole,
         to holder: AWSCredentials,
         at now: Timestamp,
@@ -45,7 +45,7 @@ struct TokenService: Hashable, Sendable {
     }
 
     /// Assumes a role, using a web identity token.
-    func lend(_ role: AssumedRole, for token: String, over web: WebClient) async throws(AWSFailure)
+    func fetchCredentials(_ role: AssumedRole, for token: String, over web: WebClient) async throws(AWSFailure)
         -> TemporaryCredentials
     {
         let request = request("AssumeRoleWithWebIdentity", role, [("WebIdentityToken", token)])
@@ -65,26 +65,26 @@ struct TokenService: Hashable, Sendable {
         _ role: AssumedRole,
         over web: WebClient
     ) async throws(AWSFailure) -> TemporaryCredentials {
-        let question = WebClient.Question(
+        let webRequest = WebClient.Request(
             .POST,
             url: request.url,
             headers: request.headers.map { ($0.name, $0.value) },
             body: request.body,
-            longestBody: 65_536,
+            maxBodySize: 65_536,
             usesProxy: true
         )
-        let answer: WebAnswer
-        do throws(WebFailure) { answer = try await web.ask(question, within: Self.timeout) } catch {
+        let response: WebResponse
+        do throws(WebFailure) { response = try await web.ask(webRequest, within: Self.timeout) } catch {
             throw failure(of: role, error.message, isPassing: true)
         }
-        guard answer.status == 200 else {
-            let error = XMLNode(answer.body)?.first("Error")
-            let (status, words) = (answer.status ?? 0, error?["Message"].map { ": \($0.prefix(200))" } ?? "")
+        guard response.status == 200 else {
+            let error = XMLNode(response.body)?.first("Error")
+            let (status, message) = (response.status ?? 0, error?["Message"].map { ": \($0.prefix(200))" } ?? "")
             let isPassing =
                 status >= 500 || status == 429 || ["Throttling", "IDPCommunicationError"].contains(error?["Code"])
-            throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(words)", isPassing: isPassing)
+            throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(message)", isPassing: isPassing)
         }
-        guard let temporary = TemporaryCredentials(xml: answer.body) else {
+        guard let temporary = TemporaryCredentials(xml: response.body) else {
             throw failure(of: role, "the answer has no credentials", isPassing: false)
         }
         return temporary

@@ -20,26 +20,26 @@ package struct CloudFormationStack: Hashable, Sendable {
     /// The response to ``readingState``: such as `UPDATE_COMPLETE`.
     ///
     /// - Throws: if it has no state.
-    package func state(in answer: [UInt8]) throws(AWSFailure) -> String {
-        guard let state = XMLNode(answer)?.first("StackStatus")?.content else { throw Self.foreignAnswer }
+    package func state(in response: [UInt8]) throws(AWSFailure) -> String {
+        guard let state = XMLNode(response)?.first("StackStatus")?.content else { throw Self.foreignAnswer }
         return state
     }
 
     /// The response to ``readingTemplate``.
     ///
     /// - Throws: if it has none.
-    package func template(in answer: [UInt8]) throws(AWSFailure) -> String {
-        guard let template = XMLNode(answer)?.first("TemplateBody")?.content else { throw Self.foreignAnswer }
+    package func template(in response: [UInt8]) throws(AWSFailure) -> String {
+        guard let template = XMLNode(response)?.first("TemplateBody")?.content else { throw Self.foreignAnswer }
         return template
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        if XMLNode(answer)?.first("Error")?["Message"]?.contains("does not exist") == true {
+    package func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        if XMLNode(response)?.first("Error")?["Message"]?.contains("does not exist") == true {
             return AWSFailure("there is no stack \(name): correct stack or region in agent.yaml")
         }
         return AWSFailure(
-            xml: answer,
+            xml: response,
             status: status,
             needing: "cloudformation:DescribeStacks and cloudformation:GetTemplate"
         )

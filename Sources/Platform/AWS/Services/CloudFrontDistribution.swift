@@ -39,8 +39,9 @@ package struct CloudFrontDistribution: Hashable, Sendable {
     /// Reads the response to ``reading``.
     ///
     /// - Throws: if it is something else.
-    package func state(in answer: [UInt8]) throws(AWSFailure) -> State {
-        guard let node = XMLNode(answer)?.first("Distribution"), let settings = node.first("DistributionConfig") else {
+    package func state(in response: [UInt8]) throws(AWSFailure) -> State {
+        guard let node = XMLNode(response)?.first("Distribution"), let settings = node.first("DistributionConfig")
+        else {
             throw AWSFailure("the answer is not one of CloudFront", isOurs: true)
         }
         return State(
@@ -95,20 +96,20 @@ package struct CloudFrontDistribution: Hashable, Sendable {
     /// The invalidation that a response is about.
     ///
     /// - Throws: if the response is something else.
-    package func invalidation(in answer: [UInt8]) throws(AWSFailure) -> Invalidation {
-        guard let node = XMLNode(answer)?.first("Invalidation"), let id = node["Id"] else {
+    package func invalidation(in response: [UInt8]) throws(AWSFailure) -> Invalidation {
+        guard let node = XMLNode(response)?.first("Invalidation"), let id = node["Id"] else {
             throw AWSFailure("the answer is not one of CloudFront", isOurs: true)
         }
         return Invalidation(id: id, isCompleted: node["Status"]?.lowercased() == "completed")
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        guard XMLNode(answer)?.first("Error")?["Code"] != "NoSuchDistribution" else {
+    package func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        guard XMLNode(response)?.first("Error")?["Code"] != "NoSuchDistribution" else {
             return AWSFailure("there is no distribution \(id): correct it in agent.yaml")
         }
         let rights = "the rights for CloudFront (guide, aws.md)"
-        return AWSFailure(xml: answer, status: status, needing: rights)
+        return AWSFailure(xml: response, status: status, needing: rights)
     }
 
     private var place: String { "/2020-05-31/distribution/\(id)" }

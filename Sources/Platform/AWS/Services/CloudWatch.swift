@@ -45,8 +45,8 @@ package struct CloudWatchAlarm: Hashable, Sendable {
     ///
     /// - Returns: its state, and the service's reason for it.
     /// - Throws: if there is no such alarm.
-    package func state(in answer: [UInt8]) throws(AWSFailure) -> (state: State, reason: String) {
-        guard let result = XMLNode(answer)?.first("DescribeAlarmsResult") else {
+    package func state(in response: [UInt8]) throws(AWSFailure) -> (state: State, reason: String) {
+        guard let result = XMLNode(response)?.first("DescribeAlarmsResult") else {
             throw AWSFailure("the answer is not one of CloudWatch", isOurs: true)
         }
         let alarms = (result.all("MetricAlarms") + result.all("CompositeAlarms")).flatMap { $0.all("member") }
@@ -59,8 +59,8 @@ package struct CloudWatchAlarm: Hashable, Sendable {
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        AWSFailure(xml: answer, status: status, needing: "cloudwatch:DescribeAlarms")
+    package func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        AWSFailure(xml: response, status: status, needing: "cloudwatch:DescribeAlarms")
     }
 }
 
@@ -113,8 +113,8 @@ package struct CloudWatchMetric: Hashable, Sendable {
     /// The value of the newest period that has one, and when that began; `nil` if none has.
     ///
     /// - Throws: if the response is something else.
-    package func newest(in answer: [UInt8]) throws(AWSFailure) -> (at: Timestamp, value: Double)? {
-        guard let result = XMLNode(answer)?.first("GetMetricStatisticsResult") else {
+    package func newest(in response: [UInt8]) throws(AWSFailure) -> (at: Timestamp, value: Double)? {
+        guard let result = XMLNode(response)?.first("GetMetricStatisticsResult") else {
             throw AWSFailure("the answer is not one of CloudWatch", isOurs: true)
         }
         let points = result.all("Datapoints").flatMap { $0.all("member") }.compactMap { point in
@@ -126,8 +126,8 @@ package struct CloudWatchMetric: Hashable, Sendable {
     }
 
     /// Parses an error response.
-    package static func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        AWSFailure(xml: answer, status: status, needing: "cloudwatch:GetMetricStatistics")
+    package static func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        AWSFailure(xml: response, status: status, needing: "cloudwatch:GetMetricStatistics")
     }
 }
 
@@ -186,16 +186,16 @@ package struct LogSearch: Hashable, Sendable {
     }
 
     /// - Throws: if the response is something else.
-    package func page(in answer: [UInt8]) throws(AWSFailure) -> Page {
-        guard let page = try? JSONDecoder().decode(Page.self, from: Data(answer)) else {
+    package func page(in response: [UInt8]) throws(AWSFailure) -> Page {
+        guard let page = try? JSONDecoder().decode(Page.self, from: Data(response)) else {
             throw AWSFailure("the answer is not one of CloudWatch Logs", isOurs: true)
         }
         return page
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        let refusal = JSONRefusal(answer, status: status)
+    package func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        let refusal = JSONRefusal(response, status: status)
         guard refusal.code != "ResourceNotFoundException" else {
             return AWSFailure("there is no log group \(group) there: correct group or aws_region", isOurs: true)
         }

@@ -115,16 +115,16 @@ package struct LambdaFunction: Hashable, Sendable {
     // MARK: Answers
 
     /// - Throws: if the response is something else.
-    package static func read<Answer: Decodable>(_ answer: [UInt8]) throws(AWSFailure) -> Answer {
-        guard let value = try? JSONDecoder().decode(Answer.self, from: Data(answer)) else {
+    package static func read<Answer: Decodable>(_ response: [UInt8]) throws(AWSFailure) -> Answer {
+        guard let value = try? JSONDecoder().decode(Answer.self, from: Data(response)) else {
             throw AWSFailure("the answer is not one of Lambda", isOurs: true)
         }
         return value
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8], type: String?) -> AWSFailure {
-        let refusal = JSONRefusal(answer, status: status, type: type)
+    package func refusal(status: Int, _ response: [UInt8], type: String?) -> AWSFailure {
+        let refusal = JSONRefusal(response, status: status, type: type)
         guard status != 404 else {
             let remedy = "correct function, alias or region in agent.yaml"
             return AWSFailure("\(refusal.message ?? "there is no function \(name)") (\(region)): \(remedy)")

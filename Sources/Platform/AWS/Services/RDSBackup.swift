@@ -64,8 +64,8 @@ extension RDSInstance {
     ///
     /// - Returns: the backups, and where the next page begins; `nil` after the last one.
     /// - Throws: if it has no list of backups.
-    package func backups(in answer: [UInt8]) throws(AWSFailure) -> ([RDSBackup], next: String?) {
-        guard let page = XMLNode(answer)?.first("DescribeDBInstanceAutomatedBackupsResult") else { throw .notOfRDS }
+    package func backups(in response: [UInt8]) throws(AWSFailure) -> ([RDSBackup], next: String?) {
+        guard let page = XMLNode(response)?.first("DescribeDBInstanceAutomatedBackupsResult") else { throw .notOfRDS }
         let found = page.all("DBInstanceAutomatedBackups").flatMap { $0.all("DBInstanceAutomatedBackup") }
         let next = page["Marker"]
         return (found.compactMap(RDSBackup.init), next?.isEmpty == true ? nil : next)
@@ -102,7 +102,7 @@ extension RDSInstance {
     }
 
     /// Deletes it with its backups, and without a final snapshot.
-    package var deleting: AWSRequest { order("DeleteDBInstance", ("SkipFinalSnapshot", "true")) }
+    package var deleting: AWSRequest { request("DeleteDBInstance", ("SkipFinalSnapshot", "true")) }
 
     /// The settings that control network access to an instance.
     private static let reach: Set<Substring> = [

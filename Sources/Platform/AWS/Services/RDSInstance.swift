@@ -19,7 +19,7 @@ package struct RDSInstance: Hashable, Sendable {
     package func neighbour(_ name: String) -> RDSInstance { RDSInstance(name, in: region, endpoint: origin) }
 
     /// Requests its state.
-    package var reading: AWSRequest { order("DescribeDBInstances") }
+    package var reading: AWSRequest { request("DescribeDBInstances") }
 
     /// Requests the states of all instances of its region, of which each response has one page.
     ///
@@ -34,19 +34,19 @@ package struct RDSInstance: Hashable, Sendable {
     /// - Parameter days: how long its automatic backups are kept.
     /// - Returns: the request, to be signed.
     package func promoting(keepingBackupsFor days: Int) -> AWSRequest {
-        order("PromoteReadReplica", ("BackupRetentionPeriod", "\(days)"))
+        request("PromoteReadReplica", ("BackupRetentionPeriod", "\(days)"))
     }
 
     /// Adds a standby in another availability zone, without interrupting service.
     package var makingMultiAZ: AWSRequest {
-        order("ModifyDBInstance", ("MultiAZ", "true"), ("ApplyImmediately", "true"))
+        request("ModifyDBInstance", ("MultiAZ", "true"), ("ApplyImmediately", "true"))
     }
 
     /// Reads the response to ``reading``.
     ///
     /// - Throws: if it has no state.
-    package func state(in answer: [UInt8]) throws(AWSFailure) -> State {
-        guard let state = XMLNode(answer)?.first("DBInstance").flatMap(State.init) else { throw .notOfRDS }
+    package func state(in response: [UInt8]) throws(AWSFailure) -> State {
+        guard let state = XMLNode(response)?.first("DBInstance").flatMap(State.init) else { throw .notOfRDS }
         return state
     }
 
@@ -54,16 +54,16 @@ package struct RDSInstance: Hashable, Sendable {
     ///
     /// - Returns: the states, and where the next page begins; `nil` after the last one.
     /// - Throws: if it has no list of instances.
-    package func states(in answer: [UInt8]) throws(AWSFailure) -> ([State], next: String?) {
-        guard let page = XMLNode(answer)?.first("DescribeDBInstancesResult") else { throw .notOfRDS }
+    package func states(in response: [UInt8]) throws(AWSFailure) -> ([State], next: String?) {
+        guard let page = XMLNode(response)?.first("DescribeDBInstancesResult") else { throw .notOfRDS }
         let next = page["Marker"]
         let states = page.all("DBInstances").flatMap { $0.all("DBInstance") }.compactMap(State.init)
         return (states, next?.isEmpty == true ? nil : next)
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        let error = XMLNode(answer)?.first("Error")
+    package func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        let error = XMLNode(response)?.first("Error")
         switch error?["Code"] {
         case "DBInstanceNotFound", "DBInstanceNotFoundFault":
             return AWSFailure("there is no instance \(name) in \(region): correct instance or region in agent.yaml")
@@ -72,12 +72,12 @@ package struct RDSInstance: Hashable, Sendable {
             "DBInstanceAlreadyExistsFault":
             return AWSFailure("RDS is not ready: \(error?["Message"] ?? "the instance is busy")", isPassing: true)
         case _:
-            return AWSFailure(xml: answer, status: status, needing: "the rights in the guide's page rds.md")
+            return AWSFailure(xml: response, status: status, needing: "the rights in the guide's page rds.md")
         }
     }
 
     /// An action on this instance.
-    func order(_ action: String, _ more: (String, String)...) -> AWSRequest {
+    func request(_ action: String, _ more: (String, String)...) -> AWSRequest {
         request(action, [("DBInstanceIdentifier", name)] + more)
     }
 
@@ -228,18 +228,18 @@ extension RDSInstance {
 
     /// Renames it, which changes its address. It restarts.
     package func renaming(to name: String) -> AWSRequest {
-        order("ModifyDBInstance", ("NewDBInstanceIdentifier", name), ("ApplyImmediately", "true"))
+        request("ModifyDBInstance", ("NewDBInstanceIdentifier", name), ("ApplyImmediately", "true"))
     }
 
     /// Stops it for seven days at most.
-    package var stopping: AWSRequest { order("StopDBInstance") }
+    package var stopping: AWSRequest { request("StopDBInstance") }
 
     /// Gives it another parameter group, which it uses after a restart.
     package func setting(parameterGroup: String) -> AWSRequest {
-        order("ModifyDBInstance", ("DBParameterGroupName", parameterGroup), ("ApplyImmediately", "true"))
+        request("ModifyDBInstance", ("DBParameterGroupName", parameterGroup), ("ApplyImmediately", "true"))
     }
 
-    package var restarting: AWSRequest { order("RebootDBInstance") }
+    package var restarting: AWSRequest { request("RebootDBInstance") }
 
     /// Creates it as a read replica.
     ///

@@ -34,8 +34,8 @@ package struct RegionActivity: Hashable, Sendable {
     }
 
     /// Parses an error response.
-    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
-        AWSFailure(xml: answer, status: status, needing: "the rights that holdfast plan iam prints")
+    package func refusal(status: Int, _ response: [UInt8]) -> AWSFailure {
+        AWSFailure(xml: response, status: status, needing: "the rights that holdfast plan iam prints")
     }
 
     private var metric: [(String, String)] {
@@ -102,8 +102,8 @@ extension Route53 {
 
     /// Whether the health check is healthy; `nil` unless there are reports of Route 53's checkers, and all say the same.
     /// A report is a sentence that begins with `Success` or `Failure`.
-    package static func isHealthy(in answer: [UInt8]) -> Bool? {
-        let observations = XMLNode(answer)?.first("HealthCheckObservations")?.all("HealthCheckObservation") ?? []
+    package static func isHealthy(in response: [UInt8]) -> Bool? {
+        let observations = XMLNode(response)?.first("HealthCheckObservations")?.all("HealthCheckObservation") ?? []
         let verdicts = Set(observations.map { $0.first("StatusReport")?["Status"]?.prefix(before: ":") })
         return verdicts == ["Success"] ? true : verdicts == ["Failure"] ? false : nil
     }

@@ -87,8 +87,8 @@ package struct Route53: Hashable, Sendable {
     package func change(_ id: String) -> AWSRequest { request("/change/\(id)") }
 
     /// The change that a response is about; `nil` for anything else.
-    package static func change(in answer: [UInt8]) -> Change? {
-        guard let info = XMLNode(answer)?.all("ChangeInfo").first, let id = info["Id"]?.split(separator: "/").last
+    package static func change(in response: [UInt8]) -> Change? {
+        guard let info = XMLNode(response)?.all("ChangeInfo").first, let id = info["Id"]?.split(separator: "/").last
         else {
             return nil
         }
@@ -221,8 +221,8 @@ package struct RecordSetPage: Hashable, Sendable {
     package let next: Position?
 
     /// `nil` for anything else than such a list.
-    package init?(_ answer: [UInt8]) {
-        guard let list = XMLNode(answer), let content = list.all("ResourceRecordSets").first else { return nil }
+    package init?(_ response: [UInt8]) {
+        guard let list = XMLNode(response), let content = list.all("ResourceRecordSets").first else { return nil }
         let nodes = content.all("ResourceRecordSet")
         sets = nodes.compactMap { RecordSet($0) }
         var next = list["NextRecordName"].map { Position(name: $0) }
@@ -252,13 +252,13 @@ package struct Route53Refusal: Error, Hashable, Sendable {
     /// The details, for error messages.
     package let failure: AWSFailure
 
-    package init(status: Int, _ answer: [UInt8]) {
-        let root = XMLNode(answer)
+    package init(status: Int, _ response: [UInt8]) {
+        let root = XMLNode(response)
         let error = root?.first("Error")
         // A refused batch may come as an element of its own.
         let code = error?["Code"] ?? (root?.name == Self.batch ? Self.batch : "status \(status)")
-        let words = error?["Message"] ?? root?.first("Messages")?["Message"]
-        let general = AWSFailure(code: code, words, status: status, needing: Route53.rights)
+        let message = error?["Message"] ?? root?.first("Messages")?["Message"]
+        let general = AWSFailure(code: code, message, status: status, needing: Route53.rights)
         switch code {
         case Self.batch: kind = .batch
         case _ where status == 429 || Self.busy.contains(code): kind = .busy

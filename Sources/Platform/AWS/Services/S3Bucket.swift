@@ -72,8 +72,8 @@ package struct S3Bucket: Hashable, Sendable {
     package var readingReplication: AWSRequest { request(isInPath ? "/\(name)" : "/", [("replication", "")]) }
 
     /// Whether a rule is in force, from the response to ``readingReplication``.
-    package static func isReplicated(_ answer: [UInt8]) -> Bool {
-        XMLNode(answer)?.all("Rule").contains { $0["Status"] == "Enabled" } ?? false
+    package static func isReplicated(_ response: [UInt8]) -> Bool {
+        XMLNode(response)?.all("Rule").contains { $0["Status"] == "Enabled" } ?? false
     }
 
     /// Lists the versions of objects whose keys begin with a prefix, by key, and of each key the newest first.
@@ -107,8 +107,8 @@ package struct S3Bucket: Hashable, Sendable {
 
     /// The headers that give a copy the same ACL, from the response to ``readingACL(of:)``. There are none for an
     /// object that only its owner has: a bucket without ACLs would reject them.
-    package static func grants(in answer: [UInt8]) -> [AWSRequest.Pair] {
-        guard let policy = XMLNode(answer) else { return [] }
+    package static func grants(in response: [UInt8]) -> [AWSRequest.Pair] {
+        guard let policy = XMLNode(response) else { return [] }
         var grantees: [String: [String]] = [:]
         for grant in policy.first("AccessControlList")?.all("Grant") ?? [] {
             guard let grantee = grant.first("Grantee"), let permission = grant["Permission"],
@@ -124,7 +124,7 @@ package struct S3Bucket: Hashable, Sendable {
 
     /// The headers that a copy does not inherit, from the response to ``describing(_:)``: its own encryption key, and a
     /// redirect.
-    package static func ownHeaders(in description: WebAnswer) -> [AWSRequest.Pair] {
+    package static func ownHeaders(in description: WebResponse) -> [AWSRequest.Pair] {
         let (encryption, key) = ("x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id")
         let names = ["x-amz-website-redirect-location"] + (description.header(key) == nil ? [] : [encryption, key])
         return names.compactMap { name in description.header(name).map { AWSRequest.Pair(name, $0) } }
@@ -165,20 +165,20 @@ extension AWSFailure {
     ///
     /// - Parameters:
     ///   - status: of the response.
-    ///   - answer: its body.
+    ///   - response: its body.
     ///   - region: what the response says in `x-amz-bucket-region`.
     ///   - bucket: the bucket that was addressed.
     ///   - rights: those that the request needs.
     package init(
         status: Int,
-        _ answer: [UInt8],
+        _ response: [UInt8],
         region: String?,
         from bucket: S3Bucket,
         needing rights: String = "s3:ListBucket and s3:GetObject"
     ) {
-        let error = XMLNode(answer)
+        let error = XMLNode(response)
         // The response to HEAD has no body.
-        let code = error?["Code"] ?? (status == 403 && answer.isEmpty ? "AccessDenied" : "status \(status)")
+        let code = error?["Code"] ?? (status == 403 && response.isEmpty ? "AccessDenied" : "status \(status)")
         if let region = region ?? error?["Region"], region != bucket.region, status != 404 {
             self.init("the bucket is in another region: write region: \(region.prefix(40))", isOurs: true)
             return

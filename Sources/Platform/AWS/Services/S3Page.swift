@@ -20,8 +20,8 @@ package struct S3Page: Hashable, Sendable {
     package var next: String?
 
     /// `nil` for anything else than such a list.
-    package init?(_ answer: [UInt8]) {
-        guard let list = XMLNode(answer), list.name == "ListBucketResult" else { return nil }
+    package init?(_ response: [UInt8]) {
+        guard let list = XMLNode(response), list.name == "ListBucketResult" else { return nil }
         let decode = Self.decoding(of: list)
         let entries = list.all("Contents")
         objects = entries.compactMap { entry in
@@ -107,8 +107,8 @@ package struct S3VersionPage: Hashable, Sendable {
     package var next: Position?
 
     /// `nil` for anything else than such a list.
-    package init?(_ answer: [UInt8]) {
-        guard let list = XMLNode(answer), list.name == "ListVersionsResult" else { return nil }
+    package init?(_ response: [UInt8]) {
+        guard let list = XMLNode(response), list.name == "ListVersionsResult" else { return nil }
         let decode = S3Page.decoding(of: list)
         let nodes = list.children.filter { $0.name == "Version" || $0.name == Version.deletion }
         let found = nodes.compactMap { Version($0, decode) }
@@ -124,11 +124,11 @@ package struct S3VersionPage: Hashable, Sendable {
     }
 
     /// Whether a response with status 200 is an error anyway: a copy starts responding before it is done.
-    package static func isError(_ answer: [UInt8]) -> Bool { XMLNode(answer)?.name == "Error" }
+    package static func isError(_ response: [UInt8]) -> Bool { XMLNode(response)?.name == "Error" }
 
     /// Whether a bucket keeps earlier versions, or has done so, from the response to ``S3Bucket/readingVersioning``.
-    package static func areKept(_ answer: [UInt8]) -> Bool { XMLNode(answer)?["Status"] != nil }
+    package static func areKept(_ response: [UInt8]) -> Bool { XMLNode(response)?["Status"] != nil }
 
     /// Whether it keeps those of new objects, from the same response. Its versioning may be suspended.
-    package static func areStillKept(_ answer: [UInt8]) -> Bool { XMLNode(answer)?["Status"] == "Enabled" }
+    package static func areStillKept(_ response: [UInt8]) -> Bool { XMLNode(response)?["Status"] == "Enabled" }
 }

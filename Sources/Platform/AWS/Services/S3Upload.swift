@@ -23,8 +23,8 @@ package struct S3Upload: Hashable, Sendable {
     }
 
     /// Reads the response to that; `nil` for anything else.
-    package init?(of key: String, in bucket: S3Bucket, _ answer: [UInt8]) {
-        guard let id = XMLNode(answer)?["UploadId"] else { return nil }
+    package init?(of key: String, in bucket: S3Bucket, _ response: [UInt8]) {
+        guard let id = XMLNode(response)?["UploadId"] else { return nil }
         self.key = key
         self.bucket = bucket
         self.id = id
@@ -63,7 +63,7 @@ package struct S3Upload: Hashable, Sendable {
     }
 
     /// The tag of a part that was copied.
-    package static func tag(ofCopy answer: [UInt8]) -> String? { XMLNode(answer)?["ETag"] }
+    package static func tag(ofCopy response: [UInt8]) -> String? { XMLNode(response)?["ETag"] }
 
     /// - Parameter tags: those of all parts, in their order.
     /// - Returns: the request that makes the object of its parts.
@@ -71,8 +71,8 @@ package struct S3Upload: Hashable, Sendable {
         let parts = tags.enumerated().map { index, tag in
             "<Part><PartNumber>\(index + 1)</PartNumber><ETag>\(XMLNode.escape(tag))</ETag></Part>"
         }
-        let order = "<CompleteMultipartUpload>\(parts.joined())</CompleteMultipartUpload>"
-        return bucket.request(bucket.objectPath(key), [("uploadId", id)], method: .post, body: Array(order.utf8))
+        let xml = "<CompleteMultipartUpload>\(parts.joined())</CompleteMultipartUpload>"
+        return bucket.request(bucket.objectPath(key), [("uploadId", id)], method: .post, body: Array(xml.utf8))
     }
 
     /// Removes the parts that have arrived.
@@ -93,7 +93,7 @@ package struct S3Upload: Hashable, Sendable {
     /// - Returns: the headers for ``beginning(_:in:_:)``; `nil` if the tags cannot be read.
     package static func headers(
         of version: S3VersionPage.Version,
-        _ description: WebAnswer,
+        _ description: WebResponse,
         tags: [UInt8]
     ) -> [AWSRequest.Pair]? {
         guard let set = XMLNode(tags)?.first("TagSet") else { return nil }

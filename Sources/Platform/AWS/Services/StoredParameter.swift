@@ -53,8 +53,8 @@ package struct StoredParameter: Hashable, Sendable {
     /// The response to ``reading``.
     ///
     /// - Throws: if there is no value.
-    package static func content(in answer: [UInt8]) throws(AWSFailure) -> Content {
-        guard let parameter = (try? JSONDecoder().decode(Answer.self, from: Data(answer)))?.parameter else {
+    package static func content(in response: [UInt8]) throws(AWSFailure) -> Content {
+        guard let parameter = (try? JSONDecoder().decode(Answer.self, from: Data(response)))?.parameter else {
             throw AWSFailure("the answer is not a parameter")
         }
         return parameter
@@ -67,8 +67,8 @@ package struct StoredParameter: Hashable, Sendable {
     }
 
     /// - Throws: if the search has ended without a key.
-    package static func key(in answer: [UInt8]) throws(AWSFailure) -> KeySearch {
-        let page = try? JSONDecoder().decode(Keys.self, from: Data(answer))
+    package static func key(in response: [UInt8]) throws(AWSFailure) -> KeySearch {
+        let page = try? JSONDecoder().decode(Keys.self, from: Data(response))
         if let key = page?.parameters.first?.key { return .found(key) }
         guard let token = page?.token, !token.isEmpty else {
             throw AWSFailure("its key is not known, and another would lock its readers out")
@@ -150,10 +150,10 @@ extension AWSFailure {
     ///
     /// - Parameters:
     ///   - status: of the response.
-    ///   - answer: its body.
+    ///   - response: its body.
     ///   - parameter: the one that was requested.
-    package init(status: Int, _ answer: [UInt8], about parameter: StoredParameter) {
-        let refusal = JSONRefusal(answer, status: status)
+    package init(status: Int, _ response: [UInt8], about parameter: StoredParameter) {
+        let refusal = JSONRefusal(response, status: status)
         guard refusal.code != "ParameterNotFound" else {
             let remedy = "create it once, where the application reads it"
             self.init("there is no parameter \(parameter.name) in \(parameter.region): \(remedy)")

@@ -4,7 +4,7 @@ import Glibc
 /// Names of subjects and issuers, to and from text.
 enum DistinguishedName {
     /// The longest common name that RFC 5280 allows (`ub-common-name`).
-    static let longestCommonName = 64
+    static let maxCommonNameLength = 64
 
     /// The name as RFC 2253 writes it.
     static func text(of name: OpaquePointer?) throws(CryptographyError) -> String {
@@ -18,10 +18,10 @@ enum DistinguishedName {
     /// Adds a common name to the subject of a certificate that is being made.
     static func add(commonName: String, to name: OpaquePointer?) throws(CryptographyError) {
         let bytes = Array(commonName.utf8)
-        guard (1...longestCommonName).contains(commonName.count), !bytes.contains(where: { $0 < 0x20 }) else {
+        guard (1...maxCommonNameLength).contains(commonName.count), !bytes.contains(where: { $0 < 0x20 }) else {
             throw CryptographyError(
                 .malformed,
-                "\"\(commonName)\" is not a valid name for a certificate: use 1 to \(longestCommonName) printable characters"
+                "\"\(commonName)\" is not a valid name for a certificate: use 1 to \(maxCommonNameLength) printable characters"
             )
         }
         guard X509_NAME_add_entry_by_NID(name, NID_commonName, MBSTRING_FLAG, bytes, Int32(bytes.count), -1, 0) == 1

@@ -134,7 +134,7 @@ package enum DurableFile {
 
     /// Their names; none if the file system has no attributes.
     private static func attributes(of path: String) -> [String] {
-        var names = [CChar](repeating: 0, count: longestAttribute)
+        var names = [CChar](repeating: 0, count: maxAttributeSize)
         let count = listxattr(path, &names, names.count)
         guard count > 0 else { return [] }
         // The kernel itself makes measurements of the contents.
@@ -144,13 +144,13 @@ package enum DurableFile {
     }
 
     private static func attribute(_ read: (UnsafeMutableRawPointer?, Int) -> Int) -> [UInt8]? {
-        var value = [UInt8](repeating: 0, count: longestAttribute)
+        var value = [UInt8](repeating: 0, count: maxAttributeSize)
         let count = value.withUnsafeMutableBytes { read($0.baseAddress, $0.count) }
         return count >= 0 ? Array(value[..<count]) : nil
     }
 
     /// As Linux allows (xattr(7)).
-    private static let longestAttribute = 65_536
+    private static let maxAttributeSize = 65_536
 
     private static func syncDirectory(of path: String) throws(PortError) {
         let directory = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."

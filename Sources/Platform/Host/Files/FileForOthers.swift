@@ -12,7 +12,7 @@ package struct FileForOthers {
         var path = path
         var makers: Set<uid_t> = []
         var status = stat()
-        for _ in 0..<Self.mostLinks {
+        for _ in 0..<Self.maxLinks {
             guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFLNK else { break }
             makers.insert(status.st_uid)
             guard let target = Self.target(of: path) else { break }
@@ -68,5 +68,5 @@ package struct FileForOthers {
         return count > 0 ? String(decoding: buffer[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self) : nil
     }
 
-    private static let mostLinks = 8
+    private static let maxLinks = 8
 }

@@ -60,7 +60,7 @@ final class ChildProcess {
     }
 
     /// Releases a held process.
-    func letGo() {
+    func releaseHold() {
         guard let gate else { return }
         giveUpPrivileges()
         _ = gate.fill(with: PreparedCommand.word)
@@ -152,7 +152,7 @@ struct PreparedCommand {
     /// sd_listen_fds(3)), and with those that a login sets: systemd gives no `HOME` to services of root.
     private static func inheritedEnvironment() -> [String: String] {
         var variables = ownAccount?.environment ?? [:]
-        variables["PATH"] = usualPath
+        variables["PATH"] = defaultPath
         var next = environ
         while let line = next.pointee {
             let parts = String(cString: line).fields(separatedBy: "=", maxSplits: 1)
@@ -165,7 +165,7 @@ struct PreparedCommand {
     }
 
     private static let ownAccount = Account(id: geteuid())
-    static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    static let defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     private static let ownVariables: Set = [
         "NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID", "LISTEN_FDS", "LISTEN_PID", "LISTEN_FDNAMES",
     ]
@@ -237,7 +237,7 @@ final class Pipe {
         var text = text
         ignoreBrokenPipes()
         let isWritten = text.withUTF8 { bytes in
-            bytes.count <= Command.longestInput
+            bytes.count <= Command.maxInputSize
                 && (bytes.isEmpty || write(writeEnd, bytes.baseAddress, bytes.count) == bytes.count)
         }
         close(writeEnd)

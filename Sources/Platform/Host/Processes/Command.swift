@@ -8,7 +8,7 @@ package struct Command: Hashable, Sendable {
     package var environment: [String: String]
     /// The user that it runs as; the agent's own if `nil`.
     package var user: String?
-    /// Its standard input; at most ``longestInput`` bytes.
+    /// Its standard input; at most ``maxInputSize`` bytes.
     package var input: String
 
     package init(
@@ -24,14 +24,14 @@ package struct Command: Hashable, Sendable {
     }
 
     /// What a pipe holds without a reader (pipe(7)), so that writing the input never blocks.
-    package static let longestInput = 65_536
+    package static let maxInputSize = 65_536
 
     /// Why it cannot be started, as far as that is known beforehand; `nil` if nothing is wrong.
     package func defect(in environment: [String: String]) -> String? {
         if let user, Account(name: user) == nil { return "there is no user \(user) on this host" }
         guard let program = arguments.first, !program.isEmpty else { return "the command is empty" }
         // As a command finds it (execvp(3)).
-        let path = environment["PATH"] ?? PreparedCommand.usualPath
+        let path = environment["PATH"] ?? PreparedCommand.defaultPath
         let files = program.contains("/") ? [program] : path.split(separator: ":").map { "\($0)/\(program)" }
         if let file = files.first(where: { access($0, X_OK) == 0 }) { return Script(path: file)?.defect }
         if let file = files.first(where: { access($0, F_OK) == 0 }) {
@@ -67,7 +67,7 @@ package struct CommandLimits: Hashable, Sendable {
     /// For a fence, which must always finish within a bounded time.
     package static let promptStart = Duration.milliseconds(250)
     /// For everything that has time: a busy host must not be mistaken for one whose disk hangs.
-    package static let patientStart = Duration.seconds(10)
+    package static let slowStartTimeout = Duration.seconds(10)
 
     /// How long a killed process may take to vanish before it is left behind. It takes longer only when the kernel
     /// itself waits for a device.
@@ -93,8 +93,8 @@ package enum CommandEnd: Hashable, Sendable {
     case leftBehind
 
     /// A short description, with the last output of the command, if there is any.
-    package func summary(with lastWords: String) -> String {
-        lastWords.isEmpty ? summary : "\(summary): \(lastWords)"
+    package func summary(with lastOutput: String) -> String {
+        lastOutput.isEmpty ? summary : "\(summary): \(lastOutput)"
     }
 
     /// A short description.
@@ -118,7 +118,7 @@ private struct Script {
 
     /// `nil` for other files, and for one that the agent may not read.
     init?(path: String) {
-        var start = [UInt8](repeating: 0, count: Self.longestLine)
+        var start = [UInt8](repeating: 0, count: Self.maxLineLength)
         let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard file >= 0 else { return nil }
         defer { close(file) }
@@ -132,7 +132,7 @@ private struct Script {
     }
 
     /// As much as Linux reads of it (execve(2)).
-    private static let longestLine = 255
+    private static let maxLineLength = 255
 
     var defect: String? {
         if hasLineEndOfWindows {

@@ -13,7 +13,7 @@ package struct LineCutter {
         for byte in piece {
             if byte == UInt8(ascii: "\n") {
                 lines.append(endLine())
-            } else if line.count < Self.longestLine {
+            } else if line.count < Self.maxLineLength {
                 line.append(byte)
             } else {
                 isTooLong = true
@@ -33,7 +33,7 @@ package struct LineCutter {
         return String(decoding: line, as: UTF8.self) + (isTooLong ? "…" : "")
     }
 
-    private static let longestLine = 4096
+    private static let maxLineLength = 4096
 }
 
 /// The end of a command's output.

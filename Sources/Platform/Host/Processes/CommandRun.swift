@@ -67,7 +67,7 @@ package final class CommandRun: Sendable {
         case .success(let child):
             // It was abandoned while starting, and must not act late.
             let isAdmitted = !end.isFulfilled && (admit?(child.pid) ?? true) && (admit == nil || !stopSignal.isRaised)
-            if isAdmitted { child.letGo() } else { child.signalGroup(SIGKILL) }
+            if isAdmitted { child.releaseHold() } else { child.signalGroup(SIGKILL) }
             let watched = ChildWatch(child: child, limits: limits, stop: stopSignal).watch(output: output)
             let result = isAdmitted ? watched : .notStarted("it was not admitted")
             if result == .leftBehind { end.fulfil(result) }
@@ -88,7 +88,7 @@ extension CommandRun {
     /// Runs a command of whose output only the end matters.
     ///
     /// - Returns: how it ended, and the end of what it printed, on one line.
-    package func runQuietly() async -> (end: CommandEnd, lastWords: String) {
+    package func runQuietly() async -> (end: CommandEnd, lastOutput: String) {
         let tail = OutputTail()
         let end = await run(output: { tail.append($0) })
         return (end, tail.text)
@@ -99,16 +99,16 @@ extension Command {
     /// How it ends, and its last line. Each line is passed on as it comes.
     package func run(
         within limit: Duration,
-        tell: @escaping @Sendable (String) -> Void
-    ) async -> (CommandEnd, lastWords: String) {
+        onOutput: @escaping @Sendable (String) -> Void
+    ) async -> (CommandEnd, lastOutput: String) {
         let printed = Mutex((lines: LineCutter(), last: ""))
         @Sendable func take(_ lines: [String]) {
             for line in lines.map(\.trimmed) where !line.isEmpty {
                 printed.withLock { $0.last = line }
-                tell(line)
+                onOutput(line)
             }
         }
-        let limits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.patientStart))
+        let limits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.slowStartTimeout))
         let end = await CommandRun(self, limits: limits).run(output: { piece in
             take(printed.withLock { $0.lines.cut(piece) })
         })
@@ -221,7 +221,7 @@ struct ChildWatch {
     /// it open forever.
     private func drain(_ output: (ArraySlice<UInt8>) -> Void) {
         var bytes = [UInt8](repeating: 0, count: Self.pieceSize)
-        for _ in 0..<Self.mostPiecesAtEnd {
+        for _ in 0..<Self.maxPiecesAtEnd {
             let count = read(child.output, &bytes, bytes.count)
             guard count > 0 else { return }
             output(bytes[..<count])
@@ -230,7 +230,7 @@ struct ChildWatch {
 
     private static let pieceSize = 16_384
     /// What a pipe of the usual size can hold, in pieces.
-    private static let mostPiecesAtEnd = 64
+    private static let maxPiecesAtEnd = 64
 }
 
 /// A flag that wakes a thread waiting in poll(2).

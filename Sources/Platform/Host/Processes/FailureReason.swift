@@ -10,7 +10,7 @@ package struct FailureReason {
     package mutating func read(_ line: String) {
         guard !line.trimmed.isEmpty else { return }
         lines.append(line)
-        if lines.count > 2 * Self.mostLines { lines.removeFirst(Self.mostLines) }
+        if lines.count > 2 * Self.maxLines { lines.removeFirst(Self.maxLines) }
     }
 
     /// Lines that mention an error, and the last meaningful one; empty if nothing was printed.
@@ -20,21 +20,21 @@ package struct FailureReason {
         var chosen: [String] = []
         var length = 0
         for (place, line) in telling.reversed().enumerated() where place == 0 || line.mentionsError {
-            let text = String(line.text.prefix(Self.longestLine))
+            let text = String(line.text.prefix(Self.maxLineLength))
             guard !chosen.contains(text) else { continue }
             length += text.count + Self.separator.count
-            guard chosen.isEmpty || length <= Self.longestText, chosen.count < Self.mostChosen else { break }
+            guard chosen.isEmpty || length <= Self.maxTextLength, chosen.count < Self.maxChosen else { break }
             chosen.append(text)
         }
         return chosen.isEmpty ? all.last?.text ?? "" : chosen.reversed().joined(separator: Self.separator)
     }
 
     private static let separator = " | "
-    private static let mostLines = 100
-    private static let mostChosen = 5
-    private static let longestLine = 240
+    private static let maxLines = 100
+    private static let maxChosen = 5
+    private static let maxLineLength = 240
     /// As much as a page can show.
-    private static let longestText = 500
+    private static let maxTextLength = 500
 }
 
 extension FailureReason {

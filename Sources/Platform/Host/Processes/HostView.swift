@@ -27,7 +27,7 @@ package enum HostView {
         // A thread has its own umask and mounts only when it shares them with no other. Some containers forbid that;
         // there the agent's view is the container's.
         let isAlone = unshare(holdfast_clone_fs) == 0
-        if isAlone { umask(usualUmask) }
+        if isAlone { umask(defaultUmask) }
         guard let mounts else { return }
         let here = getcwd(nil, 0)
         defer { free(here) }
@@ -78,5 +78,5 @@ package enum HostView {
         }
     }
 
-    private static let usualUmask: mode_t = 0o022
+    private static let defaultUmask: mode_t = 0o022
 }

@@ -64,10 +64,10 @@ package enum ProcessTree {
 
     package static func kill(_ root: pid_t, until deadline: Instant) -> Result<Void, HardStopFailure> {
         guard let present = ProcessEntry(pid: root), present.isAlive else { return .success(()) }
-        let doomed = stopAll(from: present)
-        for process in doomed { Glibc.kill(process.pid, SIGKILL) }
+        let victims = stopAll(from: present)
+        for process in victims { Glibc.kill(process.pid, SIGKILL) }
         let clock = SystemTime()
-        while let survivor = doomed.first(where: { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }) {
+        while let survivor = victims.first(where: { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }) {
             guard clock.instant < deadline else {
                 return .failure(HardStopFailure("process \(survivor.pid) was killed but still exists"))
             }

@@ -11,17 +11,17 @@ struct NeverSilent: Checker {
         case .faultBegan(.storeDown): (downSince, isPaged) = (world.scheduler.now, false)
         // Other faults may prevent the page.
         case .faultBegan, .faultEnded, .stormEnded, .controllerEnded, .controllerStarted: downSince = nil
-        case .told(let notification, _, _):
+        case .notified(let notification, _, _):
             isPaged = isPaged || notification.deduplicationKey == IncidentSubject.quorum.deduplicationKey
         default: break
         }
-        guard let downSince, !isPaged, world.scheduler.now - downSince > Self.longestSilence else { return nil }
+        guard let downSince, !isPaged, world.scheduler.now - downSince > Self.maxSilence else { return nil }
         self.downSince = nil
-        return "the store has been down for \(Self.longestSilence.text), and no page was sent"
+        return "the store has been down for \(Self.maxSilence.text), and no page was sent"
     }
 
     /// Controllers wait for half a minute, and messages may be lost and are sent again.
-    private static var longestSilence: Duration { .seconds(50) }
+    private static var maxSilence: Duration { .seconds(50) }
 }
 
 /// 3.5: only a controller that leads, or led a moment ago, sends heartbeats; otherwise the dead-man's switch would be

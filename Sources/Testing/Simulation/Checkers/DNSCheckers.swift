@@ -24,13 +24,13 @@ struct OwnTokensOnly: Checker {
         {
             return nil
         }
-        if let asked = askedAt[ours.application], now - asked < Self.longestAdoption { return nil }
+        if let asked = askedAt[ours.application], now - asked < Self.maxAdoption { return nil }
         let current = change.expected.token ?? "nothing"
         return "\(controller) writes \(ours) over \(current), which was not ordered"
     }
 
     /// Requests, reads and writes may each be slow.
-    private static var longestAdoption: Duration { .seconds(60) }
+    private static var maxAdoption: Duration { .seconds(60) }
 }
 
 /// 3.4: a change of DNS is done only when every name server that can be reached answers it.

@@ -20,7 +20,7 @@ struct HealthierTarget: Checker {
             note(opinions, by: controller, at: world.scheduler.now)
         }
         if case .journalled(let record) = event, case .failover(.proposalOpened(let proposal)) = record.event,
-            proposal.cause.order == nil, hadDecided(record.controller, proposal, by: world.scheduler.now)
+            proposal.cause.operatorRequest == nil, hadDecided(record.controller, proposal, by: world.scheduler.now)
         {
             doubtful.append(Doubt(leader: record.controller, proposal: proposal, since: world.scheduler.now))
         }
@@ -112,7 +112,7 @@ struct InTurn: Checker {
         let application = proposal.application
         defer { proposals.insert(application) }
         if proposal.cause.drill == nil { drilled.remove(application) } else { drilled.insert(application) }
-        guard proposal.cause.order == nil else { return nil }
+        guard proposal.cause.operatorRequest == nil else { return nil }
         attempted.insert(application)
         let moving = proposals.union(executions.values).subtracting([application])
         let places = moving.subtracting(drilled).count
@@ -144,21 +144,21 @@ struct OnePage: Checker {
     private var titles: [RegionID: [String: Instant]] = [:]
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        guard case .told(let notification, _, _) = event, notification.severity == .page else { return nil }
+        guard case .notified(let notification, _, _) = event, notification.severity == .page else { return nil }
         let now = world.scheduler.now
         for region in world.setting.regions.map(\.id)
         where notification.title.hasSuffix("active region \(region) is failed") {
             var recent = titles[region, default: [:]].filter { now - $0.value < Self.span }
             recent[notification.title] = recent[notification.title] ?? now
             titles[region] = recent
-            if recent.count > Self.most { return "people are paged \(recent.count) times that \(region) is failed" }
+            if recent.count > Self.maxCount { return "people are paged \(recent.count) times that \(region) is failed" }
         }
         return nil
     }
 
     private static var span: Duration { .seconds(5) }
     /// Late applications may get pages of their own.
-    private static var most: Int { 5 }
+    private static var maxCount: Int { 5 }
 }
 
 /// Safety contract, 3.2, and failure F14: no drill continues during a fault or a move, and no drill delays the move of

@@ -41,7 +41,7 @@ struct HeldUntilDeclared: Checker {
     private mutating func note(_ record: JournalRecord, _ world: World) -> String? {
         switch record.event {
         case .controllers(.restored):
-            let hold = world.setting.detection.handOver.longestHold + .seconds(5)
+            let hold = world.setting.detection.handOver.maxHold + .seconds(5)
             for application in world.store.state.snapshot.applications.keys {
                 oldLeasesEnd[application] = world.scheduler.now + hold
             }

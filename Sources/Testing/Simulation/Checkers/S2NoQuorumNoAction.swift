@@ -84,7 +84,7 @@ struct SeenFromOutside: Checker {
     let rule = "S2"
     private let regions: [RegionID]
     /// When a vantage region was last really unable to reach the application.
-    private var lastFault: [Sight: Instant] = [:]
+    private var lastFault: [Viewpoint: Instant] = [:]
 
     private var edges = FaultEdges()
 
@@ -105,18 +105,18 @@ struct SeenFromOutside: Checker {
                 let serves = world.services.serves(application, in: to)
                 for from in regions where from != to {
                     guard !serves || !world.network.isGood(.region(from), .region(to)) else { continue }
-                    lastFault[Sight(from: from, to: to, application: application)] = world.scheduler.now
+                    lastFault[Viewpoint(from: from, to: to, application: application)] = world.scheduler.now
                 }
             }
         }
     }
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
-        guard proposal.cause.order == nil else { return nil }
+        guard proposal.cause.operatorRequest == nil else { return nil }
         let vantage = regions.filter { $0 != proposal.source }
         let blind = vantage.filter { from in
-            let sight = Sight(from: from, to: proposal.source, application: proposal.application)
-            return lastFault[sight].map { world.scheduler.now - $0 < Self.memory } ?? false
+            let viewpoint = Viewpoint(from: from, to: proposal.source, application: proposal.application)
+            return lastFault[viewpoint].map { world.scheduler.now - $0 < Self.memory } ?? false
         }
         guard blind.count < vantage.count / 2 + 1 else { return nil }
         return "\(proposal.source) was failed over, but of \(vantage) only \(blind) had trouble to reach it"
@@ -142,7 +142,8 @@ struct NobodyElseSeesItUp: Checker {
         case .agentEnded(let agent), .agentStarted(let agent):
             world.agent(agent).map { lastFault[$0.region] = world.scheduler.now }
         case .journalled(let record):
-            guard case .failover(.epochCommitted(let proposal, _, _)) = record.event, proposal.cause.order == nil
+            guard case .failover(.epochCommitted(let proposal, _, _)) = record.event,
+                proposal.cause.operatorRequest == nil
             else { return nil }
             sample(world)
             return judge(proposal, at: world.scheduler.now)
@@ -183,7 +184,7 @@ struct SeenUpBefore: Checker {
     private let regions: [RegionID]
     private var applied: [ApplicationID: Instant] = [:]
     /// When one region was last really able to reach the application in the other.
-    private var lastGood: [Sight: Instant] = [:]
+    private var lastGood: [Viewpoint: Instant] = [:]
     private var edges = FaultEdges()
 
     init(_ setting: Setting) { regions = setting.regions.map(\.id) }
@@ -207,18 +208,18 @@ struct SeenUpBefore: Checker {
         for application in world.setting.applications {
             for to in regions where world.services.serves(application, in: to) {
                 for from in regions where from != to && world.network.canTalk(.region(from), .region(to)) {
-                    lastGood[Sight(from: from, to: to, application: application)] = world.scheduler.now
+                    lastGood[Viewpoint(from: from, to: to, application: application)] = world.scheduler.now
                 }
             }
         }
     }
 
     private func judge(_ proposal: Proposal) -> String? {
-        guard proposal.cause.order == nil, let since = applied[proposal.application] else { return nil }
+        guard proposal.cause.operatorRequest == nil, let since = applied[proposal.application] else { return nil }
         let vantage = regions.filter { $0 != proposal.source }
         let eligible = vantage.filter { from in
-            let sight = Sight(from: from, to: proposal.source, application: proposal.application)
-            return lastGood[sight].map { $0 > since } ?? false
+            let viewpoint = Viewpoint(from: from, to: proposal.source, application: proposal.application)
+            return lastGood[viewpoint].map { $0 > since } ?? false
         }
         guard eligible.count < vantage.count / 2 + 1 else { return nil }
         return "\(proposal.source) is given up, but of \(vantage) only \(eligible) had reached it under this plan"
@@ -303,12 +304,12 @@ struct StoodLongEnough: Checker {
     let rule = "S2"
     private let setting: Setting
     /// When a vantage region was really unable to reach a region.
-    private var faultTimes: [Sight: [Instant]] = [:]
+    private var faultTimes: [Viewpoint: [Instant]] = [:]
 
     /// A fault has just begun.
     private var faultAt: Instant?
 
-    private struct Sight: Hashable {
+    private struct Viewpoint: Hashable {
         var from: RegionID
         var to: RegionID
     }
@@ -325,7 +326,8 @@ struct StoodLongEnough: Checker {
         case .faultBegan: faultAt = world.scheduler.now
         case .faultEnded, .stormEnded: sample(world, as: world.scheduler.now)
         case .journalled(let record):
-            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.order == nil else {
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil
+            else {
                 return nil
             }
             sample(world, as: world.scheduler.now)
@@ -340,7 +342,7 @@ struct StoodLongEnough: Checker {
             let serves = setting.applications.allSatisfy { world.services.serves($0, in: to) }
             for from in setting.regions.map(\.id) where from != to {
                 guard !serves || !world.network.isGood(.region(from), .region(to)) else { continue }
-                faultTimes[Sight(from: from, to: to), default: []].append(now)
+                faultTimes[Viewpoint(from: from, to: to), default: []].append(now)
             }
         }
     }
@@ -349,8 +351,8 @@ struct StoodLongEnough: Checker {
         let vantage = setting.regions.map(\.id).filter { $0 != proposal.source }
         let latest = now - setting.detection.confirm * 97 / 100
         let old = vantage.filter { from in
-            let sight = Sight(from: from, to: proposal.source)
-            return faultTimes[sight]?.contains { $0 <= latest && $0 > now - Self.memory } ?? false
+            let viewpoint = Viewpoint(from: from, to: proposal.source)
+            return faultTimes[viewpoint]?.contains { $0 <= latest && $0 > now - Self.memory } ?? false
         }
         guard old.count < vantage.count / 2 + 1 else { return nil }
         return "\(proposal.source) is to be failed over after less than \(setting.detection.confirm.text) of trouble"
@@ -380,7 +382,8 @@ struct NotHealed: Checker {
             if fault.lastsUntilItEnds { activeFaults -= 1 }
         case .agentStarted, .agentEnded, .controllerStarted, .controllerEnded: healthySince = world.scheduler.now
         case .journalled(let record):
-            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.order == nil else {
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil
+            else {
                 return nil
             }
             return judge(proposal, world)
@@ -454,7 +457,7 @@ struct NotFrozen: Checker {
 }
 
 /// The path from a vantage region to an application in another region.
-struct Sight: Hashable {
+struct Viewpoint: Hashable {
     var from: RegionID
     var to: RegionID
     var application: ApplicationID

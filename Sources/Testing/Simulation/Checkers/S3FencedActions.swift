@@ -63,7 +63,7 @@ struct FencedActions: Checker {
                 "\(agent) ran \(request.hook) of term \(request.term), epoch \(request.epoch) after \(known.term), \(known.epoch)"
         }
         highestSeen[place] = HighestSeen(application: request.application, epoch: request.epoch, term: request.term)
-        let holder = world.agent(agent)?.status?.guardians.first { $0.application == request.application }
+        let holder = world.agent(agent)?.status?.leaseHolders.first { $0.application == request.application }
         if let epoch = holder?.epoch, epoch > request.epoch {
             return "\(agent) ran \(request.hook) of epoch \(request.epoch), and knew of epoch \(epoch)"
         }
@@ -82,7 +82,7 @@ struct EffectsWhileLeading: Checker {
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         log.note(world)
-        guard case .told(let notification, let controller, let since) = event,
+        guard case .notified(let notification, let controller, let since) = event,
             notification.deduplicationKey != IncidentSubject.quorum.deduplicationKey,
             let overrun = log.overrun(of: controller, since: since, in: world)
         else { return nil }

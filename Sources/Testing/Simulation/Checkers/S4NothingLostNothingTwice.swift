@@ -9,7 +9,7 @@ struct NothingTwice: Checker {
     private var ran: Set<HookKey> = []
     /// Hooks that were running when their agent ended: their outcome is unknown.
     private var doubtful: Set<Work> = []
-    private var inProgress: [HookKey: (order: HookRequest, agent: AgentID)] = [:]
+    private var inProgress: [HookKey: (request: HookRequest, agent: AgentID)] = [:]
 
     private struct Work: Hashable {
         var execution: ExecutionID
@@ -40,7 +40,7 @@ struct NothingTwice: Checker {
     private mutating func doubt(_ agent: AgentID, _ world: World) {
         for (key, work) in inProgress where work.agent == agent {
             inProgress[key] = nil
-            if world.agent(agent)?.disk.hooks[key] == .running { doubtful.insert(Work(work.order)) }
+            if world.agent(agent)?.disk.hooks[key] == .running { doubtful.insert(Work(work.request)) }
         }
     }
 

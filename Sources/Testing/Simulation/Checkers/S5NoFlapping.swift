@@ -20,7 +20,7 @@ struct NoFlapping: Checker {
             let index = attempts[application]?.lastIndex { $0.proposal == number }
             if let index { attempts[application]?[index].gaveUp = record.at }
         }
-        guard case .proposalOpened(let proposal) = event, proposal.cause.order == nil else { return nil }
+        guard case .proposalOpened(let proposal) = event, proposal.cause.operatorRequest == nil else { return nil }
         return begin(proposal, record, in: world)
     }
 
@@ -39,7 +39,7 @@ struct NoFlapping: Checker {
         if pause < detection.silenceAfter + detection.confirm {
             return "\(name) \(pause.text) after the last attempt was given up"
         }
-        return recent.count < AutomaticAttempts.most ? nil : "\(name), \(recent.count + 1) times in its cool-down"
+        return recent.count < AutomaticAttempts.maxCount ? nil : "\(name), \(recent.count + 1) times in its cool-down"
     }
 
     private static var tolerance: Duration { .seconds(11) }
@@ -80,11 +80,11 @@ struct AskedFor: Checker {
     }
 
     private func judge(_ proposal: Proposal) -> String? {
-        if let request = proposal.cause.order, request.drill != nil {
+        if let request = proposal.cause.operatorRequest, request.drill != nil {
             guard !drillsMove || !request.overrides.isEmpty || request.acceptedLoss != nil else { return nil }
             return "\(proposal.application) is moved to \(proposal.target) by a drill that may not"
         }
-        if let request = proposal.cause.order {
+        if let request = proposal.cause.operatorRequest {
             let asked = proposal.isDeclaration ? declared : ordered
             guard asked[proposal.application]?.contains(request.by) != true else { return nil }
             return "\(proposal.application) is moved to \(proposal.target) for \(request.by), who did not order it"

@@ -33,13 +33,13 @@ struct TargetReady: Checker {
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
         let place = Place(application: proposal.application, region: proposal.target)
-        let request = proposal.cause.order
-        let isTakenAsItIs = request?.overrides.contains { $0 != .unknownLoss } ?? false
-        if !isTakenAsItIs, let since = badSince[place], world.scheduler.now - since > noticedWithin {
+        let request = proposal.cause.operatorRequest
+        let hasGateOverride = request?.overrides.contains { $0 != .unknownLoss } ?? false
+        if !hasGateOverride, let since = badSince[place], world.scheduler.now - since > noticedWithin {
             return "\(proposal.application) went to \(proposal.target), bad for \((world.scheduler.now - since).text)"
         }
         let lag = world.customers(of: proposal.application)?.lag(in: proposal.target) ?? .zero
-        guard request?.mostLoss == nil, lag > setting.rpo + noticedWithin else { return nil }
+        guard request?.maxAcceptedLoss == nil, lag > setting.rpo + noticedWithin else { return nil }
         return "\(proposal.application) went to \(proposal.target), which was \(lag.text) behind"
     }
 
@@ -93,7 +93,7 @@ struct ActivatedFirst: Checker {
     /// `/active` directs load balancers as DNS directs resolvers.
     private func judgeActive(_ application: ApplicationID, _ world: World) -> String? {
         for agent in world.agents {
-            guard let holder = agent.status?.guardians.first(where: { $0.application == application }),
+            guard let holder = agent.status?.leaseHolders.first(where: { $0.application == application }),
                 holder.activeUntil != nil, activated[application]?.contains(holder.epoch) != true
             else { continue }
             return "\(agent.id) says active under epoch \(holder.epoch) of \(application), which was never activated"
@@ -119,7 +119,7 @@ struct StatedLoss: Checker {
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         if case .journalled(let record) = event, case .failover(.epochCommitted(let proposal, _, _)) = record.event {
-            accepted[proposal.application] = proposal.cause.order?.mostLoss
+            accepted[proposal.application] = proposal.cause.operatorRequest?.maxAcceptedLoss
         }
         guard case .writesLost(let application, let region, let count, let span) = event,
             span > max(setting.rpo, accepted[application] ?? .zero)
@@ -130,5 +130,5 @@ struct StatedLoss: Checker {
 
 extension Attribution {
     /// The largest loss that is accepted; `nil` if the request does not name one.
-    var mostLoss: Duration? { overrides.contains(.unknownLoss) ? .seconds(Int64.max) : acceptedLoss }
+    var maxAcceptedLoss: Duration? { overrides.contains(.unknownLoss) ? .seconds(Int64.max) : acceptedLoss }
 }

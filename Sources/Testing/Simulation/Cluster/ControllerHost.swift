@@ -51,7 +51,7 @@ final class ControllerHost: @unchecked Sendable {
     func stopController() { endProcess() }
 
     /// It was given up, when others went on without it.
-    func leaveForGood() {
+    func decommission() {
         isGone = true
         endProcess()
     }
@@ -120,7 +120,7 @@ final class ControllerHost: @unchecked Sendable {
                 time: ProcessTime(clock: clock, process: process),
                 store: store,
                 gateway: gateway,
-                plans: world.planShelf,
+                plans: world.planCatalog,
                 dns: SimulatedDNS(world: world, controller: id, site: site, process: process),
                 notifiers: SimulatedNotifiers(world: world, controller: id, site: site, process: process),
                 web: SimulatedWeb(world: world, controller: id, site: site, process: process)

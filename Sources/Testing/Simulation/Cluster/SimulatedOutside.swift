@@ -16,7 +16,7 @@ struct SimulatedNotifiers: NotifierFactory, Notifier {
         let result = await process.wait(orWhenGone: gone) { answer in
             world.scheduler.after(.seconds(5)) { answer(.failure(PortError(.outcomeUnknown, "nobody answered"))) }
             world.network.carry(from: site, to: .customers) {
-                world.happen(.told(notification, by: controller, since: began))
+                world.happen(.notified(notification, by: controller, since: began))
                 world.network.carry(from: .customers, to: site) { answer(.success(())) }
             }
         }
@@ -35,7 +35,7 @@ struct SimulatedWeb: WebProbe {
         let gone = Observation(outcome: .notRun, summary: "the process is gone", took: .zero)
         return await process.wait(orWhenGone: gone) { answer in
             if request.url == OutsideWatch.url { return sendHeartbeat(request, answer) }
-            let result = world.look(at: request, from: site, pinnedAddress: pinnedAddress)
+            let result = world.probe(at: request, from: site, pinnedAddress: pinnedAddress)
             world.scheduler.after(result.took) { answer(result) }
         }
     }

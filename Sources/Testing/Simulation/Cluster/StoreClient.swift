@@ -31,7 +31,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         feed = SnapshotFeed(server.state.snapshot)
         network.whenHealed { [weak self] in
             guard let self, self.process.isAlive else { return }
-            self.tell(self.server.state.snapshot)
+            self.deliver(self.server.state.snapshot)
         }
     }
 
@@ -39,16 +39,16 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
 
     var beats: Bool { process.isRunning && server.outages == 0 && network.canTalk(site, .store) }
 
-    func tell(_ snapshot: CoordinationSnapshot) {
+    func deliver(_ snapshot: CoordinationSnapshot) {
         newestSent += 1
         let number = newestSent
         guard network.reaches(.store, site) else { return }
-        scheduler.after(server.delay() + server.weather.watch) {
+        scheduler.after(server.delay() + server.conditions.watch) {
             guard self.process.isAlive, number > self.newestDelivered, self.network.reaches(.store, self.site) else {
                 return
             }
             self.newestDelivered = number
-            self.feed.tell(snapshot)
+            self.feed.broadcast(snapshot)
         }
     }
 
@@ -157,7 +157,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         try await ask { state, _ throws(StoreRefusal) in try state.publish(publication, by: process) }
     }
 
-    func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
+    func snapshots() -> AsyncStream<CoordinationSnapshot> { feed.snapshots() }
 
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
         try await ask(isWrite: false) { _, journal throws(StoreRefusal) in

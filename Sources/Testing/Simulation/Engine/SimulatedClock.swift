@@ -33,7 +33,7 @@ final class SimulatedClock: @unchecked Sendable {
     func stepWall(by step: Duration) { wallError += step }
 
     /// The hypervisor had stopped the machine: `CLOCK_BOOTTIME` has not counted that time, the wall clock is set right again.
-    func standStill(for duration: Duration) { offset -= rate.local(duration) }
+    func suspend(for duration: Duration) { offset -= rate.local(duration) }
 
     private static var origin: Timestamp { Timestamp(milliseconds: 1_700_000_000_000) }
 }

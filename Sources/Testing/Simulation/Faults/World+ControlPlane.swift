@@ -81,7 +81,7 @@ extension World {
         guard store.goOn(with: id, by: ["ada", "grace"], at: now) else {
             return survivor.startController()
         }
-        for other in controllers where other.id != id { other.leaveForGood() }
+        for other in controllers where other.id != id { other.decommission() }
         store.outages = 0
         // Earlier backups belong to controllers that no longer exist.
         store.firstBackup = store.journal.count

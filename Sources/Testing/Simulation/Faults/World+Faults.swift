@@ -111,14 +111,14 @@ extension World {
 
     /// Applies the setting's network and store conditions.
     func stormUp() {
-        network.weather = setting.network
-        store.weather = setting.store
+        network.conditions = setting.network
+        store.conditions = setting.store
     }
 
     /// Ends all faults, and resets the network and store conditions.
     func calmDown() {
-        network.weather = NetworkConditions(delay: .milliseconds(1)...(.milliseconds(5)))
-        store.weather = StoreConditions()
+        network.conditions = NetworkConditions(delay: .milliseconds(1)...(.milliseconds(5)))
+        store.conditions = StoreConditions()
         healEverything()
     }
 
@@ -183,7 +183,7 @@ extension World {
     }
 
     func applyPlan(of application: ApplicationID, draft: Int) -> OperatorCommand {
-        let text = planShelf.put(setting.plan(of: application, draft: draft % 100))
+        let text = planCatalog.put(setting.plan(of: application, draft: draft % 100))
         return .applyPlan(source: text, fileName: "\(application).yaml", reason: "a new draft", dryRun: false)
     }
 

@@ -93,7 +93,7 @@ final class AgentHost: @unchecked Sendable {
     func resumeHost() {
         guard let since = stoppedAt else { return }
         stoppedAt = nil
-        clock.standStill(for: world.scheduler.now - since)
+        clock.suspend(for: world.scheduler.now - since)
         for device in devices { device.resumeHost() }
         process?.thaw()
     }
@@ -103,17 +103,17 @@ final class AgentHost: @unchecked Sendable {
     func startAgent() {
         guard isPowered, !isUp else { return }
         // It reports the damage, and its supervisor tries again.
-        guard let recollection = disk.recollect(at: clock.now.wall) else { return supervise() }
+        guard let savedState = disk.loadSavedState(at: clock.now.wall) else { return supervise() }
         let process = SimulatedProcess(world.scheduler)
-        let wire = AgentWire(of: self, hello: hello(recollection.process), process: process, world: world)
+        let wire = AgentWire(of: self, hello: hello(savedState.process), process: process, world: world)
         self.process = process
         link = wire
         lastKeepAlive = clock.now.instant
         let agent = Agent(
             id: id,
             region: region,
-            recollection: recollection,
-            ports: ports(process, wire, recollection),
+            savedState: savedState,
+            ports: ports(process, wire, savedState),
             logger: world.logger(of: id.rawValue)
         )
         process.start(
@@ -142,7 +142,7 @@ final class AgentHost: @unchecked Sendable {
     private func ports(
         _ process: SimulatedProcess,
         _ wire: AgentWire,
-        _ recollection: SavedLeaseState
+        _ savedState: SavedLeaseState
     ) -> AgentPorts {
         AgentPorts(
             time: ProcessTime(clock: clock, process: process),
@@ -150,7 +150,7 @@ final class AgentHost: @unchecked Sendable {
             checks: SimulatedChecks(region: region, world: world, process: process),
             fences: devices.map { SimulatedFence(device: $0, scheduler: world.scheduler, process: process) },
             hooks: SimulatedHooks(host: self, world: world, process: process),
-            memory: SimulatedMemory(host: self, recollection: recollection, process: process),
+            memory: SimulatedMemory(host: self, savedState: savedState, process: process),
             status: HostStatus(host: self, process: process),
             supervisor: HostSupervisor(host: self, process: process)
         )
@@ -164,7 +164,7 @@ final class AgentHost: @unchecked Sendable {
     }
 
     /// Kills the agent in the middle of its current operation, before anything else happens.
-    func dieSoon() {
+    func crashSoon() {
         let dying = process
         world.scheduler.after(.zero) {
             if self.process === dying { self.killAgent() }
@@ -202,7 +202,7 @@ final class AgentHost: @unchecked Sendable {
 }
 
 /// The status of an agent, while its process lives.
-private struct HostStatus: StatusBoard {
+private struct HostStatus: StatusPublisher {
     let host: AgentHost
     let process: SimulatedProcess
 

@@ -22,7 +22,7 @@ final class HostDisk: @unchecked Sendable {
     init(random: SeededRandom) { self.random = random }
 
     /// The state with which the next process of the agent begins; `nil` if the files cannot be read: then it must not begin.
-    func recollect(at time: Timestamp) -> SavedLeaseState? {
+    func loadSavedState(at time: Timestamp) -> SavedLeaseState? {
         guard damages == 0 else { return nil }
         // Higher than any process number used before the disk was lost.
         process = max(process.next, .first(at: time))
@@ -79,10 +79,10 @@ final class HostDisk: @unchecked Sendable {
 /// The disk as an agent's process writes it.
 struct SimulatedMemory: LeaseStateStore {
     let host: AgentHost
-    let recollection: SavedLeaseState
+    let savedState: SavedLeaseState
     let process: SimulatedProcess
 
-    func recall() async throws(PortError) -> SavedLeaseState { recollection }
+    func recall() async throws(PortError) -> SavedLeaseState { savedState }
 
     func remember(_ seen: HighestSeen) async throws(PortError) {
         try await write { disk throws(PortError) in try disk.remember(seen) }
@@ -96,7 +96,7 @@ struct SimulatedMemory: LeaseStateStore {
         if process.isAlive, host.disk.tearsNextRecord {
             host.disk.tear { () throws(PortError) in try body(host.disk) }
             // The writing process gets no answer.
-            await process.wait(orWhenGone: ()) { _ in host.dieSoon() }
+            await process.wait(orWhenGone: ()) { _ in host.crashSoon() }
         }
         if !process.isAlive { throw PortError(.unavailable, "the process is gone") }
         try body(host.disk)

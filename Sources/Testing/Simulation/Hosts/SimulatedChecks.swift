@@ -10,7 +10,7 @@ struct SimulatedChecks: CheckRunner {
     func run(_ check: AssignedCheck) async -> Observation {
         let gone = Observation(outcome: .notRun, summary: "the process is gone", took: .zero)
         return await process.wait(orWhenGone: gone) { answer in
-            let result = world.look(at: check, from: region)
+            let result = world.probe(at: check, from: region)
             world.scheduler.after(result.took) { answer(result) }
         }
     }

@@ -47,7 +47,7 @@ final class FaultSchedule {
     /// Where the application is active now.
     var source: RegionID { world.store.state.snapshot.applications[application]?.assignment.region ?? "a" }
     var target: RegionID { world.setting.databaseRegions.first { $0 != source } ?? "b" }
-    var guardians: [AgentHost] { world.agents.filter { $0.region == source } }
+    var leaseHolders: [AgentHost] { world.agents.filter { $0.region == source } }
     private var otherRegions: [RegionID] { world.setting.regions.map(\.id).filter { $0 != source } }
     private var everywhere: [Site] {
         world.setting.regions.map { .region($0.id) } + controllerSites + [.store, .nameServer, .customers]
@@ -130,14 +130,14 @@ extension FaultSchedule {
         switch bug {
         case .waitsWithoutDrift, .effectsBeforeRecords, .leaseFromReceipt:
             if bug == .leaseFromReceipt { slowDown(region, by: .milliseconds(2500), for: .seconds(14)) }
-            let wait = world.setting.detection.lease.longestHold
+            let wait = world.setting.detection.lease.maxHold
             after(.seconds(4)) {
                 self.cutOutbound(region, to: self.everywhere, for: wait + .seconds(6))
                 self.move(in: self.some(0...300))
             }
             return wait + .seconds(18)
         case .grantsCountWhileClosing:
-            makeFence(guardians)
+            makeFence(leaseHolders)
             after(some(300...2000)) {
                 self.cutInbound(region, from: self.controllerSites, for: .seconds(6))
                 self.move()
@@ -145,7 +145,7 @@ extension FaultSchedule {
             return .seconds(16)
         case .confirmsByTheLatestReport:
             slowDown(region, by: some(800...1800), for: .seconds(7))
-            after(.seconds(2)) { self.makeFence(self.guardians) }
+            after(.seconds(2)) { self.makeFence(self.leaseHolders) }
             move(in: .seconds(2) + some(100...1600))
             return .seconds(14)
         case .commitsOnVotesItSaw, .grantsBeforeItIsWithdrawn, .lateVotesCount:

@@ -21,8 +21,8 @@ package struct SeededRun: Hashable, Sendable, CustomStringConvertible {
         return only.map { kept in kept.filter(drawn.indices.map { $0 + 1 }.contains).map { drawn[$0 - 1] } } ?? drawn
     }
 
-    package func run(tell: ((Duration, WorldEvent) -> Void)? = nil) -> RunReport {
-        Simulation(setting, faults: faults, span: span, tell: tell).run()
+    package func run(onEvent: ((Duration, WorldEvent) -> Void)? = nil) -> RunReport {
+        Simulation(setting, faults: faults, span: span, onEvent: onEvent).run()
     }
 
     /// The command that repeats the run.
@@ -39,7 +39,7 @@ package struct RunReport: Sendable {
     package var simulated: Duration = .zero
     /// Moves of an application to another region: automatic ones, and requested ones.
     package var failovers = 0
-    package var orderedMoves = 0
+    package var manualMoves = 0
     /// Times that a failover was wanted and a gate denied it.
     package var holds = 0
     /// Injected faults, of any kind.
@@ -63,7 +63,7 @@ package struct RunReport: Sendable {
         case .faultBegan(let fault):
             faults += 1
             situations.count(fault, in: world)
-        case .told: pages += 1
+        case .notified: pages += 1
         case .journalled(let record): count(record.event)
         case .faultEnded, .stormEnded, .agentStarted, .agentEnded, .controllerStarted, .controllerEnded, .fenceOpened,
             .fenceClosed,
@@ -81,7 +81,7 @@ package struct RunReport: Sendable {
         guard case .failover(let event) = event else { return }
         if case .held = event { holds += 1 }
         guard case .epochCommitted(let proposal, _, _) = event else { return }
-        if proposal.cause.order == nil { failovers += 1 } else { orderedMoves += 1 }
+        if proposal.cause.operatorRequest == nil { failovers += 1 } else { manualMoves += 1 }
     }
 
     /// FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/).

@@ -62,10 +62,10 @@ final class SimulatedOperators {
     // MARK: Clearing up
 
     /// Does what an operator would: unfreezes, approves, and unblocks waiting executions, until there is nothing to do.
-    func clearUp() {
+    func resolveBlockers() {
         world.scheduler.after(.seconds(2)) {
             self.pollStatus()
-            self.clearUp()
+            self.resolveBlockers()
         }
     }
 

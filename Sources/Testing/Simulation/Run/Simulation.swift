@@ -17,24 +17,24 @@ package final class Simulation {
     private var lastProposal: Instant?
     /// The faults for a planted bug.
     private var faultSchedule: FaultSchedule?
-    private let tell: ((Duration, WorldEvent) -> Void)?
+    private let onEvent: ((Duration, WorldEvent) -> Void)?
 
     /// - Parameters:
     ///   - setting: the cluster.
     ///   - faults: the faults and their times.
     ///   - span: how long faults may occur.
-    ///   - tell: receives every event.
+    ///   - onEvent: receives every event.
     package init(
         _ setting: Setting,
         faults: [TimedFault],
         span: Duration,
-        tell: ((Duration, WorldEvent) -> Void)? = nil
+        onEvent: ((Duration, WorldEvent) -> Void)? = nil
     ) {
         self.setting = setting
         self.faults = faults
         self.span = span
-        self.tell = tell
-        world = World(setting, isTraced: tell != nil)
+        self.onEvent = onEvent
+        world = World(setting, isTraced: onEvent != nil)
         operators = SimulatedOperators(world)
         checkers = Checkers(setting)
         start = world.scheduler.now
@@ -60,7 +60,7 @@ package final class Simulation {
 
     private func see(_ event: WorldEvent) {
         report.take(event, in: world, at: time)
-        tell?(time, event)
+        onEvent?(time, event)
         checkers.see(event, in: world, at: time)
         note(event)
         faultSchedule?.see(event)
@@ -107,7 +107,7 @@ package final class Simulation {
         world.begin()
         operators.setUp()
         if run(atMost: .seconds(180), until: { world.isWell }) == nil {
-            fail("L1", "did not come up: \(world.troubles)")
+            fail("L1", "did not come up: \(world.problemSummary)")
         }
     }
 
@@ -128,9 +128,9 @@ package final class Simulation {
         guard broken == nil else { return }
         world.happen(.stormEnded)
         world.calmDown()
-        operators.clearUp()
+        operators.resolveBlockers()
         if run(atMost: .seconds(240), until: { world.isWell }) == nil {
-            fail("L1", "does not recover: \(world.troubles)")
+            fail("L1", "does not recover: \(world.problemSummary)")
         }
     }
 
@@ -142,7 +142,7 @@ package final class Simulation {
         else { return }
         // No cool-down is running, no lost lease holder has a handover grant, and every controller has reached its
         // verdict.
-        run(for: max(coolDownLeft, longestHandOver) + .seconds(10))
+        run(for: max(coolDownLeft, maxHandOver) + .seconds(10))
         guard broken == nil else { return }
         world.strike(TimedFault(at: .zero, .powerLoss(source)))
         let leaderChange: Duration = world.store.state.snapshot.controllerSet.members.count > 1 ? .seconds(4) : .zero
@@ -150,27 +150,27 @@ package final class Simulation {
         else {
             return fail(
                 "L1",
-                "\(application) is not failed over within \((bound + leaderChange).text): \(world.troubles)"
+                "\(application) is not failed over within \((bound + leaderChange).text): \(world.problemSummary)"
             )
         }
         report.failoverTook = took
-        if run(atMost: .seconds(60), until: { world.trouble(with: application) == nil }) == nil {
-            fail("L1", "\(application) is not served after its failover: \(world.troubles)")
+        if run(atMost: .seconds(60), until: { world.problem(with: application) == nil }) == nil {
+            fail("L1", "\(application) is not served after its failover: \(world.problemSummary)")
         }
     }
 
     private var coolDownLeft: Duration {
         guard let lastProposal else { return .zero }
-        return max(.zero, lastProposal + setting.detection.coolDown + Self.mostClockError - world.scheduler.now)
+        return max(.zero, lastProposal + setting.detection.coolDown + Self.maxClockError - world.scheduler.now)
     }
 
-    private var longestHandOver: Duration {
+    private var maxHandOver: Duration {
         let hasStops = faults.contains { if case .controllerStopped = $0.fault { true } else { false } }
-        return hasStops ? setting.detection.handOver.longestHold : .zero
+        return hasStops ? setting.detection.handOver.maxHold : .zero
     }
 
     /// Cool-downs are counted by wall clocks, which faults step.
-    private static var mostClockError: Duration { .seconds(11) }
+    private static var maxClockError: Duration { .seconds(11) }
 
     private func bound(of application: ApplicationID) -> Duration? {
         let plan = setting.plan(of: application)
@@ -182,7 +182,7 @@ package final class Simulation {
 /// Adds the agents' and controllers' logs to the trace of a run.
 struct TracedLog: LogHandler {
     let name: String
-    let tell: @Sendable (String) -> Void
+    let onEvent: @Sendable (String) -> Void
     var metadata: Logger.Metadata = [:]
     var logLevel: Logger.Level = .info
 
@@ -193,6 +193,6 @@ struct TracedLog: LogHandler {
 
     func log(event: LogEvent) {
         let details = (event.metadata ?? [:]).sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
-        tell(([event.message.description] + details).joined(separator: " "))
+        onEvent(([event.message.description] + details).joined(separator: " "))
     }
 }

@@ -7,7 +7,7 @@ struct Chronicle {
     private let homes: [ApplicationID: RegionID]
     private var events: [(time: Duration, event: WorldEvent)] = []
     private(set) var lines: [StoryLine] = []
-    private(set) var mostMovesAtOnce = 0
+    private(set) var maxConcurrentMoves = 0
     private var moving: Set<String> = []
     /// The applications that are not healthy when the story ends.
     private var problems: [ApplicationID: String] = [:]
@@ -38,7 +38,7 @@ struct Chronicle {
             moving = moving.filter { !execution.rawValue.hasPrefix($0 + "-") }
         default: break
         }
-        mostMovesAtOnce = max(mostMovesAtOnce, moving.count)
+        maxConcurrentMoves = max(maxConcurrentMoves, moving.count)
     }
 
     // MARK: Where applications are
@@ -69,7 +69,7 @@ struct Chronicle {
         return isThere ? nil : "it was \(stations(of: application))"
     }
 
-    func trouble(with application: ApplicationID, in region: RegionID) -> String? {
+    func problem(with application: ApplicationID, in region: RegionID) -> String? {
         if let problem = problems[application] { return problem }
         let last = moves(of: application).last?.region ?? homes[application]
         return last == region ? nil : "it was \(stations(of: application))"
@@ -98,7 +98,7 @@ struct Chronicle {
 
     func pages(_ window: Window, about text: String) -> [String] {
         events.compactMap { time, event in
-            guard window.contains(time), case .told(let notification, _, _) = event, notification.severity == .page
+            guard window.contains(time), case .notified(let notification, _, _) = event, notification.severity == .page
             else {
                 return nil
             }
@@ -123,8 +123,8 @@ struct Chronicle {
             Lint.findings(in: setting.plan(of: $0), facts: setting.lintFacts)
         }
         guard !findings.contains(where: { $0.severity == severity && $0.code == code }) else { return nil }
-        let said = findings.map { "\($0.severity.rawValue) \($0.code)" }
-        return "it said " + (said.isEmpty ? "nothing" : Set(said).sorted().joined(separator: ", "))
+        let message = findings.map { "\($0.severity.rawValue) \($0.code)" }
+        return "it said " + (message.isEmpty ? "nothing" : Set(message).sorted().joined(separator: ", "))
     }
 }
 

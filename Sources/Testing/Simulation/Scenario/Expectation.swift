@@ -44,7 +44,7 @@ extension Claim {
             chronicle.firstWrite(of: application, in: region, window) == nil ? "it was not" : nil
         case .isNotWritten(let application, let region):
             chronicle.firstWrite(of: application, in: region, window).map { "it was at \($0.text)" }
-        case .isServed(let application, let region): chronicle.trouble(with: application, in: region)
+        case .isServed(let application, let region): chronicle.problem(with: application, in: region)
         case .page(let text): chronicle.pages(window, about: text).isEmpty ? "there was none" : nil
         case .noPage(let text): chronicle.pages(window, about: text).first.map { "there was one: \($0)" }
         case .line(let text): chronicle.line(window, with: text) == nil ? "the story has no such line" : nil
@@ -52,7 +52,7 @@ extension Claim {
         case .quietJournal: chronicle.firstRecord(window).map { "there was: \($0)" }
         case .loss(let application, let limit): chronicle.loss(of: application, over: limit, window)
         case .movesAtOnce(let limit):
-            chronicle.mostMovesAtOnce > limit ? "there were \(chronicle.mostMovesAtOnce)" : nil
+            chronicle.maxConcurrentMoves > limit ? "there were \(chronicle.maxConcurrentMoves)" : nil
         case .lint(let severity, let code): chronicle.lintFailure(severity, code)
         }
     }

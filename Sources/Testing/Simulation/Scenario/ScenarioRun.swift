@@ -5,23 +5,23 @@ package final class ScenarioRun {
     private let script: Script
     private let world: World
     private let operators: SimulatedOperators
-    private let tell: ((Duration, WorldEvent) -> Void)?
+    private let onEvent: ((Duration, WorldEvent) -> Void)?
     private var checkers: Checkers
-    private var teller = StoryTeller()
+    private var timelineBuilder = TimelineBuilder()
     private var chronicle: Chronicle
     /// When the cluster first became healthy; earlier events are not part of the scenario.
     private var beginning: Instant?
-    private var waiting: [(cue: Cue, occasions: [Occasion])] = []
+    private var waiting: [(cue: Cue, occasions: [CueCondition])] = []
     /// Faults that have begun and have no end of their own.
     private var openFaults: [Fault] = []
 
     /// - Parameters:
     ///   - script: the scenario to run.
-    ///   - tell: receives every event, from before the story begins; with it the programs' logs are reported too.
-    package init(_ script: Script, tell: ((Duration, WorldEvent) -> Void)? = nil) {
+    ///   - onEvent: receives every event, from before the story begins; with it the programs' logs are reported too.
+    package init(_ script: Script, onEvent: ((Duration, WorldEvent) -> Void)? = nil) {
         self.script = script
-        self.tell = tell
-        world = World(script.setting, isTraced: tell != nil)
+        self.onEvent = onEvent
+        world = World(script.setting, isTraced: onEvent != nil)
         operators = SimulatedOperators(world)
         checkers = Checkers(script.setting)
         chronicle = Chronicle(script.setting, homes: [:])
@@ -31,7 +31,7 @@ package final class ScenarioRun {
         let start = world.scheduler.now
         world.observer = { [unowned self] in see($0, since: start) }
         setUp()
-        let problem = world.isWell ? nil : world.troubles
+        let problem = world.isWell ? nil : world.problemSummary
         play()
         let failures = script.expectations.map { expectation in
             ExpectationResult(text: expectation.text, failure: expectation.failure(in: chronicle))
@@ -48,12 +48,12 @@ package final class ScenarioRun {
     // MARK: Events
 
     private func see(_ event: WorldEvent, since start: Instant) {
-        tell?(world.scheduler.now - (beginning ?? start), event)
+        onEvent?(world.scheduler.now - (beginning ?? start), event)
         checkers.see(event, in: world, at: world.scheduler.now - (beginning ?? start))
         guard let beginning else { return }
         let time = world.scheduler.now - beginning
         chronicle.add(event, at: time)
-        if let line = teller.tell(event, at: time) { chronicle.add(line) }
+        if let line = timelineBuilder.storyLine(event, at: time) { chronicle.add(line) }
         cue(event)
     }
 
@@ -99,7 +99,7 @@ package final class ScenarioRun {
             }
         }
         run(for: script.span)
-        let problems = script.setting.applications.map { ($0, world.trouble(with: $0)) }
+        let problems = script.setting.applications.map { ($0, world.problem(with: $0)) }
         chronicle.close(Dictionary(uniqueKeysWithValues: problems).compactMapValues { $0 })
         world.end()
     }
@@ -107,8 +107,8 @@ package final class ScenarioRun {
     // MARK: Actions
 
     private func perform(_ cue: Cue) {
-        note(cue.deedText)
-        switch cue.deed {
+        note(cue.actionText)
+        switch cue.action {
         case .strike, .strikeProcess: strike(cue)
         case .heal(let site): end { $0.isCut(at: site) }
         case .powerOn(let region): end { $0 == .powerLoss(region) }
@@ -117,10 +117,10 @@ package final class ScenarioRun {
     }
 
     private func strike(_ cue: Cue) {
-        let faults = cue.deed.faults(in: world)
-        for fault in faults { world.strike(TimedFault(at: .zero, lasting: cue.deed.lasting, fault)) }
-        guard let lasting = cue.deed.lasting else { return openFaults += faults }
-        world.scheduler.after(lasting) { self.note("over: \(cue.deedText)") }
+        let faults = cue.action.faults(in: world)
+        for fault in faults { world.strike(TimedFault(at: .zero, lasting: cue.action.lasting, fault)) }
+        guard let lasting = cue.action.lasting else { return openFaults += faults }
+        world.scheduler.after(lasting) { self.note("over: \(cue.actionText)") }
     }
 
     private func end(_ isMeant: (Fault) -> Bool) {

@@ -99,10 +99,10 @@ struct ScriptReader {
         var line = line
         let names = ScriptNames(try settledSetting(line))
         let cueTime: CueTime
-        if let time { cueTime = time } else { cueTime = .when(try Occasion.sequence(&line)) }
-        let deed = try ScriptActionReader(names: names, earlier: cues).read(&line)
+        if let time { cueTime = time } else { cueTime = .when(try CueCondition.sequence(&line)) }
+        let action = try ScriptActionReader(names: names, earlier: cues).read(&line)
         try line.end()
-        cues.append(Cue(time: cueTime, deed: deed, text: line.text, line: line.number))
+        cues.append(Cue(time: cueTime, action: action, text: line.text, line: line.number))
     }
 
     private mutating func settledSetting(_ line: ScriptLine) throws(ScriptError) -> Setting {

@@ -4,7 +4,7 @@ import OperatorAPI
 /// One scenario line that acts on the simulation.
 struct Cue: Sendable {
     var time: CueTime
-    var deed: ScriptAction
+    var action: ScriptAction
     /// The line as it was written.
     var text: String
     /// Its line in the file.
@@ -19,7 +19,7 @@ struct Cue: Sendable {
     }
 
     /// The action's text, without its time.
-    var deedText: String {
+    var actionText: String {
         switch time {
         case .at: String(text.split(separator: " ").dropFirst(2).joined(separator: " "))
         case .when: String(text.split(separator: ",", maxSplits: 1).last ?? "").trimmed
@@ -31,7 +31,7 @@ struct Cue: Sendable {
 enum CueTime: Hashable, Sendable {
     case at(Duration)
     /// As soon as these have happened, one after the other.
-    case when([Occasion])
+    case when([CueCondition])
 }
 
 extension String {
@@ -117,7 +117,7 @@ enum ProcessFault: Hashable, Sendable {
 }
 
 /// Something that a line of a scenario waits for: `when step dns begins and then DNS is read, …`.
-enum Occasion: Hashable, Sendable {
+enum CueCondition: Hashable, Sendable {
     case stepBegins(StepID)
     case stepEnds(StepID)
     case proposalOpens
@@ -173,9 +173,9 @@ enum Occasion: Hashable, Sendable {
     }
 
     /// One after the other, up to the comma.
-    static func sequence(_ line: inout ScriptLine) throws(ScriptError) -> [Occasion] {
-        var occasions: [Occasion] = []
-        repeat { occasions.append(try Occasion(&line)) } while line.take("and then")
+    static func sequence(_ line: inout ScriptLine) throws(ScriptError) -> [CueCondition] {
+        var occasions: [CueCondition] = []
+        repeat { occasions.append(try CueCondition(&line)) } while line.take("and then")
         try line.require(",")
         return occasions
     }

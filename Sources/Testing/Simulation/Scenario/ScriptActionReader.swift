@@ -70,7 +70,7 @@ struct ScriptActionReader {
 
     private func heal(_ line: inout ScriptLine) throws(ScriptError) -> ScriptAction {
         let site = try names.site(&line)
-        guard earlier.contains(where: { $0.deed.begins { $0.isCut(at: site) } }) else {
+        guard earlier.contains(where: { $0.action.begins { $0.isCut(at: site) } }) else {
             throw line.error("nothing is cut at \(site) for good: cut it in a line before this one")
         }
         return .heal(site)
@@ -93,7 +93,7 @@ struct ScriptActionReader {
             return try one(.powerLoss(try names.place(&line)), &line)
         }
         let region = try names.place(&line)
-        guard earlier.contains(where: { $0.deed.begins { $0 == .powerLoss(region) } }) else {
+        guard earlier.contains(where: { $0.action.begins { $0 == .powerLoss(region) } }) else {
             throw line.error("\(region) has power: write power off \(region) in a line before this one")
         }
         return .powerOn(region)
@@ -148,8 +148,8 @@ struct ScriptActionReader {
 
     private func tamper(_ line: inout ScriptLine) throws(ScriptError) -> ScriptAction {
         if line.take("with the token of") {
-            let stranger = DNSToken(application: "other", epoch: 7, region: "elsewhere")
-            let fault = Fault.tokenReplaced(try names.application(&line), by: stranger.description)
+            let outsider = DNSToken(application: "other", epoch: 7, region: "elsewhere")
+            let fault = Fault.tokenReplaced(try names.application(&line), by: outsider.description)
             return .strike([fault], lasting: nil)
         }
         try line.require("with the record of")

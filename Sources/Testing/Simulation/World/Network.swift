@@ -10,16 +10,16 @@ final class Network {
 
     private let scheduler: Scheduler
     private var random: SeededRandom
-    var weather: NetworkConditions
+    var conditions: NetworkConditions
     /// How many faults cut a path now: one that heals does not heal another's cut.
     private var cuts: [Path: Int] = [:]
     private var slowness: [Path: Duration] = [:]
     private var healers: [() -> Void] = []
 
-    init(_ scheduler: Scheduler, random: SeededRandom, weather: NetworkConditions) {
+    init(_ scheduler: Scheduler, random: SeededRandom, conditions: NetworkConditions) {
         self.scheduler = scheduler
         self.random = random
-        self.weather = weather
+        self.conditions = conditions
     }
 
     // MARK: Faults
@@ -61,15 +61,15 @@ final class Network {
     /// A check's round-trip time. Random loss and long delays apply to messages only, not to checks.
     func roundTrip(_ from: Site, _ to: Site) -> Duration {
         let slowness = (slowness[Path(from: from, to: to)] ?? .zero) + (slowness[Path(from: to, to: from)] ?? .zero)
-        return random.duration(in: weather.delay) * 2 + slowness
+        return random.duration(in: conditions.delay) * 2 + slowness
     }
 
     /// How long a message takes now.
     func delay(_ from: Site, _ to: Site) -> Duration {
         let base: ClosedRange<Duration> =
-            from == to ? .microseconds(50)...(.microseconds(500)) : weather.delay
+            from == to ? .microseconds(50)...(.microseconds(500)) : conditions.delay
         var delay = random.duration(in: base)
-        if from != to, random.chance(weather.longDelays) {
+        if from != to, random.chance(conditions.longDelays) {
             delay += random.duration(in: .milliseconds(100)...(.seconds(8)))
         }
         return slowness.isEmpty ? delay : delay + (slowness[Path(from: from, to: to)] ?? .zero)
@@ -77,9 +77,9 @@ final class Network {
 
     /// Carries a message: it arrives late, twice, or not at all. What is in flight when the path is cut is lost.
     func carry(from: Site, to: Site, _ arrive: @escaping () -> Void) {
-        let copies = from != to && random.chance(weather.duplicates) ? 2 : 1
+        let copies = from != to && random.chance(conditions.duplicates) ? 2 : 1
         for _ in 0..<copies {
-            if from != to, random.chance(weather.loss) { continue }
+            if from != to, random.chance(conditions.loss) { continue }
             guard reaches(from, to) else { continue }
             scheduler.after(delay(from, to)) {
                 if self.reaches(from, to) { arrive() }

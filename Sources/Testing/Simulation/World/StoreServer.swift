@@ -14,7 +14,7 @@ final class StoreServer {
     private let founders: ControllerSetDescription
     private let scheduler: Scheduler
     private var random: SeededRandom
-    var weather: StoreConditions
+    var conditions: StoreConditions
     /// Nothing is answered while this is positive.
     var outages = 0
     /// Nothing can be written while this is positive.
@@ -29,10 +29,10 @@ final class StoreServer {
     /// Is called for every change of the journal and of the snapshot.
     var observer: (StoreChange) -> Void = { _ in }
 
-    init(_ scheduler: Scheduler, random: SeededRandom, weather: StoreConditions, controllers: [ControllerID]) {
+    init(_ scheduler: Scheduler, random: SeededRandom, conditions: StoreConditions, controllers: [ControllerID]) {
         self.scheduler = scheduler
         self.random = random
-        self.weather = weather
+        self.conditions = conditions
         let members = ControllerSetDescription(version: 1, members: controllers.sorted())
         founders = members
         state = CoordinationState(snapshot: CoordinationSnapshot(controllerSet: members))
@@ -46,7 +46,7 @@ final class StoreServer {
     /// A leader that is silent for long enough loses its leadership, and the publications of silent controllers vanish
     /// (safety contract, 3.1 rule 0).
     private func expireSessions() {
-        if state.snapshot.leader != nil, scheduler.now - renewedAt >= weather.leaderSilence { endLeadership() }
+        if state.snapshot.leader != nil, scheduler.now - renewedAt >= conditions.leaderSilence { endLeadership() }
         let before = state.snapshot
         for controller in sessions.keys.sorted() {
             guard let session = sessions[controller], !session.beats else {
@@ -59,7 +59,7 @@ final class StoreServer {
         }
         guard state.snapshot != before else { return }
         observer(StoreChange(before: before, after: state.snapshot, records: []))
-        tellSessions()
+        notifySessions()
     }
 
     private static var sessionTimeout: Duration { .seconds(2) }
@@ -67,7 +67,7 @@ final class StoreServer {
     /// Ends the leadership, as if the store itself had lost sight of the leader.
     func endLeadership() {
         state.endLeadership()
-        tellSessions()
+        notifySessions()
     }
 
     /// Puts back an older state, as an operator does who restores a copy of the disk.
@@ -122,8 +122,8 @@ final class StoreServer {
     }
 
     /// Sends the snapshot to all watchers.
-    func tellSessions() {
-        for controller in sessions.keys.sorted() { sessions[controller]?.tell(state.snapshot) }
+    func notifySessions() {
+        for controller in sessions.keys.sorted() { sessions[controller]?.deliver(state.snapshot) }
     }
 
     // MARK: Requests
@@ -152,25 +152,25 @@ final class StoreServer {
         for _ in appendedAt.count..<max(appendedAt.count, journal.count) { appendedAt.append(scheduler.now) }
         guard state.snapshot != before || journal.count > start else { return }
         observer(StoreChange(before: before, after: state.snapshot, records: Array(journal[start...])))
-        tellSessions()
+        notifySessions()
     }
 
     // MARK: Latency and loss
 
     /// The current one-way latency.
     func delay() -> Duration {
-        let slow = random.chance(weather.slow) ? random.duration(in: .milliseconds(200)...(.seconds(4))) : .zero
-        return random.duration(in: weather.delay) + slow + slowness
+        let slow = random.chance(conditions.slow) ? random.duration(in: .milliseconds(200)...(.seconds(4))) : .zero
+        return random.duration(in: conditions.delay) + slow + slowness
     }
 
-    func loses() -> Bool { random.chance(weather.loss) }
+    func loses() -> Bool { random.chance(conditions.loss) }
 }
 
 /// A controller process as the store sees it.
 protocol StoreSession: AnyObject {
     /// Whether its keep-alives reach the store now.
     var beats: Bool { get }
-    func tell(_ snapshot: CoordinationSnapshot)
+    func deliver(_ snapshot: CoordinationSnapshot)
 }
 
 /// The changes of one transaction.

@@ -11,7 +11,7 @@ final class World: @unchecked Sendable {
     let store: StoreServer
     let names: NameServers
     let services = Services()
-    let planShelf = PlanCatalog()
+    let planCatalog = PlanCatalog()
     private(set) var outsideWatch: OutsideWatch?
     /// Whether the agents' and controllers' logs are reported; it costs time.
     private let isTraced: Bool
@@ -39,12 +39,12 @@ final class World: @unchecked Sendable {
         network = Network(
             scheduler,
             random: SeededRandom(seed: setting.seed, stream: .network),
-            weather: setting.network
+            conditions: setting.network
         )
         store = StoreServer(
             scheduler,
             random: SeededRandom(seed: setting.seed, stream: .store),
-            weather: setting.store,
+            conditions: setting.store,
             controllers: setting.founders
         )
         names = NameServers(scheduler, random: SeededRandom(seed: setting.seed &+ 1, stream: .network))
@@ -191,7 +191,7 @@ final class World: @unchecked Sendable {
 
 // The results of checks and probes.
 extension World {
-    func look(at check: AssignedCheck, from region: RegionID) -> Observation {
+    func probe(at check: AssignedCheck, from region: RegionID) -> Observation {
         let subject = check.subject
         guard region == subject || network.canTalk(.region(region), .region(subject)) else {
             return Observation(outcome: .failed, summary: "no answer", took: check.timeout)
@@ -220,7 +220,7 @@ extension World {
         return [ReplicationFigure.lag.rawValue: Double(lag.microseconds) / 1_000_000]
     }
 
-    func look(at request: WebRequest, from site: Site, pinnedAddress: String?) -> Observation {
+    func probe(at request: WebRequest, from site: Site, pinnedAddress: String?) -> Observation {
         let application = setting.applications.first { request.url.hasPrefix("http://\($0).") }
         let address =
             pinnedAddress ?? application.flatMap { names.secondary.values(of: setting.record(of: $0)).first } ?? ""
@@ -234,13 +234,13 @@ extension World {
 // The true health of the simulated cluster.
 extension World {
     var isWell: Bool {
-        setting.applications.allSatisfy { trouble(with: $0) == nil } && store.state.snapshot.leader != nil
+        setting.applications.allSatisfy { problem(with: $0) == nil } && store.state.snapshot.leader != nil
             && store.outages == 0 && store.state.snapshot.controllerSet.outgoing == nil && agents.allSatisfy(\.isUp)
     }
 
     /// Why the cluster is not healthy.
-    var troubles: String {
-        let all = setting.applications.compactMap { trouble(with: $0) }
+    var problemSummary: String {
+        let all = setting.applications.compactMap { problem(with: $0) }
         let gone = agents.filter { !$0.isUp }.map { "\($0.id) is gone" }
         let leader = store.state.snapshot.leader == nil ? ["there is no leader"] : []
         let change = store.state.snapshot.controllerSet.outgoing == nil ? [] : ["a change of controllers has not ended"]
@@ -260,7 +260,7 @@ extension World {
     }
 
     /// Why the application is not healthy; `nil` when it is.
-    func trouble(with application: ApplicationID) -> String? {
+    func problem(with application: ApplicationID) -> String? {
         guard let snapshot = store.state.snapshot.applications[application] else {
             return "\(application) has no epoch"
         }

@@ -30,7 +30,7 @@ extension WorldEvent: CustomStringConvertible {
         case .dnsWritten(let changes, let controller): "\(controller) writes DNS \(changes.map(\.text))"
         case .dnsRefused(let changes, let controller, let detail):
             "DNS refuses \(controller) \(changes.map(\.text)): \(detail)"
-        case .told(let notification, _, _): "\(notification.severity.rawValue)  \(notification.title)"
+        case .notified(let notification, _, _): "\(notification.severity.rawValue)  \(notification.title)"
         case .signOfLife(let controller, _): "\(controller) shows a sign of life"
         case .alarmRaised(let silence): "ALARM    from outside: no sign of life for \(silence.text)"
         case .alarmOver: "over     the alarm from outside"

@@ -34,7 +34,7 @@ package enum WorldEvent: Sendable {
     /// A change came too late and was refused: `detail` has the reason.
     case dnsRefused([DNSChange], by: ControllerID, detail: String)
     /// A notification to operators, with the time at which the controller began to send it.
-    case told(Notification, by: ControllerID, since: Instant)
+    case notified(Notification, by: ControllerID, since: Instant)
     /// The dead-man's switch receives a heartbeat; `since` is when the call began.
     case signOfLife(by: ControllerID, since: Instant)
     /// The dead-man's switch has received no heartbeat for this long, and alerts operators.

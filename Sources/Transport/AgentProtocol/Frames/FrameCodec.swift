@@ -15,7 +15,7 @@ package struct FrameCodec: Sendable {
         if let line = memory.knownLine(of: frame) { return line }
         let frame = memory.fitted(frame)
         let line = try bytes(of: memory.shortened(WireFrame(frame), of: frame))
-        guard line.count > memory.longestLine(of: frame) else {
+        guard line.count > memory.maxLineLength(of: frame) else {
             memory.learn(line + [Self.lineFeed], of: frame)
             return line + [Self.lineFeed]
         }
@@ -25,7 +25,7 @@ package struct FrameCodec: Sendable {
 
     /// Parses a line without its end, and checks everything in it against the limits of the protocol.
     package func decode(_ line: [UInt8], _ memory: inout ReportMemory) throws(FrameFault) -> ProtocolFrame {
-        guard line.count <= ProtocolLimits.longestLine else { throw FrameFault.lineTooLong }
+        guard line.count <= ProtocolLimits.maxLineLength else { throw FrameFault.lineTooLong }
         if let report = memory.repetition?.read(line) { return .agent(.report(report)) }
         let frame = try parse(line)
         do {

@@ -46,7 +46,7 @@ extension AgentReport {
 
 extension HookOutput {
     fileprivate var shortened: HookOutput {
-        HookOutput(key: key, text: text.cut(toBytes: ProtocolLimits.longestOutput))
+        HookOutput(key: key, text: text.cut(toBytes: ProtocolLimits.maxOutputSize))
     }
 }
 

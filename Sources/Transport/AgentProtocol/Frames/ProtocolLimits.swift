@@ -5,38 +5,38 @@ package enum ProtocolLimits {
     /// Bytes of a line, without its end, that every version reads (handbook, 4.1).
     package static let guaranteedLine = line(forChecks: AgentReport.guaranteedChecks)
     /// Bytes of a line, without its end, that this version reads.
-    package static let longestLine = line(forChecks: AgentReport.mostChecks)
+    package static let maxLineLength = line(forChecks: AgentReport.mostChecks)
     /// What a side reads that takes so many checks in one message.
     static func line(forChecks number: Int) -> Int { 1024 * number }
     /// Bytes of human-readable text: one terminal line, with some margin.
-    package static let longestText = 512
+    package static let maxTextLength = 512
     /// Bytes of one piece of a hook's output.
-    package static let longestOutput = 8192
+    package static let maxOutputSize = 8192
     /// A duration beyond ten years is a mistake. With this limit, sums of a few cannot overflow.
-    package static let longestDuration = Duration.seconds(315_360_000)
+    package static let maxDuration = Duration.seconds(315_360_000)
     /// What fits into a signed number, as stores keep them.
     package static let highestCounter = UInt64(Int64.max)
     /// Hooks and fences of an agent; applications of a report.
-    package static let mostNames = 256
+    package static let maxNames = 256
     /// Figures of one observation.
-    package static let mostFigures = 32
+    package static let maxFigures = 32
     /// Bytes of the name of a figure.
-    package static let longestFigureName = 64
+    package static let maxFigureNameLength = 64
     /// Parameters of a hook.
-    package static let mostHookParameters = 128
+    package static let maxHookParameters = 128
     /// Values that a hook gives to later steps.
-    package static let mostOutputs = 64
+    package static let maxOutputs = 64
     /// Twice the largest controller set, for a change from one to another, with some margin.
-    package static let mostControllers = 15
+    package static let maxControllers = 15
     /// Results in a row that a check may ask for.
-    package static let mostRepeats: UInt32 = 1000
+    package static let maxRepeats: UInt32 = 1000
     /// Levels of lists and tables in a check's parameters.
     package static let deepestParameter = 16
 
     /// Bytes of a chunk's text (handbook, 4.1).
-    package static let longestChunk = 32_768
+    package static let maxChunkSize = 32_768
     /// Bytes of a request or an answer (handbook, 4.1).
-    package static let longestBody = 16 * 1_048_576
+    package static let maxBodySize = 16 * 1_048_576
     /// Requests that an operator may have open on one connection.
-    package static let mostOpenRequests = 4
+    package static let maxOpenRequests = 4
 }

@@ -16,7 +16,7 @@ extension WireAck: WireReadable {
             process: try Field.counter(process, "process", atLeast: 1),
             number: try Field.counter(number, "number", atLeast: 1),
             reportEvery: try Field.positiveDuration(hasReportEvery ? reportEvery : nil, "reportEvery"),
-            leases: try Field.list(leases, "leases", atMost: ProtocolLimits.mostNames, key: \.application),
+            leases: try Field.list(leases, "leases", atMost: ProtocolLimits.maxNames, key: \.application),
             outsideTurns: max(1, Int(outsideTurns))
         )
     }
@@ -38,7 +38,7 @@ extension WireLeaseAnswer: WireReadable {
             assignment: try Field.message(hasActive ? active : nil, "active"),
             openProposal: hasOpenProposal ? try Field.counter(openProposal, "openProposal") : nil,
             grant: try Field.optionalMessage(hasGrant ? grant : nil, "grant"),
-            awaitedPromotions: try Field.names(awaitedPromotions, "awaitedPromotions", atMost: ProtocolLimits.mostNames)
+            awaitedPromotions: try Field.names(awaitedPromotions, "awaitedPromotions", atMost: ProtocolLimits.maxNames)
         )
     }
 }
@@ -92,11 +92,11 @@ extension WireControllerSet: WireReadable {
     }
 
     func read() throws(FieldFault) -> ControllerSetDescription {
-        let names: [ControllerID] = try Field.names(members, "members", atMost: ProtocolLimits.mostControllers)
+        let names: [ControllerID] = try Field.names(members, "members", atMost: ProtocolLimits.maxControllers)
         guard !names.isEmpty, names == names.sorted() else {
             throw FieldFault("members", "must have at least one name, in ascending order")
         }
-        let old: [ControllerID] = try Field.names(outgoing, "outgoing", atMost: ProtocolLimits.mostControllers)
+        let old: [ControllerID] = try Field.names(outgoing, "outgoing", atMost: ProtocolLimits.maxControllers)
         guard old == old.sorted() else { throw FieldFault("outgoing", "must be sorted") }
         return ControllerSetDescription(
             version: try Field.counter(version, "version"),

@@ -43,8 +43,8 @@ extension WireAssignedCheck: WireReadable {
             with: try with.parameters("with"),
             every: try Field.positiveDuration(hasEvery ? every : nil, "every"),
             timeout: try Field.positiveDuration(hasTimeout ? timeout : nil, "timeout"),
-            downAfter: try Field.number(downAfter, "downAfter", 1...ProtocolLimits.mostRepeats),
-            upAfter: try Field.number(upAfter, "upAfter", 1...ProtocolLimits.mostRepeats)
+            downAfter: try Field.number(downAfter, "downAfter", 1...ProtocolLimits.maxRepeats),
+            upAfter: try Field.number(upAfter, "upAfter", 1...ProtocolLimits.maxRepeats)
         )
     }
 }
@@ -137,11 +137,11 @@ extension [String: Double] {
     /// The figures that fit into the protocol: a check that measures too much must not silence its agent.
     fileprivate var sendable: [String: Double] {
         let accepted = filter { name, figure in
-            figure.isFinite && (1...ProtocolLimits.longestFigureName).contains(name.utf8.count)
+            figure.isFinite && (1...ProtocolLimits.maxFigureNameLength).contains(name.utf8.count)
                 && name.withoutControlCharacters == name
         }
-        guard accepted.count > ProtocolLimits.mostFigures else { return accepted }
-        let first = accepted.sorted { $0.key < $1.key }.prefix(ProtocolLimits.mostFigures)
+        guard accepted.count > ProtocolLimits.maxFigures else { return accepted }
+        let first = accepted.sorted { $0.key < $1.key }.prefix(ProtocolLimits.maxFigures)
         return Dictionary(uniqueKeysWithValues: first.map { ($0.key, $0.value) })
     }
 }

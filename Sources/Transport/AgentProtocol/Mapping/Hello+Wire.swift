@@ -19,16 +19,16 @@ extension WireHello: WireReadable {
         AgentHello(
             process: try Field.counter(process, "process", atLeast: 1),
             version: try Field.text(version, "version"),
-            hooks: try Field.names(hooks, "hooks", atMost: ProtocolLimits.mostNames),
-            fences: try Field.list(fences, "fences", atMost: ProtocolLimits.mostNames, key: \.application),
+            hooks: try Field.names(hooks, "hooks", atMost: ProtocolLimits.maxNames),
+            fences: try Field.list(fences, "fences", atMost: ProtocolLimits.maxNames, key: \.application),
             ledger: hasLedger ? try Field.name(ledger, "ledger") : nil,
             hookDefects: Dictionary(
-                uniqueKeysWithValues: try Field.table(hookDefects, "hookDefects", atMost: ProtocolLimits.mostNames)
+                uniqueKeysWithValues: try Field.table(hookDefects, "hookDefects", atMost: ProtocolLimits.maxNames)
                     .map { (HookName($0), $1.withoutControlCharacters) }
             ),
             mostChecks: min(max(AgentReport.guaranteedChecks, Int(mostChecks)), AgentReport.mostChecks),
-            databases: try Field.list(databases, "databases", atMost: ProtocolLimits.mostNames, key: \.name),
-            shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.mostNames, key: \.subject)
+            databases: try Field.list(databases, "databases", atMost: ProtocolLimits.maxNames, key: \.name),
+            shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.maxNames, key: \.subject)
         )
     }
 }

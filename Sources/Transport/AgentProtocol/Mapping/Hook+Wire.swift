@@ -40,7 +40,7 @@ extension WireHookOrder: WireReadable {
             application: try Field.name(application, "application"),
             epoch: try Field.counter(epoch, "epoch"),
             hook: try Field.name(hook, "hook"),
-            parameters: try Field.table(parameters, "parameters", atMost: ProtocolLimits.mostHookParameters),
+            parameters: try Field.table(parameters, "parameters", atMost: ProtocolLimits.maxHookParameters),
             timeout: try Field.positiveDuration(hasTimeout ? timeout : nil, "timeout"),
             ledger: hasLedger ? try Field.name(ledger, "ledger") : nil
         )
@@ -123,7 +123,7 @@ extension WireHookStatus: WireReadable {
 
 extension WireHookStatus.Succeeded: WireReadable {
     func read() throws(FieldFault) -> [String: String] {
-        try Field.table(outputs, "outputs", atMost: ProtocolLimits.mostOutputs)
+        try Field.table(outputs, "outputs", atMost: ProtocolLimits.maxOutputs)
     }
 }
 

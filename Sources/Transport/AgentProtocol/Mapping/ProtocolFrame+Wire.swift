@@ -26,7 +26,7 @@ extension WireFrame.OneOf_Frame {
         switch message {
         case .ack(let ack): self = .ack(WireAck(ack))
         case .assignment(let assignment): self = .assignment(WireAssignment(assignment))
-        case .hookOrder(let order): self = .hookOrder(WireHookOrder(order))
+        case .hookOrder(let request): self = .hookOrder(WireHookOrder(request))
         case .hookStop(let key): self = .hookStop(WireHookStop(key))
         case .refusal(let refusal): self = .error(WireRefusal(refusal))
         }
@@ -43,7 +43,7 @@ extension WireFrame: WireReadable {
         case .bye(let bye): .agent(.bye(try Field.message(bye, "bye")))
         case .ack(let ack): .controller(.ack(try Field.message(ack, "ack")))
         case .assignment(let assignment): .controller(.assignment(try Field.message(assignment, "assignment")))
-        case .hookOrder(let order): .controller(.hookOrder(try Field.message(order, "hookOrder")))
+        case .hookOrder(let request): .controller(.hookOrder(try Field.message(request, "hookOrder")))
         case .hookStop(let stop): .controller(.hookStop(try Field.message(stop, "hookStop")))
         case .error(let refusal): .controller(.refusal(try Field.message(refusal, "error")))
         case .chunk(let chunk): .chunk(try Field.message(chunk, "chunk"))
@@ -63,8 +63,8 @@ extension WireChunk: WireReadable {
 
     func read() throws(FieldFault) -> Chunk {
         guard number >= 1 else { throw FieldFault("number", "is 0, but chunks are counted from 1") }
-        guard text.utf8.count <= ProtocolLimits.longestChunk else {
-            throw FieldFault("text", "is longer than \(ProtocolLimits.longestChunk) bytes")
+        guard text.utf8.count <= ProtocolLimits.maxChunkSize else {
+            throw FieldFault("text", "is longer than \(ProtocolLimits.maxChunkSize) bytes")
         }
         guard last || !text.isEmpty else { throw FieldFault("text", "is empty, which only the last chunk may be") }
         return Chunk(request: request, number: number, isLast: last, text: text)

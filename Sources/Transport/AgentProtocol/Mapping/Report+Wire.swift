@@ -26,7 +26,7 @@ extension WireReport: WireReadable {
 
     /// A fence cannot have closed later than this report.
     private func leases(of number: ReportNumber) throws(FieldFault) -> [LeaseReport] {
-        let read = try Field.list(leases, "leases", atMost: ProtocolLimits.mostNames, key: \.application)
+        let read = try Field.list(leases, "leases", atMost: ProtocolLimits.maxNames, key: \.application)
         for (index, lease) in read.enumerated() {
             guard let since = lease.fencedSince, since > number else { continue }
             throw FieldFault("leases[\(index)].fencedSince", "is \(since), but the report is only number \(number)")
@@ -82,8 +82,8 @@ extension WireLeaseReport: WireReadable {
     }
 
     private func heldGrants() throws(FieldFault) -> [ControllerID: ReportNumber] {
-        guard held.count <= ProtocolLimits.mostControllers else {
-            throw FieldFault("held", "has more than \(ProtocolLimits.mostControllers) entries")
+        guard held.count <= ProtocolLimits.maxControllers else {
+            throw FieldFault("held", "has more than \(ProtocolLimits.maxControllers) entries")
         }
         var grants: [ControllerID: ReportNumber] = [:]
         for (index, grant) in held.enumerated() {
@@ -156,7 +156,7 @@ extension WireHostReport: WireReadable {
         let names: [ApplicationID] = try Field.names(
             fencesFoundOpen.keys.sorted(),
             "fencesFoundOpen",
-            atMost: ProtocolLimits.mostNames
+            atMost: ProtocolLimits.maxNames
         )
         return Dictionary(uniqueKeysWithValues: names.map { ($0, fencesFoundOpen[$0.rawValue] ?? 0) })
     }

@@ -38,7 +38,7 @@ package struct ReportMemory {
     }
 
     /// What grows with the applications may need more than other frames.
-    func longestLine(of frame: ProtocolFrame) -> Int {
+    func maxLineLength(of frame: ProtocolFrame) -> Int {
         switch frame {
         case .agent(.hello), .agent(.report), .controller(.ack), .controller(.assignment):
             ProtocolLimits.line(forChecks: mostChecks)

@@ -33,8 +33,8 @@ package final class AgentClient: ControllerLink {
         hello: AgentHello
     ) {
         let inbox = Inbox<ControllerLinkEvent>(
-            capacity: configuration.mostWaitingEvents,
-            capacityPerSource: configuration.mostWaitingEvents
+            capacity: configuration.maxWaitingEvents,
+            capacityPerSource: configuration.maxWaitingEvents
         )
         let parts = ClientParts(
             configuration: configuration,
@@ -46,9 +46,15 @@ package final class AgentClient: ControllerLink {
             directory: ControllerDirectory()
         )
         self.parts = parts
-        let dice = SharedRandom(random)
+        let sharedRandom = SharedRandom(random)
         connectors = configuration.controllers.enumerated().map { index, address in
-            ControllerConnector(index: index, address: address, parts: parts, dice: dice, on: group.next())
+            ControllerConnector(
+                index: index,
+                address: address,
+                parts: parts,
+                sharedRandom: sharedRandom,
+                on: group.next()
+            )
         }
         events = inbox.elements()
     }
@@ -111,12 +117,12 @@ package final class AgentClient: ControllerLink {
         /// A controller answers every report. If one sends nothing for this long, the agent disconnects and connects
         /// again.
         package var controllerSilence = Duration.seconds(15)
-        package var shortestBackoff = Duration.milliseconds(200)
-        package var longestBackoff = AgentHello.longestReturn
+        package var minBackoff = Duration.milliseconds(200)
+        package var longestBackoff = AgentHello.maxReconnectTime
         /// Bytes that may wait for a controller that does not read. Beyond that, messages wait instead.
-        package var mostUnsentBytes = 256 << 10
+        package var maxUnsentBytes = 256 << 10
         /// Events that may wait for the reader, in total and from one controller.
-        package var mostWaitingEvents = 1024
+        package var maxWaitingEvents = 1024
 
         package init(cluster: String, controllers: [NetworkAddress]) {
             self.cluster = cluster

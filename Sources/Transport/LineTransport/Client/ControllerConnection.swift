@@ -227,7 +227,7 @@ struct AgentOutbox {
         switch message {
         case .report(let newer): report = newer
         case .hookOutput, .hookStatus, .hello, .bye:
-            if messages.count >= Self.mostMessages { evict() }
+            if messages.count >= Self.maxMessages { evict() }
             messages.append(message)
         }
         return true
@@ -250,5 +250,5 @@ struct AgentOutbox {
     }
 
     /// Some seconds of a hook that prints much.
-    private static let mostMessages = 256
+    private static let maxMessages = 256
 }

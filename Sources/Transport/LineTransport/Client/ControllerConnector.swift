@@ -37,19 +37,25 @@ final class ControllerConnector: ReadResuming {
     let index: Int
     let address: NetworkAddress
     let parts: ClientParts
-    private let dice: SharedRandom
+    private let sharedRandom: SharedRandom
     private let eventLoop: any EventLoop
     private let state: NIOLoopBoundBox<State>
     private let outbox = Mutex(AgentOutbox())
 
-    init(index: Int, address: NetworkAddress, parts: ClientParts, dice: SharedRandom, on eventLoop: any EventLoop) {
+    init(
+        index: Int,
+        address: NetworkAddress,
+        parts: ClientParts,
+        sharedRandom: SharedRandom,
+        on eventLoop: any EventLoop
+    ) {
         self.index = index
         self.address = address
         self.parts = parts
-        self.dice = dice
+        self.sharedRandom = sharedRandom
         self.eventLoop = eventLoop
         let backoff = Backoff(
-            shortest: parts.configuration.shortestBackoff,
+            shortest: parts.configuration.minBackoff,
             longest: parts.configuration.longestBackoff
         )
         state = .makeBoxSendingValue(State(backoff: backoff), eventLoop: eventLoop)
@@ -95,7 +101,7 @@ extension ControllerConnector {
         case .connecting, .open, .stopped: return
         }
         let configuration = parts.configuration
-        let highest = configuration.mostUnsentBytes
+        let highest = configuration.maxUnsentBytes
         configuration.resolver.connect(
             to: address.host,
             port: address.port,
@@ -158,7 +164,7 @@ extension ControllerConnector {
 
     private func retry(_ reason: String) {
         state.value.phase = .waiting
-        let wait = dice.wait(of: &state.value.backoff)
+        let wait = sharedRandom.wait(of: &state.value.backoff)
         parts.logger.notice(
             "not connected to a controller",
             metadata: ["address": "\(address)", "reason": "\(reason)", "retry_in": "\(wait.text)"]
@@ -183,18 +189,18 @@ struct Backoff {
     mutating func reset() { failures = 0 }
 
     /// Called when reconnecting quickly would do harm.
-    mutating func exhaust() { failures = Self.mostDoublings }
+    mutating func exhaust() { failures = Self.maxDoublings }
 
     /// The next wait: between half of the full one and all of it.
     mutating func next(using random: inout some RandomNumberGenerator) -> Duration {
         let full = min(longest, shortest * (1 << failures))
-        failures = min(failures + 1, Self.mostDoublings)
+        failures = min(failures + 1, Self.maxDoublings)
         let milliseconds = full.wholeMilliseconds
         return .milliseconds(Int64.random(in: milliseconds / 2...max(1, milliseconds), using: &random))
     }
 
     /// A thousand times the shortest wait is longer than any useful maximum.
-    private static let mostDoublings = 10
+    private static let maxDoublings = 10
 }
 
 /// A source of random numbers that several event loops share.

@@ -12,7 +12,7 @@ import TLS
 /// It ends the connection before a hello: that would replace the connection of an agent that runs with the same certificate.
 package struct ControllerProbe: Sendable {
     /// The controller that responded.
-    package struct Sight: Hashable, Sendable {
+    package struct Response: Hashable, Sendable {
         package var controller: ControllerID
         /// How far its wall clock is ahead of this host's, give or take the time of the handshake; negative where it is behind.
         package var clockLead: Duration
@@ -37,14 +37,14 @@ package struct ControllerProbe: Sendable {
 
     /// - Throws: ``PortError/Code/unavailable`` if nothing answers, ``PortError/Code/rejected`` if one side refuses the
     ///   other.
-    package func look(at address: NetworkAddress) async throws(PortError) -> Sight {
-        let timeout = TimeAmount(Self.patience)
+    package func query(at address: NetworkAddress) async throws(PortError) -> Response {
+        let timeout = TimeAmount(Self.timeLimit)
         let loop = group.next()
-        let promise = loop.makePromise(of: Sight.self)
+        let promise = loop.makePromise(of: Response.self)
         HostResolver.shared.connect(
             to: address.host,
             port: address.port,
-            lookingUpWithin: Self.longestLookUp,
+            lookingUpWithin: Self.maxLookupTime,
             on: loop
         ) { [cluster, tls, clock] in
             ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
@@ -74,9 +74,9 @@ package struct ControllerProbe: Sendable {
         }
     }
 
-    private static let patience = Duration.seconds(5)
+    private static let timeLimit = Duration.seconds(5)
     /// The system queries its second name server after five seconds.
-    private static let longestLookUp = Duration.seconds(15)
+    private static let maxLookupTime = Duration.seconds(15)
 }
 
 /// Completes the handshake and sends close_notify. A controller answers that only if it accepts the certificate.
@@ -85,11 +85,11 @@ private final class ProbeConnection: ChannelInboundHandler {
 
     private let cluster: String
     private let clock: any TimeSource
-    private let promise: EventLoopPromise<ControllerProbe.Sight>
+    private let promise: EventLoopPromise<ControllerProbe.Response>
     /// None if NIO itself gives the connection up: a name with several addresses may lead to more than one.
-    private var result: Result<ControllerProbe.Sight, any Error>?
+    private var result: Result<ControllerProbe.Response, any Error>?
 
-    init(cluster: String, clock: any TimeSource, promise: EventLoopPromise<ControllerProbe.Sight>) {
+    init(cluster: String, clock: any TimeSource, promise: EventLoopPromise<ControllerProbe.Response>) {
         self.cluster = cluster
         self.clock = clock
         self.promise = promise
@@ -100,7 +100,7 @@ private final class ProbeConnection: ChannelInboundHandler {
             return context.fireUserInboundEventTriggered(event)
         }
         result = Result {
-            ControllerProbe.Sight(
+            ControllerProbe.Response(
                 controller: try ControllerID(of: completed, cluster: cluster),
                 clockLead: completed.serverTime - clock.now.wall
             )

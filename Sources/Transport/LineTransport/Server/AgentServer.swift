@@ -46,8 +46,8 @@ package final class AgentServer: AgentGateway {
             clock: clock,
             logger: logger,
             hub: hub,
-            waitingRoom: HandshakeQueue(configuration),
-            strangers: RejectedConnections(logger)
+            handshakeQueue: HandshakeQueue(configuration),
+            rejectedConnections: RejectedConnections(logger)
         )
         let loops = group.makeIterator().map { ConnectionLoop(eventLoop: $0, logger: logger) }
         let address = NetworkAddress(host: configuration.host, port: configuration.port)
@@ -98,12 +98,12 @@ package final class AgentServer: AgentGateway {
         /// With 0, the system chooses one.
         package var port: Int
         /// Connections of authenticated peers. The operating system must allow that many open files, plus
-        /// ``mostHandshakes``.
-        package var mostConnections = 20_000
+        /// ``maxHandshakes``.
+        package var maxConnections = 20_000
         /// Sockets whose TLS handshake is not finished. Anyone can open them, so they are counted separately.
-        package var mostHandshakes = 2048
+        package var maxHandshakes = 2048
         /// Each may hold several requests and answers of 16 MiB.
-        package var mostOperators = 16
+        package var maxOperators = 16
         package var handshakeTimeout = Duration.seconds(10)
         /// From the end of the handshake to the hello.
         package var helloTimeout = Duration.seconds(10)
@@ -112,11 +112,11 @@ package final class AgentServer: AgentGateway {
         /// An operator that neither sends nor reads for this long is disconnected.
         package var operatorSilence = Duration.seconds(120)
         /// Bytes that may wait for a peer that does not read; the kernel holds about as many again. Two of the longest lines must fit.
-        package var mostUnsentBytes = 8 << 20
+        package var maxUnsentBytes = 8 << 20
         /// Events that may wait for the reader, in total.
-        package var mostWaitingEvents = 65_536
+        package var maxWaitingEvents = 65_536
         /// Events of one connection that may wait for the reader: some pages of a hook's output.
-        package var mostWaitingEventsOfOne = 64
+        package var maxWaitingEventsPerPeer = 64
 
         package init(cluster: String, host: String, port: Int = NetworkAddress.defaultPort) {
             self.cluster = cluster
@@ -133,6 +133,6 @@ struct ServerParts: Sendable {
     let clock: any TimeSource
     let logger: Logger
     let hub: GatewayHub
-    let waitingRoom: HandshakeQueue
-    let strangers: RejectedConnections
+    let handshakeQueue: HandshakeQueue
+    let rejectedConnections: RejectedConnections
 }

@@ -34,7 +34,7 @@ final class ConnectionLoop: ReadResuming {
 
     func post(_ command: LoopCommand) {
         let isFirst = commands.withLock { commands in
-            guard commands.waiting.count < Self.mostCommands else {
+            guard commands.waiting.count < Self.maxCommands else {
                 commands.dropped += 1
                 return false
             }
@@ -66,7 +66,7 @@ final class ConnectionLoop: ReadResuming {
     func resumeReading() { post(.resumeReading) }
 
     /// Far more than the responses to one report of every connection. An event loop that is so far behind is stuck.
-    private static let mostCommands = 262_144
+    private static let maxCommands = 262_144
 }
 
 // MARK: - On the event loop

@@ -21,18 +21,18 @@ final class GatewayHub: Sendable {
         var operators: [ConnectionID: ConnectionLoop] = [:]
         var lastConnection: ConnectionID = 0
         /// The fault last reported for each peer's certificate, and when.
-        var certificates: [PeerIdentity: (trouble: CertificateFault, at: Instant)] = [:]
+        var certificates: [PeerIdentity: (fault: CertificateFault, at: Instant)] = [:]
     }
 
     let inbox: Inbox<GatewayEvent>
-    private let mostOperators: Int
+    private let maxOperators: Int
     private let state = Mutex(State())
 
     init(_ configuration: AgentServer.Configuration) {
-        mostOperators = configuration.mostOperators
+        maxOperators = configuration.maxOperators
         inbox = Inbox(
-            capacity: configuration.mostWaitingEvents,
-            capacityPerSource: configuration.mostWaitingEventsOfOne
+            capacity: configuration.maxWaitingEvents,
+            capacityPerSource: configuration.maxWaitingEventsPerPeer
         )
     }
 
@@ -110,29 +110,29 @@ extension GatewayHub {
 
 extension GatewayHub {
     /// Reports a fault in a peer's certificate. A rejected peer reconnects every few seconds.
-    func tell(
+    func reportCertificate(
         of peer: PeerIdentity,
-        _ trouble: CertificateFault,
+        _ fault: CertificateFault,
         from connection: ConnectionID,
         on loop: ConnectionLoop,
         at now: Instant
     ) {
         state.withLock { state in
-            if let reported = state.certificates[peer], reported.trouble == trouble, now < reported.at + Self.pause {
+            if let reported = state.certificates[peer], reported.fault == fault, now < reported.at + Self.pause {
                 return
             }
-            if state.certificates.count >= Self.mostReported {
+            if state.certificates.count >= Self.maxReported {
                 state.certificates = state.certificates.filter { now < $0.value.at + Self.pause }
             }
             // Anyone may show certificates with invented names.
-            guard state.certificates.count < Self.mostReported else { return }
-            state.certificates[peer] = (trouble, now)
-            push(.certificateShown(peer, trouble), from: connection, on: loop)
+            guard state.certificates.count < Self.maxReported else { return }
+            state.certificates[peer] = (fault, now)
+            push(.certificateShown(peer, fault), from: connection, on: loop)
         }
     }
 
     private static let pause = Duration.seconds(60)
-    private static let mostReported = 16_384
+    private static let maxReported = 16_384
 }
 
 extension GatewayHub.State {
@@ -158,7 +158,7 @@ extension AgentMessage {
 extension GatewayHub {
     func enter(_ name: OperatorName, _ connection: ConnectionID, on loop: ConnectionLoop) throws(Refusal) {
         let hasCapacity = state.withLock { state in
-            guard state.operators.count < mostOperators else { return false }
+            guard state.operators.count < maxOperators else { return false }
             state.operators[connection] = loop
             push(.connected(connection, .operator(name)), from: connection, on: loop)
             return true
@@ -166,7 +166,7 @@ extension GatewayHub {
         guard hasCapacity else {
             throw Refusal(
                 .unavailable,
-                "\(mostOperators) operators are connected already; try again, or try another controller"
+                "\(maxOperators) operators are connected already; try again, or try another controller"
             )
         }
     }
@@ -234,16 +234,16 @@ struct AgentRegistry {
             )
         }
         lastReports[agent, default: [:]][report.process] = report.number
-        if let last = lastReports[agent], last.count > Self.mostProcesses, let oldest = last.keys.min() {
+        if let last = lastReports[agent], last.count > Self.maxProcesses, let oldest = last.keys.min() {
             lastReports[agent]?[oldest] = nil
         }
-        if lastReports.count > Self.mostAgents { lastReports = lastReports.filter { peers[$0.key] != nil } }
+        if lastReports.count > Self.maxAgents { lastReports = lastReports.filter { peers[$0.key] != nil } }
     }
 
     /// Copies of an agent on several hosts are a mistake. No more than this many are distinguished.
-    private static let mostProcesses = 4
+    private static let maxProcesses = 4
     /// Above this limit, agents that are not connected are forgotten.
-    private static let mostAgents = 65_536
+    private static let maxAgents = 65_536
 }
 
 /// An agent's connection, as the whole server knows it.

@@ -24,8 +24,8 @@ struct OperatorExchange {
                 "request \(chunk.request) has not been answered yet; give each request its own number"
             )
         }
-        guard unanswered.count + answers.count < ProtocolLimits.mostOpenRequests else {
-            throw Refusal(.malformed, "more than \(ProtocolLimits.mostOpenRequests) requests are not answered yet")
+        guard unanswered.count + answers.count < ProtocolLimits.maxOpenRequests else {
+            throw Refusal(.malformed, "more than \(ProtocolLimits.maxOpenRequests) requests are not answered yet")
         }
         guard let body = try assembler.add(chunk) else { return nil }
         unanswered.insert(chunk.request)

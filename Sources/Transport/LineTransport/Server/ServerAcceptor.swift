@@ -17,7 +17,7 @@ final class ServerAcceptor: Sendable {
     }
 
     func bootstrap(_ group: any EventLoopGroup) -> ServerBootstrap {
-        let highest = parts.configuration.mostUnsentBytes
+        let highest = parts.configuration.maxUnsentBytes
         return ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -32,11 +32,14 @@ final class ServerAcceptor: Sendable {
 
     private func accept(_ channel: any NIOCore.Channel) -> EventLoopFuture<Void> {
         let id = parts.hub.nextConnection()
-        if let oldest = parts.waitingRoom.enter(id, channel) {
-            parts.strangers.note(address: Self.everyone, reason: "too many sockets wait for their TLS handshake")
+        if let oldest = parts.handshakeQueue.enter(id, channel) {
+            parts.rejectedConnections.note(
+                address: Self.everyone,
+                reason: "too many sockets wait for their TLS handshake"
+            )
             oldest.close(promise: nil)
         }
-        channel.closeFuture.whenComplete { _ in self.parts.waitingRoom.leave(id) }
+        channel.closeFuture.whenComplete { _ in self.parts.handshakeQueue.leave(id) }
         return channel.eventLoop.makeCompletedFuture { try self.prepare(channel, id) }
     }
 
@@ -68,20 +71,20 @@ final class HandshakeQueue: Sendable {
         var admitted: Set<ConnectionID> = []
     }
 
-    private let mostWaiting: Int
-    private let mostAdmitted: Int
+    private let maxWaiting: Int
+    private let maxAdmitted: Int
     private let state = Mutex(State())
 
     init(_ configuration: AgentServer.Configuration) {
-        mostWaiting = configuration.mostHandshakes
-        mostAdmitted = configuration.mostConnections
+        maxWaiting = configuration.maxHandshakes
+        maxAdmitted = configuration.maxConnections
     }
 
     /// Adds a socket. Returns the one that must be closed in return.
     func enter(_ id: ConnectionID, _ channel: any NIOCore.Channel) -> (any NIOCore.Channel)? {
         state.withLock { state in
             state.waiting[id] = channel
-            guard state.waiting.count > mostWaiting, let oldest = state.waiting.keys.min() else { return nil }
+            guard state.waiting.count > maxWaiting, let oldest = state.waiting.keys.min() else { return nil }
             return state.waiting.removeValue(forKey: oldest)
         }
     }
@@ -90,7 +93,7 @@ final class HandshakeQueue: Sendable {
     func admit(_ id: ConnectionID) -> Bool {
         state.withLock { state in
             state.waiting[id] = nil
-            guard state.admitted.count < mostAdmitted else { return false }
+            guard state.admitted.count < maxAdmitted else { return false }
             state.admitted.insert(id)
             return true
         }
@@ -115,7 +118,7 @@ final class RejectedConnections: Sendable {
 
     private struct Count {
         var since: NIODeadline
-        var unsaid = 0
+        var unlogged = 0
     }
 
     private let logger: Logger
@@ -126,25 +129,25 @@ final class RejectedConnections: Sendable {
     /// Registers a refused peer. Its identity comes from its certificate, if that is valid.
     func note(address: String, peer: String? = nil, reason: String, at now: NIODeadline = .now()) {
         let rejection = Rejection(address: address, peer: peer, reason: reason)
-        let unsaid: Int? = counts.withLock { counts in
+        let unlogged: Int? = counts.withLock { counts in
             if let known = counts[rejection], now < known.since + Self.pause {
-                counts[rejection]?.unsaid += 1
+                counts[rejection]?.unlogged += 1
                 return nil
             }
-            if counts.count >= Self.mostRejections { counts = counts.filter { now < $0.value.since + Self.pause } }
+            if counts.count >= Self.maxRejections { counts = counts.filter { now < $0.value.since + Self.pause } }
             // With many addresses, there are more peers than can be remembered. Then nothing more is logged for a
             // while.
-            guard counts.count < Self.mostRejections else { return nil }
+            guard counts.count < Self.maxRejections else { return nil }
             defer { counts[rejection] = Count(since: now) }
-            return counts[rejection]?.unsaid ?? 0
+            return counts[rejection]?.unlogged ?? 0
         }
-        guard let unsaid else { return }
+        guard let unlogged else { return }
         var metadata: Logger.Metadata = ["address": "\(address)", "reason": "\(reason)"]
         if let peer { metadata["peer"] = "\(peer)" }
-        if unsaid > 0 { metadata["times_unsaid"] = "\(unsaid)" }
+        if unlogged > 0 { metadata["times_unsaid"] = "\(unlogged)" }
         logger.warning("a peer was rejected", metadata: metadata)
     }
 
     private static let pause = TimeAmount.minutes(10)
-    private static let mostRejections = 1024
+    private static let maxRejections = 1024
 }

@@ -88,7 +88,7 @@ final class ServerConnection: ChannelInboundHandler {
     /// Takes the peer's identity from its certificate only (handbook, 4.1).
     private func greet(_ completed: TLSHandshakeCompleted) throws(Refusal) {
         certificate = completed.peer
-        guard server.waitingRoom.admit(id) else {
+        guard server.handshakeQueue.admit(id) else {
             server.logger.error("a connection was refused: there are too many")
             throw Refusal(.unavailable, "this controller has reached its limit of connections")
         }
@@ -205,7 +205,7 @@ extension ServerConnection {
     /// Sends a few chunks at a time, so that acks to agents on the same event loop do not wait for a long response.
     private func sendAnswers() {
         guard let context else { return }
-        var rest = Self.mostChunksAtOnce
+        var rest = Self.maxConcurrentChunks
         while context.channel.isWritable, exchange.isAnswering {
             guard rest > 0 else { return sendMoreAnswersLater(context) }
             rest -= 1
@@ -225,18 +225,18 @@ extension ServerConnection {
         }
     }
 
-    private static let mostChunksAtOnce = 4
+    private static let maxConcurrentChunks = 4
 }
 
 /// Reports certificate problems that operators must fix: only the server that rejected a peer knows who it was.
 extension ServerConnection {
-    func tell(_ trouble: CertificateFault, of uris: [String]) {
+    func reportCertificate(_ fault: CertificateFault, of uris: [String]) {
         guard let peer = try? PeerIdentity(uris: uris, cluster: server.configuration.cluster) else { return }
-        server.hub.tell(of: peer, trouble, from: id, on: loop, at: server.clock.now.instant)
+        server.hub.reportCertificate(of: peer, fault, from: id, on: loop, at: server.clock.now.instant)
     }
 
-    func tell(_ trouble: CertificateFault) {
-        if let certificate { tell(trouble, of: certificate.uris) }
+    func reportCertificate(_ fault: CertificateFault) {
+        if let certificate { reportCertificate(fault, of: certificate.uris) }
     }
 
     /// Call this once the peer is announced: a new certificate clears the fault of the old one. It also checks this
@@ -244,7 +244,7 @@ extension ServerConnection {
     private func reportExpiringCertificates() {
         for shown in [certificate, server.tls.current.certificate].compactMap({ $0 })
         where shown.notAfter - server.clock.now.wall < Self.soon {
-            tell(.endsSoon(shown.notAfter), of: shown.uris)
+            reportCertificate(.endsSoon(shown.notAfter), of: shown.uris)
         }
     }
 
@@ -260,7 +260,7 @@ extension ServerConnection {
         let rest = certificate.notAfter - server.clock.now.wall
         guard rest >= .zero else {
             end(with: .expired(certificate))
-            return tell(.expired(certificate.notAfter))
+            return reportCertificate(.expired(certificate.notAfter))
         }
         switch phase {
         case .agent, .operator: reportExpiringCertificates()
@@ -323,7 +323,7 @@ extension ServerConnection {
     func flush() {
         context?.flush()
         guard let context, !context.channel.isWritable else { return }
-        cutOff("more than \(server.configuration.mostUnsentBytes) bytes wait for the peer, which does not read")
+        cutOff("more than \(server.configuration.maxUnsentBytes) bytes wait for the peer, which does not read")
     }
 
     func resumeReading() { frames.resume() }
@@ -354,7 +354,7 @@ extension ServerConnection {
     func closeIfRevoked(by tls: TLSContext) {
         guard let certificate, tls.isRevoked(certificate) else { return }
         end(with: .revoked)
-        tell(.revoked)
+        reportCertificate(.revoked)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -363,7 +363,7 @@ extension ServerConnection {
         case let refusal as Refusal: log("a message cannot be sent", refusal)
         case let error as TLSError:
             endReason = endReason ?? error.message
-            if let refused = error.refused { tell(refused.trouble, of: refused.uris) }
+            if let refused = error.refused { reportCertificate(refused.fault, of: refused.uris) }
         case let error:
             endReason = endReason ?? "\(NetworkFailure(error))"
             context.close(promise: nil)
@@ -409,7 +409,7 @@ extension ServerConnection {
 
     private func logRejectedPeer(_ reason: String) {
         let address = peerHost ?? "unknown"
-        server.strangers.note(address: address, peer: certificate?.uris.first, reason: reason)
+        server.rejectedConnections.note(address: address, peer: certificate?.uris.first, reason: reason)
     }
 
     private func log(_ text: Logger.Message, _ refusal: Refusal) {

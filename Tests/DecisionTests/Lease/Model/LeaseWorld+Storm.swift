@@ -45,7 +45,7 @@ extension LeaseWorld {
         host.doubtClock()
         if faults.crashesAgents, random.chance(0.5) {
             after(random.between(0, .seconds(2.5))) {
-                if host.guardian?.fenceState.allowsWrites == false { host.handOver() }
+                if host.leaseHolder?.fenceState.allowsWrites == false { host.handOver() }
             }
         }
         if random.chance(0.6) { after(random.between(0, .seconds(1.5))) { [self] in doubtClock(of: host) } }

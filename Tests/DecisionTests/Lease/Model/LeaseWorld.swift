@@ -96,7 +96,7 @@ final class LeaseWorld {
 
     private func checkCalm() {
         guard let active = store.application?.assignment.region else { return }
-        for host in hosts where host.fence.isWritable != (host.region == active) || host.guardian == nil {
+        for host in hosts where host.fence.isWritable != (host.region == active) || host.leaseHolder == nil {
             violation =
                 "no recovery: \(host.agent) is \(host.fence.isWritable ? "open" : "closed") when all has been calm"
         }
@@ -104,17 +104,18 @@ final class LeaseWorld {
 
     // MARK: Messages
 
-    func deliver(_ guardian: ReportingLeaseHolder, from host: ModelHost) {
+    func deliver(_ leaseHolder: ReportingLeaseHolder, from host: ModelHost) {
         for controller in controllers {
-            send(from: host.agent.rawValue, to: controller.id.rawValue) { controller.receive(guardian, from: host) }
+            send(from: host.agent.rawValue, to: controller.id.rawValue) { controller.receive(leaseHolder, from: host) }
         }
     }
 
-    func deliver(_ answer: LeaseAnswer, to guardian: ReportingLeaseHolder, at host: ModelHost, from id: ControllerID) {
+    func deliver(_ answer: LeaseAnswer, to leaseHolder: ReportingLeaseHolder, at host: ModelHost, from id: ControllerID)
+    {
         var answer = answer
         if faults.hidesProposals { answer.openProposal = nil }
         send(from: id.rawValue, to: host.agent.rawValue) { [answer] in
-            host.receive(answer, for: guardian.report, of: guardian.process.process, from: id)
+            host.receive(answer, for: leaseHolder.report, of: leaseHolder.process.process, from: id)
         }
     }
 
@@ -137,10 +138,10 @@ final class LeaseWorld {
     }
 
     /// The chance, at each tick, that the leader gives a proposal up.
-    var impatience: Double { faults.isTight ? 0.0002 : 0.03 }
+    var abandonChance: Double { faults.isTight ? 0.0002 : 0.03 }
 
     /// Sends the current snapshot to every controller, to some with a delay.
-    func announceBoard() {
+    func publishSnapshot() {
         guard let snapshot = store.application else { return }
         let change = store.changes
         for controller in controllers {

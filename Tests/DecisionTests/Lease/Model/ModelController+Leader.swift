@@ -5,7 +5,7 @@ import TestSupport
 extension ModelController {
     /// Campaigns, proposes, commits and closes, now and then; an old leader does not know that it is old.
     func govern(_ start: Int) {
-        guard start == self.start, isUp, let process, let snapshot = keeper?.snapshot else { return }
+        guard start == self.start, isUp, let process, let snapshot = grantor?.snapshot else { return }
         if let term {
             if let event = duty(snapshot) { write(event, as: process, under: term) }
         } else {
@@ -33,7 +33,7 @@ extension ModelController {
         if voters.count >= world.majority {
             return .failover(.epochCommitted(open, planVersion: 1, votes: Array(voters.prefix(world.majority))))
         }
-        let isOver = !world.isStormy || world.random.chance(wantsMove ? world.impatience : world.impatience * 4)
+        let isOver = !world.isStormy || world.random.chance(wantsMove ? world.abandonChance : world.abandonChance * 4)
         return isOver ? .failover(.proposalClosed(application: open.application, number: open.number, reason: "")) : nil
     }
 

@@ -7,7 +7,7 @@ final class ModelController {
     let id: ControllerID
     private let clock: ModelClock
     unowned let world: LeaseWorld
-    private(set) var keeper: LeaseGrantor?
+    private(set) var grantor: LeaseGrantor?
     var process: ControllerProcess?
     /// Counts starts, so that nothing of an earlier process reaches a later one.
     var start = 0
@@ -48,7 +48,7 @@ final class ModelController {
         world.statistics.controllerCrashes += 1
         isUp = false
         start += 1
-        keeper = nil
+        grantor = nil
         process = nil
         term = nil
         wakes = []
@@ -79,7 +79,7 @@ final class ModelController {
             longestTerms: state.longestTerms,
             handOver: state.snapshot.handOvers[id] ?? HandOver()
         )
-        keeper = LeaseGrantor(application: Sample.application, registration: lease, snapshot: snapshot, at: beginning)
+        grantor = LeaseGrantor(application: Sample.application, registration: lease, snapshot: snapshot, at: beginning)
         world.note("\(id): process \(process.process) ready, epoch \(snapshot.assignment.epoch)")
         feed(.guardingChanged(.leases(terms, handOver: world.handOver ?? terms)))
         express()
@@ -117,18 +117,18 @@ final class ModelController {
     // MARK: What it hears
 
     func receive(_ guardian: ReportingLeaseHolder, from host: ModelHost) {
-        guard isUp, let (answer, effects) = keeper?.answer(to: guardian, at: instant) else { return }
+        guard isUp, let (answer, effects) = grantor?.answer(to: guardian, at: instant) else { return }
         reporters[guardian.process] = (guardian, host)
-        if let grant = answer.grant { grants[guardian.process] = instant + grant.terms.longestHold }
+        if let grant = answer.grant { grants[guardian.process] = instant + grant.terms.maxHold }
         world.deliver(answer, to: guardian, at: host, from: id)
         carryOut(effects)
     }
 
     /// Snapshots arrive in order; one that is older than the last is dropped.
     func receive(_ snapshot: ApplicationSnapshot, change: Int) {
-        guard isUp, keeper != nil, change > seenChanges else { return }
+        guard isUp, grantor != nil, change > seenChanges else { return }
         seenChanges = change
-        feed(.boardChanged(snapshot))
+        feed(.snapshotChanged(snapshot))
         express()
     }
 
@@ -145,7 +145,7 @@ final class ModelController {
     func changeOpinion() { change(opinion: !wantsMove) }
 
     private func express() {
-        guard let open = keeper?.snapshot.openProposal else { return }
+        guard let open = grantor?.snapshot.openProposal else { return }
         feed(.agreed(open.number, wantsMove))
     }
 
@@ -155,11 +155,11 @@ final class ModelController {
     func beginHandOver() -> [HandOver.Entry]? {
         guard stoppingStart != start else { return nil }
         stoppingStart = start
-        return keeper?.beginHandOver(to: Set(reporters.keys), at: instant)
+        return grantor?.beginHandOver(to: Set(reporters.keys), at: instant)
     }
 
     func giveHandOver() {
-        for (entry, answer) in keeper?.giveHandOver(at: instant) ?? [] {
+        for (entry, answer) in grantor?.giveHandOver(at: instant) ?? [] {
             guard let (reporter, host) = reporters[entry.guardian] else { continue }
             var guardian = reporter
             guardian.report = entry.report
@@ -169,7 +169,7 @@ final class ModelController {
     }
 
     private func feed(_ event: LeaseGrantor.Event) {
-        guard let effects = keeper?.handle(event, at: instant) else { return }
+        guard let effects = grantor?.handle(event, at: instant) else { return }
         carryOut(effects)
     }
 

@@ -3,7 +3,7 @@ import Domain
 
 /// The fence of one host in the model: takes its time, may fail or hang, but is closed within its bound on every path.
 final class ModelFence {
-    private enum Order {
+    private enum Operation {
         case open(until: Instant)
         case extend(until: Instant)
         /// Closed at this true time at the latest.
@@ -21,8 +21,8 @@ final class ModelFence {
 
     /// Whether a write may get through.
     private(set) var isWritable = false
-    private var running: Order?
-    private var waiting: [Order] = []
+    private var running: Operation?
+    private var waiting: [Operation] = []
     /// Counts what was begun, so that the end of something abandoned is not taken for the end of something later.
     private var token = 0
     private let bound: TrueTime
@@ -68,28 +68,28 @@ final class ModelFence {
         isWritable = false
     }
 
-    private func enqueue(_ order: Order) {
-        waiting.append(order)
+    private func enqueue(_ request: Operation) {
+        waiting.append(request)
         if running == nil { startNext() }
     }
 
     private func startNext() {
         running = nil
         guard !waiting.isEmpty else { return }
-        let order = waiting.removeFirst()
-        running = order
+        let request = waiting.removeFirst()
+        running = request
         token += 1
-        if case .open = order {
+        if case .open = request {
             isWritable = true
             world.mayWrite(host)
         }
-        world.after(duration(of: order)) { [self, token] in
-            if token == self.token { end(order) }
+        world.after(duration(of: request)) { [self, token] in
+            if token == self.token { end(request) }
         }
     }
 
-    private func end(_ order: Order) {
-        switch order {
+    private func end(_ request: Operation) {
+        switch request {
         case .open(let deadline): confirm(deadline, failing: 0.05)
         case .extend(let deadline): confirm(deadline, failing: 0.005)
         case .close:
@@ -105,8 +105,8 @@ final class ModelFence {
         host.fenceEnded(.fenceOpened(until: world.faults.breaksFences && world.random.chance(chance) ? nil : deadline))
     }
 
-    private func duration(of order: Order) -> TrueTime {
-        switch order {
+    private func duration(of request: Operation) -> TrueTime {
+        switch request {
         case .open where waiting.contains { $0.closedBy != nil }: return 0
         case .open:
             let hangs = world.faults.breaksFences && world.random.chance(0.25)

@@ -10,7 +10,7 @@ final class ModelHost {
     private let fenceBound: Duration
     private unowned let world: LeaseWorld
     private(set) lazy var fence = ModelFence(bound: clock.length(of: .seconds(2)), host: self, world: world)
-    private(set) var guardian: LeaseHolder?
+    private(set) var leaseHolder: LeaseHolder?
     private(set) var process: ProcessNumber = 0
     private var keptEpoch: Epoch = 0
     private var keptLease: InheritedLease?
@@ -31,14 +31,14 @@ final class ModelHost {
     // MARK: The process
 
     func start() {
-        guard guardian == nil else { return }
+        guard leaseHolder == nil else { return }
         process = process.next
         pausedUntil = 0
         wakes = []
         var newcomer = heir()
         let effects = newcomer.start(at: instant)
         if newcomer.fenceState == .opening { world.statistics.inheritedLeases += 1 }
-        guardian = newcomer
+        leaseHolder = newcomer
         world.note("\(agent): process \(process) starts, \(newcomer.fenceState)")
         carryOut(effects)
         report(in: process)
@@ -56,50 +56,50 @@ final class ModelHost {
 
     /// The agent's process ends without a word; the host closes its fence.
     func kill() {
-        guard guardian != nil else { return }
+        guard leaseHolder != nil else { return }
         world.note("\(agent): agent killed")
         world.statistics.agentCrashes += 1
-        guardian = nil
+        leaseHolder = nil
         keptLease = nil
         fence.closeWithoutAgent()
-        comeBack()
+        restartForReaders()
     }
 
     /// The agent's process ends and leaves its lease: the host closes its fence when that has ended, unless a successor runs.
     func handOver() {
-        guard guardian != nil else { return }
+        guard leaseHolder != nil else { return }
         world.note("\(agent): agent stops")
         world.statistics.agentCrashes += 1
-        guardian = nil
+        leaseHolder = nil
         guard let end = heir().leaseEnd(at: instant) else {
             keptLease = nil
             fence.closeWithoutAgent()
-            return comeBack()
+            return restartForReaders()
         }
         fence.abandon()
         world.at(clock.time(of: end)) { [self, process] in
-            guard process == self.process, guardian == nil else { return }
+            guard process == self.process, leaseHolder == nil else { return }
             keptLease = nil
             fence.closeWithoutAgent()
         }
-        comeBack()
+        restartForReaders()
     }
 
     /// The whole host goes down and boots again.
     func crash() {
         world.note("\(agent): host crashes")
-        guardian = nil
+        leaseHolder = nil
         keptLease = nil
         fence.lose()
-        comeBack()
+        restartForReaders()
     }
 
-    private func comeBack() {
+    private func restartForReaders() {
         world.after(world.random.pick(.seconds(0.01), .seconds(0.5), .seconds(3))) { [self] in start() }
     }
 
     func pause(for length: TrueTime) {
-        guard guardian != nil, !isPaused else { return }
+        guard leaseHolder != nil, !isPaused else { return }
         world.note("\(agent): hangs for \(Double(length) / 1e9) s")
         pausedUntil = world.now + length
     }
@@ -112,11 +112,11 @@ final class ModelHost {
     // MARK: Reports
 
     private func report(in process: ProcessNumber) {
-        guard process == self.process, guardian != nil else { return }
+        guard process == self.process, leaseHolder != nil else { return }
         guard !isPaused else { return world.at(pausedUntil) { [self] in report(in: process) } }
-        guard let guardian else { return }
-        let number = guardian.nextReport
-        let lease = guardian.report(at: instant)
+        guard let leaseHolder else { return }
+        let number = leaseHolder.nextReport
+        let lease = leaseHolder.report(at: instant)
         feed(.reportSent)
         world.deliver(
             ReportingLeaseHolder(
@@ -156,7 +156,7 @@ final class ModelHost {
     // MARK: The lease holder
 
     private func feed(_ event: LeaseHolder.Event) {
-        guard let effects = guardian?.handle(event, at: instant) else { return }
+        guard let effects = leaseHolder?.handle(event, at: instant) else { return }
         carryOut(effects)
     }
 
@@ -187,9 +187,9 @@ final class ModelHost {
         guard wakes.insert(time).inserted else { return }
         world.at(max(time, world.now)) { [self, process] in
             wakes.remove(time)
-            guard process == self.process, let guardian else { return }
+            guard process == self.process, let leaseHolder else { return }
             guard isPaused else { return feed(.woken) }
-            if guardian.fenceState.allowsWrites, guardian.leaseEnd(at: instant) == nil { kill() }
+            if leaseHolder.fenceState.allowsWrites, leaseHolder.leaseEnd(at: instant) == nil { kill() }
         }
     }
 }

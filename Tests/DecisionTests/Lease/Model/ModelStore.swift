@@ -69,7 +69,7 @@ final class ModelStore {
             world.statistics.commits += 1
             world.note("store: COMMIT of epoch \(new.assignment.epoch), active \(new.assignment.region)")
         }
-        world.announceBoard()
+        world.publishSnapshot()
     }
 
     private var isLost: Bool { world.random.chance(world.faults.loss) }

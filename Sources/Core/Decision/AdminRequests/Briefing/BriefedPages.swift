@@ -46,7 +46,7 @@ extension AdminRequests {
         }
         let drill = title.hasPrefix(Notification.drillMark) ? Notification.drillMark : ""
         let rest = title.trimmingPrefix(drill).trimmingPrefix(worst.applications.headline(""))
-        return "\(drill)\(worst.service.words(about: worst.applications.names)): \(rest)"
+        return "\(drill)\(worst.service.sentence(about: worst.applications.names)): \(rest)"
     }
 
     private func details(_ lines: [String], about subject: IncidentSubject?, _ builders: [BriefingBuilder]) -> [String]
@@ -74,7 +74,7 @@ extension AdminRequests {
         }
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
-        let known = causes + builder.reassurances
+        let known = causes + builder.healthyEvidence
         briefing.wrong =
             causes
             + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(Self.maxDetailLines).map {
@@ -91,7 +91,7 @@ extension AdminRequests {
             return [briefing.headline, briefing.waitsFor.map { "it waits for \($0)" }, choice].compactMap(\.self)
                 .joined(separator: "; ")
         }
-        return lines.atMost(BriefingBuilder.mostLines)
+        return lines.atMost(BriefingBuilder.maxLines)
             + Briefing.Next("to see the status of each", "holdfast status").lines
     }
 

@@ -33,7 +33,7 @@ struct BriefingBuilder {
         ]
         var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
         found.since = service == .served ? nil : faultSince
-        found.wrong = found.wrong.unique.atMost(Self.mostLines)
+        found.wrong = found.wrong.unique.atMost(Self.maxLines)
         found.did = actionsTaken
         return withReasons(found)
     }
@@ -43,7 +43,7 @@ struct BriefingBuilder {
         var briefing = Briefing(
             service,
             need,
-            headline: "\(service.words(about: application.rawValue)): \(summary)",
+            headline: "\(service.sentence(about: application.rawValue)): \(summary)",
             next: next
         )
         briefing.wrong = causes
@@ -346,7 +346,7 @@ struct BriefingBuilder {
     }
 
     /// As many as fit on a phone screen.
-    static let mostLines = 12
+    static let maxLines = 12
 }
 
 extension String {

@@ -18,11 +18,11 @@ extension BriefingBuilder {
         let isSeen = monitoring.assessment(of: active, for: application)?.failingChecks.isEmpty == false
         return badVerdict(on: active) + recovery.alerting.hostProblems(of: state) + faults(in: active)
             + (isSeen ? [] : refusal)
-            + closedFences.atMost(Self.mostAlike)
+            + closedFences.atMost(Self.maxSimilar)
     }
 
     /// The evidence that does not speak against the active region.
-    var reassurances: [String] { monitoring.assessment(of: active, for: application)?.reassurances ?? [] }
+    var healthyEvidence: [String] { monitoring.assessment(of: active, for: application)?.healthyEvidence ?? [] }
 
     private func badVerdict(on region: RegionID) -> [String] {
         guard let verdict = recovery.presentVerdict(on: region, of: state), verdict != .healthy else { return [] }
@@ -31,7 +31,7 @@ extension BriefingBuilder {
 
     private func faults(in region: RegionID) -> [String] {
         guard let assessment = monitoring.assessment(of: region, for: application) else { return [] }
-        return assessment.faults.atMost(Self.mostAlike) + assessment.hints(by: state.plan)
+        return assessment.faults.atMost(Self.maxSimilar) + assessment.hints(by: state.plan)
     }
 
     /// In a region that is lost, or is being left, they follow from that.
@@ -69,8 +69,8 @@ extension BriefingBuilder {
         }
         let stops = monitoring.stoppedStandbys(of: state, at: now.instant)
         let loss = stops.first.flatMap { recovery.loss(in: $0.region, state) }
-        return cuts + stops.map { "\($0.region) gets no writes from \(active): \($0.cause)" }.atMost(Self.mostAlike)
-            + (stops.first.map { warnings(ofSource: $0.check) } ?? []).atMost(Self.mostAlike)
+        return cuts + stops.map { "\($0.region) gets no writes from \(active): \($0.cause)" }.atMost(Self.maxSimilar)
+            + (stops.first.map { warnings(ofSource: $0.check) } ?? []).atMost(Self.maxSimilar)
             + [loss.map { "a failover would lose \($0.summary)" }].compactMap(\.self)
             + state.plan.targets(from: active).flatMap(problem(ofStandby:))
             + monitoring.divergences(of: state, at: now.instant).filter(\.isPromoted).map(\.note)
@@ -81,7 +81,7 @@ extension BriefingBuilder {
     private func problem(ofStandby region: RegionID) -> [String] {
         guard let verdict = badVerdict(on: region).first else { return [] }
         let assessment = monitoring.assessment(of: region, for: application)
-        let own = (assessment?.ownFaults.atMost(Self.mostAlike) ?? []) + (assessment?.hints(by: state.plan) ?? [])
+        let own = (assessment?.ownFaults.atMost(Self.maxSimilar) ?? []) + (assessment?.hints(by: state.plan) ?? [])
         return ["the standby: \(verdict)"] + own.map { "in \(region): \($0)" }
     }
 
@@ -106,7 +106,7 @@ extension BriefingBuilder {
     }
 
     /// Thousands of agents may see the same.
-    private static var mostAlike: Int { 5 }
+    private static var maxSimilar: Int { 5 }
 
     // MARK: What was done
 
@@ -158,11 +158,11 @@ extension BriefingBuilder {
         let steps = run.succeeded.compactMap { step in
             run.progress(of: step)?.forward.since.map { Briefing.Deed(at: $0, "the step \(step) has succeeded") }
         }
-        return [beginning] + steps.suffix(Self.mostSteps)
+        return [beginning] + steps.suffix(Self.maxSteps)
     }
 
     private static var recentWindow: Duration { .seconds(3600) }
-    private static var mostSteps: Int { 3 }
+    private static var maxSteps: Int { 3 }
 }
 
 extension Verdict {

@@ -79,12 +79,12 @@ extension Recovery {
             let hasDNSIncident = state.plan.dns.contains {
                 cluster.openIncident(about: .dns($0.id, state.plan.application)) != nil
             }
-            return !names.isEmpty && (hasDNSIncident || now.wall - end < Self.longestRepair) ? .unknown : .served
+            return !names.isEmpty && (hasDNSIncident || now.wall - end < Self.maxRepair) ? .unknown : .served
         }
         if names.contains(where: { !$0.isDone }) { return .notServed }
         let isUntried = missing.contains { $0.step.action.controllerStep == .httpVerify && !$0.isDone }
         return names.isEmpty && !isUntried ? .served : .unknown
     }
 
-    private static var longestRepair: Duration { .seconds(30) }
+    private static var maxRepair: Duration { .seconds(30) }
 }

@@ -53,8 +53,9 @@ extension Recovery {
         to target: RegionID?
     ) -> [Denial] {
         // No operator is present to override a denial of a drill's failback.
-        if case .failback(let order) = cause, order.drill != nil { return [] }
-        guard cause.isPlanned, state.assignment.isActivated, cause.order?.overrides.contains(.readiness) != true,
+        if case .failback(let request) = cause, request.drill != nil { return [] }
+        guard cause.isPlanned, state.assignment.isActivated,
+            cause.operatorRequest?.overrides.contains(.readiness) != true,
             let scenario = state.plan.movingScenario(for: cause)
         else { return [] }
         return obstacles(inRunbookOf: scenario, state, to: target).map { Denial(.readiness, $0.view.summary) }
@@ -64,7 +65,7 @@ extension Recovery {
         let source = state.assignment.region
         let scenario = state.plan.movingScenario(for: intent.cause)
         let moves = otherMoves(than: intent.application)
-        let mostMoves = settings.mostSimultaneousFailovers
+        let maxMoves = settings.mostSimultaneousFailovers
         return GateInputs(
             hold: state.hold,
             freeze: cluster.freeze(of: intent.application, at: now.wall),
@@ -75,8 +76,8 @@ extension Recovery {
             detection: state.plan.detection,
             otherExecution: otherExecution(blocking: intent, state),
             simultaneousFailovers: moves,
-            reservedSlots: moves < mostMoves ? reservedSlots(from: intent, state) : [],
-            mostSimultaneousFailovers: mostMoves,
+            reservedSlots: moves < maxMoves ? reservedSlots(from: intent, state) : [],
+            mostSimultaneousFailovers: maxMoves,
             application: intent.application,
             source: source,
             sourceVerdict: monitoring.standingVerdict(on: source, of: intent.application),
@@ -171,7 +172,7 @@ extension Recovery {
         return monitoring.loss(
             in: target,
             of: state,
-            mayWriteFor: isHealthy ? .zero : state.plan.longestHold,
+            mayWriteFor: isHealthy ? .zero : state.plan.maxHold,
             at: now.instant
         )
     }

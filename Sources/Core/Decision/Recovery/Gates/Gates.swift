@@ -91,18 +91,18 @@ package enum Gates {
 }
 
 extension GateInputs {
-    private func overrides(_ gate: GateOverride) -> Bool { cause.order?.overrides.contains(gate) ?? false }
+    private func overrides(_ gate: GateOverride) -> Bool { cause.operatorRequest?.overrides.contains(gate) ?? false }
 
     /// Checks fail while the target's database is fenced, so they say nothing against a rollback.
     private var isRollback: Bool { rollback != nil && cause.permitsRollback }
 
     /// Whether an operator chose the time of the move. Drills schedule themselves, and obey the same limits as
     /// failovers.
-    private var isOperatorInitiated: Bool { cause.order != nil && cause.drill == nil }
+    private var isOperatorInitiated: Bool { cause.operatorRequest != nil && cause.drill == nil }
 
     /// An operator's command needs no approval and no cool-down. A drill's approval is configured in the drill itself.
     fileprivate var modeDenial: String? {
-        guard cause.order == nil, mode == .approval, !isApproved else { return nil }
+        guard cause.operatorRequest == nil, mode == .approval, !isApproved else { return nil }
         return "the plan asks for approval; operators are asked when nothing else holds the move"
     }
 
@@ -110,9 +110,9 @@ extension GateInputs {
         guard !isOperatorInitiated, !isPlanted(.coolDownIsIgnored), let last = attempts.last,
             let next = attempts.nextMayBegin(detection), now < next
         else { return nil }
-        let inVain = attempts.givenUp > 0 ? ", \(attempts.givenUp) in a row were given up" : ""
+        let abandonedNote = attempts.givenUp > 0 ? ", \(attempts.givenUp) in a row were given up" : ""
         return """
-            the last failover by a scenario began at \(last)\(inVain); the next may begin at \(next); \
+            the last failover by a scenario began at \(last)\(abandonedNote); the next may begin at \(next); \
             to fail over sooner: holdfast failover \(application) --reason …
             """
     }
@@ -171,7 +171,7 @@ extension GateInputs {
     fileprivate var lossDenial: Denial? {
         guard let objective = recoveryPoint else { return nil }
         guard let loss else { return unknownLossDenial }
-        let accepted = max(objective, cause.order?.acceptedLoss ?? .zero)
+        let accepted = max(objective, cause.operatorRequest?.acceptedLoss ?? .zero)
         guard loss.loss > accepted, !isPlanted(.lossIsIgnored) else { return nil }
         let reason =
             "would lose \(loss.summary); the objective is \(objective.text) (to accept it: \(loss.loss.acceptLossOption))"
@@ -254,9 +254,9 @@ extension GateInputs {
 extension FailoverCause {
     /// Whether an operator has explicitly accepted this loss; `nil` means an unknown loss.
     func accepts(_ loss: LossEstimate?) -> Bool {
-        guard let order else { return false }
-        guard let loss else { return order.overrides.contains(.unknownLoss) }
-        return order.acceptedLoss.map { $0 >= loss.loss } ?? false
+        guard let operatorRequest else { return false }
+        guard let loss else { return operatorRequest.overrides.contains(.unknownLoss) }
+        return operatorRequest.acceptedLoss.map { $0 >= loss.loss } ?? false
     }
 }
 

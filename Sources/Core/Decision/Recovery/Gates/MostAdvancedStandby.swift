@@ -11,7 +11,7 @@ extension Recovery {
         let least = losses.filter { $0.loss != nil }.min { $0.loss ?? .zero < $1.loss ?? .zero }
         let best = losses.first { region, loss in
             // Checks that report no WAL positions are compared by lag alone.
-            let lags = least?.loss.map { least in loss.map { $0 > least + state.plan.longestSampleAge } ?? true }
+            let lags = least?.loss.map { least in loss.map { $0 > least + state.plan.maxSampleAge } ?? true }
             return lags != true
                 && !monitoring.otherStandbys(than: region, of: state).contains {
                     $0.isAhead && regions.contains($0.region)
@@ -52,7 +52,7 @@ extension Recovery {
             .filter { $0.lead == .pending }
         guard !pending.isEmpty, !proposal.cause.accepts(loss(in: proposal.target, state)) else { return false }
         return pending.contains(where: \.isSynchronous)
-            || proposal.cause.order == nil && now.instant < ended + state.plan.longestSampleAge
+            || proposal.cause.operatorRequest == nil && now.instant < ended + state.plan.maxSampleAge
     }
 
     /// Whether the runbook promotes the target with what it has, and does not wait for the source's last write.

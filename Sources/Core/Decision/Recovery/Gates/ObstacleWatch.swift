@@ -88,7 +88,7 @@ extension Recovery {
 
     private static var interval: Duration { .seconds(30) }
     /// By then a restarted host is back, and an operator who applied a plan has done the next steps.
-    private static var patience: Duration { .seconds(300) }
+    private static var gracePeriod: Duration { .seconds(300) }
 
     /// One page for all applications: they often have the same obstacle.
     private mutating func pageAboutObstacles() {
@@ -96,7 +96,7 @@ extension Recovery {
         var unpaged: [NewObstacle] = []
         for application in cluster.applicationsByPriority {
             let standing = found[application, default: []].filter {
-                !$0.isNew && now.instant - $0.since >= Self.patience
+                !$0.isNew && now.instant - $0.since >= Self.gracePeriod
             }
             unpaged += standing.map { NewObstacle(application: application, summary: $0.found.view.summary) }
         }
@@ -123,10 +123,10 @@ extension Recovery {
                 alerting.pagers(of: $0).contains(channel)
             }
             let lines = unpaged.filter { own.contains($0.application) }.map(\.text)
-            let more = lines.count > Self.mostLines ? ["and \(lines.count - Self.mostLines) more: holdfast ready"] : []
-            notify(.page, .obstacles, id, own.headline(what), lines.prefix(Self.mostLines) + more, to: [channel])
+            let more = lines.count > Self.maxLines ? ["and \(lines.count - Self.maxLines) more: holdfast ready"] : []
+            notify(.page, .obstacles, id, own.headline(what), lines.prefix(Self.maxLines) + more, to: [channel])
         }
     }
 
-    private static var mostLines: Int { 20 }
+    private static var maxLines: Int { 20 }
 }

@@ -129,7 +129,7 @@ extension Recovery {
 
     /// When a failover would succeed, but not begin by itself.
     private func delays(of state: ApplicationState) -> [String] {
-        let command = state.failoverByHand
+        let command = state.manualFailoverCommand
         guard let scenario = state.plan.scenarios.first(where: { $0.movesRegion && !$0.when.verdicts.isEmpty }) else {
             return ["no scenario starts one automatically: \(command)"]
         }
@@ -287,7 +287,7 @@ extension Recovery {
             return [target, state.assignment.region].contains(region.id) ? region : nil
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
-        return Lint.obstacles(to: plan, facts: monitoring.equipment(for: plan))
+        return Lint.obstacles(to: plan, facts: monitoring.capabilities(for: plan))
     }
 
     /// Hooks whose agents are all gone. An agent that may be about to return is waited for.

@@ -72,7 +72,7 @@ extension Recovery {
     private func isPreemptible(_ execution: Execution, to intent: Intent, _ state: ApplicationState) -> Bool {
         let header = execution.state.header
         if header.preparing != nil { return !intent.cause.isPlanned }
-        guard intent.cause.order == nil else { return isPreemptedByOperator(execution, intent.cause, state) }
+        guard intent.cause.operatorRequest == nil else { return isPreemptedByOperator(execution, intent.cause, state) }
         if header.source == header.target { return true }
         return header.kind == .manual && header.epoch == state.assignment.epoch && state.movedBy?.isPlanned == true
     }
@@ -94,10 +94,11 @@ extension Recovery {
 // not take the failover slots of applications with a higher priority (safety contract, 3.2; failure F10).
 extension Recovery {
     /// The applications of higher priority that are active in the same region and about to be moved; at most as many as
-    /// there are slots. After `longestSpread`, their slots are released.
+    /// there are slots. After `maxSpread`, their slots are released.
     func reservedSlots(from intent: Intent, _ state: ApplicationState) -> [ApplicationID] {
-        guard intent.cause.order == nil, !intent.isProposed, !intent.isSlotQuery, !isPlanted(.placesAreNotKept),
-            let until = moves.since[intent.application].map({ $0 + longestSpread(in: state.assignment.region) }
+        guard intent.cause.operatorRequest == nil, !intent.isProposed, !intent.isSlotQuery,
+            !isPlanted(.placesAreNotKept),
+            let until = moves.since[intent.application].map({ $0 + maxSpread(in: state.assignment.region) }
             ),
             now.instant < until
         else { return [] }
@@ -113,10 +114,10 @@ extension Recovery {
 
     /// The longest time between verdicts on one failure of the region. Capped, so that infrequent checks do not delay
     /// others.
-    private func longestSpread(in region: RegionID) -> Duration {
+    private func maxSpread(in region: RegionID) -> Duration {
         let states = cluster.applications.values
         let own = states.indices.lazy.filter { states[$0].assignment.region == region }
-        return min(own.map { states[$0].plan.longestSpread }.max() ?? .zero, .seconds(10))
+        return min(own.map { states[$0].plan.maxSpread }.max() ?? .zero, .seconds(10))
     }
 
     /// Whether only its verdict is missing: from the majority, or from this controller, which may reach its own a
@@ -153,7 +154,7 @@ extension Recovery {
 extension Plan {
     /// Agents probe at different times, a probe of a dead target takes its full timeout, and then the next report
     /// carries it.
-    fileprivate var longestSpread: Duration {
+    fileprivate var maxSpread: Duration {
         (checks.filter(\.isVantageCritical).map { $0.every + $0.timeout }.max() ?? .zero) + detection.reportEvery
     }
 }

@@ -36,7 +36,7 @@ struct CheckRule: LintRule {
             return [Finding(.error, .runsNowhere, at: path["from"], "no agent runs it; write from: [local, vantage]")]
         }
         // A bad release would move the region, and one that is cut off would still be seen up.
-        guard check.uses.kind?.asksAWS != true || !check.from.contains(.vantage) else {
+        guard check.uses.kind?.queriesAWS != true || !check.from.contains(.vantage) else {
             let message = "AWS does not show whether customers reach the region; write from: local"
             return [Finding(.error, .notRegional, at: path["from"], message)]
         }
@@ -113,7 +113,7 @@ extension Plan {
 /// An agent probes databases on its own host, which says nothing about another region.
 struct DatabaseCheckRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.plan.checks.filter { $0.uses.kind?.looksAtDatabase ?? false }.flatMap { check in
+        context.plan.checks.filter { $0.uses.kind?.probesDatabase ?? false }.flatMap { check in
             places(of: check) + dependence(of: check)
         }
     }

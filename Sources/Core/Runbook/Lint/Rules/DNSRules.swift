@@ -147,7 +147,7 @@ struct DNSNameRule: LintRule {
         // A missing zone is reported on the group.
         let zone = placed.group.with.text("zone")
         let error: String? =
-            if !HostName.isHostName(placed.name) || placed.name.utf8.count > Self.longestName {
+            if !HostName.isHostName(placed.name) || placed.name.utf8.count > Self.maxNameLength {
                 "is not a valid name for a record with a _holdfast token; write a host name"
             } else if let zone, !HostName.isName(placed.name, inZone: zone) {
                 "is not in the zone \(zone) of its group; write the full name, or fix the zone"
@@ -188,7 +188,7 @@ struct DNSNameRule: LintRule {
     }
 
     /// Leaves room for `_holdfast.` within RFC 1035's limit.
-    private static let longestName = 253 - 10
+    private static let maxNameLength = 253 - 10
 }
 
 /// The zone's primary must outlive the region that the records move away from (safety contract, 3.4).

@@ -48,7 +48,7 @@ struct ObjectiveRule: LintRule {
         guard let rpo = plan.objectives.rpo, let commit = commits.max(), let every = gauges.map(\.every).max() else {
             return []
         }
-        let counted = every + plan.detection.reportEvery * 2 + roundTrip + commit + plan.longestHold
+        let counted = every + plan.detection.reportEvery * 2 + roundTrip + commit + plan.maxHold
         guard counted > rpo else { return [] }
         let message = """
             the rpo of \(rpo.text) may hold failovers even if the standby is up to date: up to \(counted.rounded) of a failed \
@@ -86,14 +86,14 @@ struct ObjectiveRule: LintRule {
             rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
             ?? shortApprovalTime(bound, runbook, plan.objectives)
         let rest =
-            bound.timeForPeople(by: plan.objectives).map { "; that leaves operators \($0.text) of the RTO" } ?? ""
+            bound.timeForOperators(by: plan.objectives).map { "; that leaves operators \($0.text) of the RTO" } ?? ""
         return [Finding(.note, .failoverBound, at: runbook.path, text(bound) + rest)] + [slow].compactMap { $0 }
     }
 
     /// At night an operator needs time to wake up, read and think.
     private func shortApprovalTime(_ bound: RecoveryBound, _ runbook: LintRunbook, _ objectives: Objectives) -> Finding?
     {
-        guard let rto = objectives.rto, let rest = bound.timeForPeople(by: objectives),
+        guard let rto = objectives.rto, let rest = bound.timeForOperators(by: objectives),
             rest < min(.seconds(600), rto / 4)
         else { return nil }
         let message = """
@@ -124,9 +124,9 @@ struct ObjectiveRule: LintRule {
         _ runbook: LintRunbook,
         _ objectives: Objectives
     ) -> Finding? {
-        guard let rto = objectives.rto, bound.longestAfterPlannedStop > rto else { return nil }
+        guard let rto = objectives.rto, bound.maxAfterPlannedStop > rto else { return nil }
         let message = """
-            a region that fails during a planned restart of a controller may take \(bound.longestAfterPlannedStop.rounded), longer than \
+            a region that fails during a planned restart of a controller may take \(bound.maxAfterPlannedStop.rounded), longer than \
             the RTO of \(rto.text); shorten lease.handover, and end a restart of controllers within it
             """
         return Finding(.warning, .rtoAtRisk, at: runbook.path, message)

@@ -11,7 +11,7 @@ struct SecretRule: LintRule {
         let webhooks = context.uses.filter { $0.kind as? ChannelKind == .webhook }.map { $0.path["with"]["url"] }
         return (texts + endpoints(context)).compactMap { text, path in
             let isWebhook = webhooks.contains(path)
-            let keys = isWebhook && WebAddress(text)?.hasUserInfo != true ? "url_file" : Self.usualKeys
+            let keys = isWebhook && WebAddress(text)?.hasUserInfo != true ? "url_file" : Self.standardKeys
             if let error = certainty(text, at: path) { return finding(.error, error, at: path, keys) }
             if isWebhook, SecretURL.containsKey(text) {
                 return finding(.warning, "seems to contain a key", at: path, keys)
@@ -33,7 +33,7 @@ struct SecretRule: LintRule {
         return Finding(severity, .secret, at: path, message)
     }
 
-    private static let usualKeys = "key_file, secret_file or credentials_file"
+    private static let standardKeys = "key_file, secret_file or credentials_file"
 
     private func endpoints(_ context: LintContext) -> [(text: String, path: PlanPath)] {
         context.plan.regions.flatMap { region in
@@ -90,9 +90,9 @@ enum SecretText {
     static func looksRandom(_ text: String) -> Bool {
         words(of: text).contains { word in
             let classes = word.utf8.map(Class.init)
-            guard word.count >= shortestKey, Set(classes).count == 3 else { return false }
+            guard word.count >= minKeyLength, Set(classes).count == 3 else { return false }
             let changes = zip(classes, classes.dropFirst()).count { $0 != $1 }
-            return changes * 100 >= (word.count - 1) * fewestChangesPercent
+            return changes * 100 >= (word.count - 1) * minChangesPercent
         }
     }
 
@@ -114,6 +114,6 @@ enum SecretText {
     /// `api_key` is a secret; `key` alone may be the name of an object.
     private static let keyOwners: Set<String> = ["api", "access", "secret", "private", "signing", "auth"]
     private static let placeWords: Set<String> = ["file", "path", "dir", "env", "name", "url"]
-    private static let shortestKey = 20
-    private static let fewestChangesPercent = 40
+    private static let minKeyLength = 20
+    private static let minChangesPercent = 40
 }

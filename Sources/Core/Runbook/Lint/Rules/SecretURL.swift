@@ -14,12 +14,12 @@ package enum SecretURL {
 
     /// A long word that changes between digits and letters, or between the cases, more often than `prodAlertsForShop2024` does.
     private static func isKey(_ word: [UInt8]) -> Bool {
-        guard word.count >= shortestKey else { return false }
+        guard word.count >= minKeyLength else { return false }
         let pairs = zip(word, word.dropFirst())
         return word.allSatisfy { Character(UnicodeScalar($0)).isHexDigit }
             || pairs.count { $0.isDigit != $1.isDigit } >= 3
             || pairs.count { $0.isUppercase != $1.isUppercase } * 3 > word.count
     }
 
-    private static let shortestKey = 16
+    private static let minKeyLength = 16
 }

@@ -35,12 +35,12 @@ struct StepRule: LintRule {
     }
 
     private func timeout(of step: Step, at path: PlanPath) -> [Finding] {
-        guard step.timeout > Self.longestTimeout else { return [] }
+        guard step.timeout > Self.maxTimeout else { return [] }
         return [Finding(.error, .tooLong, at: path["timeout"], "no step may take longer than a day; split it")]
     }
 
     private static let attempts = 1...100
-    private static let longestTimeout = Duration.seconds(86_400)
+    private static let maxTimeout = Duration.seconds(86_400)
 }
 
 /// Steps that wait for each other never start.
@@ -66,13 +66,13 @@ struct EachAgentRule: LintRule {
     }
 
     private func name(of step: Step, at path: PlanPath) -> [Finding] {
-        guard step.id.rawValue.utf8.count > Self.longestName else { return [] }
-        let message = "too long, because the agent's name is appended; write at most \(Self.longestName) letters"
+        guard step.id.rawValue.utf8.count > Self.maxNameLength else { return [] }
+        let message = "too long, because the agent's name is appended; write at most \(Self.maxNameLength) letters"
         return [Finding(.error, .badName, at: path["id"], message)]
     }
 
     /// Leaves room for a dot and a number.
-    private static let longestName = 56
+    private static let maxNameLength = 56
 
     private func outputs(of step: Step, at path: PlanPath) -> [Finding] {
         guard !step.outputs.isEmpty, step.action.uses.kind?.entry.outputs != CatalogEntry.Outputs.none

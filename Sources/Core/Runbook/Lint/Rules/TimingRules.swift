@@ -15,7 +15,7 @@ struct PositiveTimeRule: LintRule {
         (detection(context.plan.detection) + objectives(context.plan.objectives) + checks(context) + steps(context)
             + context.plan.drills.flatMap { drill in
                 let path = LintContext.drills[drill.id]
-                return [(drill.every, path["every"]), (drill.stay ?? Drill.usualStay, path["stay"])]
+                return [(drill.every, path["every"]), (drill.stay ?? Drill.defaultStay, path["stay"])]
             }
             + communications(context.plan.communications)
             + (context.plan.reviews.map { [($0, PlanPath.root["reviews"])] } ?? []))
@@ -94,7 +94,7 @@ struct LeaseTimingRule: LintRule {
 
     private func deadline(_ context: LintContext) -> [Finding] {
         let detection = context.plan.detection
-        let least = detection.lease.longestHold + context.facts.roundTrip * 4
+        let least = detection.lease.maxHold + context.facts.roundTrip * 4
         guard detection.proposalDeadline < least else { return [] }
         let message = """
             a proposal expires before the leases end for which the votes wait; write at least \(least.text) \

@@ -97,7 +97,7 @@ struct AutomaticRule: LintRule {
         let path = runbook.path["mode"]
         var findings: [Finding] = []
         let vantage = max(0, context.plan.regions.count - 1)
-        if vantage < Self.fewestVantageRegions {
+        if vantage < Self.minVantageRegions {
             let message = """
                 \(vantage) region watches the active one, but it may have failed itself: automatic failover needs two; \
                 add a region with role: witness, or write mode: approval
@@ -130,23 +130,23 @@ struct AutomaticRule: LintRule {
         let path = PlanPath.root["regions"]
         guard let agents = context.facts.agents else {
             let message =
-                "automatic mode needs \(Self.fewestAgents) agents in every region; to have this checked, apply the plan again "
+                "automatic mode needs \(Self.minAgents) agents in every region; to have this checked, apply the plan again "
                 + "when agents are connected"
             return [Finding(.note, .tooFewAgents, at: path, message)]
         }
         return context.plan.regions.compactMap { region in
             let number = agents.count { $0.region == region.id }
-            guard number > 0, number < Self.fewestAgents else { return nil }
+            guard number > 0, number < Self.minAgents else { return nil }
             let message = """
-                automatic mode needs \(Self.fewestAgents) agents, and \(region.id) has \(number); \
+                automatic mode needs \(Self.minAgents) agents, and \(region.id) has \(number); \
                 start more there, or use mode: approval
                 """
             return Finding(.error, .tooFewAgents, at: path[region.id], message)
         }
     }
 
-    private static let fewestVantageRegions = 2
-    static let fewestAgents = 2
+    private static let minVantageRegions = 2
+    static let minAgents = 2
 }
 
 /// Reports verdicts that have no scenario, and those that have two, where the second waits for the first.

@@ -29,15 +29,15 @@ struct VerificationRule: LintRule {
         guard runbook.scenario.movesRegion, let check = context.checkOfActiveApplication else { return [] }
         // A port on which nothing listens fails each attempt at once.
         let waits = runbook.steps(.httpVerify).map { step, _ in step.backoffs }
-        guard !waits.contains(where: { $0 >= Self.usualStart }) else { return [] }
+        guard !waits.contains(where: { $0 >= Self.typicalStartTime }) else { return [] }
         let message = """
-            check \(check.id) passes only when the application has started, and no http.verify step waits \(Self.usualStart.text) for that; \
+            check \(check.id) passes only when the application has started, and no http.verify step waits \(Self.typicalStartTime.text) for that; \
             give one retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}
             """
         return [Finding(.warning, .startNotAwaited, at: runbook.path["runbook"], message)]
     }
 
-    private static let usualStart = Duration.seconds(60)
+    private static let typicalStartTime = Duration.seconds(60)
 
     /// Where neither waits for the other, the order was probably forgotten.
     private func beside(_ step: Step, at path: PlanPath, _ moves: [StepID], _ runbook: LintRunbook) -> [Finding] {

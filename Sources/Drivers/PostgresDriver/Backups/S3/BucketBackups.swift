@@ -90,15 +90,15 @@ final class BucketBackups: BackupStore {
             folders += page.prefixes.filter { log?.hasPrefix($0) != true }
                 .map { String($0.dropFirst(prefix.count).dropLast()) }
                 .filter(definition.isMeant)
-            guard files.count + folders.count <= Self.mostEntries else {
-                throw AWSFailure("there are more than \(Self.mostEntries) backups: remove old ones")
+            guard files.count + folders.count <= Self.maxEntries else {
+                throw AWSFailure("there are more than \(Self.maxEntries) backups: remove old ones")
             }
             return true
         }
         return (files, folders)
     }
 
-    private static let mostEntries = 10_000
+    private static let maxEntries = 10_000
 
     func fetch(
         _ backup: Backup,
@@ -163,9 +163,9 @@ struct BucketFolder {
         var objects: [S3Page.Object] = []
         try await client.list(prefix, until: deadline) { page throws(AWSFailure) in
             objects += page.objects
-            guard objects.count <= Self.mostObjects else {
+            guard objects.count <= Self.maxObjects else {
                 let remedy = "upload archives, as pg_basebackup --format=tar makes them"
-                throw AWSFailure("\(prefix) has more than \(Self.mostObjects) objects: \(remedy)")
+                throw AWSFailure("\(prefix) has more than \(Self.maxObjects) objects: \(remedy)")
             }
             return true
         }
@@ -211,7 +211,7 @@ struct BucketFolder {
     private func predecessor(_ client: S3Client, until deadline: Instant) async throws(AWSFailure) -> Backup.Log? {
         let labels = Backup.Log.labels.lazy.compactMap { name in objects.first { $0.key == prefix + name } }
         guard let label = labels.first(where: { $0.bytes > 0 }) else { return nil }
-        let text = try await client.read(label.key, 0..<min(label.bytes, Self.longestLabel), until: deadline)
+        let text = try await client.read(label.key, 0..<min(label.bytes, Self.maxLabelLength), until: deadline)
         return Backup.Log(before: String(decoding: text, as: UTF8.self))
     }
 
@@ -248,6 +248,6 @@ struct BucketFolder {
     }
 
     private static let piece: Int64 = 65_536
-    private static let longestLabel: Int64 = 4096
-    private static let mostObjects = 200_000
+    private static let maxLabelLength: Int64 = 4096
+    private static let maxObjects = 200_000
 }

@@ -57,8 +57,8 @@ struct BucketFetch: Sendable {
 
     private static func pieces(of file: FetchedFile) -> [Piece] {
         // An empty file needs one too.
-        stride(from: 0, through: max(file.bytes - 1, 0), by: Int(longestPiece)).map { start in
-            Piece(file: file, bytes: start..<min(start + longestPiece, file.bytes))
+        stride(from: 0, through: max(file.bytes - 1, 0), by: Int(maxPieceSize)).map { start in
+            Piece(file: file, bytes: start..<min(start + maxPieceSize, file.bytes))
         }
     }
 
@@ -79,7 +79,7 @@ struct BucketFetch: Sendable {
     }
 
     /// Each piece is in memory as a whole.
-    private static let longestPiece: Int64 = 4 << 20
+    private static let maxPieceSize: Int64 = 4 << 20
     private static let atOnce = 4
 }
 

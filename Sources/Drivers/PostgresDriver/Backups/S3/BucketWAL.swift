@@ -53,7 +53,7 @@ struct BucketWAL {
         let reader = BucketWALReader(prefix: prefix, segmentBytes: segmentBytes, client: client, deadline: deadline)
         guard let last = entries.last?.segment else { return try await read(from: first, reader, isToEnd: true) }
         try await read(from: first, reader, isToEnd: false)
-        for hole in holes.suffix(Self.mostHoles) { try await read(from: hole, reader, isToEnd: false) }
+        for hole in holes.suffix(Self.maxHoles) { try await read(from: hole, reader, isToEnd: false) }
         try await read(from: last.next, reader, isToEnd: true)
     }
 
@@ -73,9 +73,9 @@ struct BucketWAL {
             for (timeline, file) in page.histories where histories[timeline] == nil {
                 histories[timeline] = try await reader.history(in: file)
             }
-            guard entries.count <= Self.mostSegments else {
+            guard entries.count <= Self.maxSegments else {
                 let remedy = "make backups more often, or remove old ones"
-                throw AWSFailure("more than \(Self.mostSegments) WAL segments since the oldest backup: \(remedy)")
+                throw AWSFailure("more than \(Self.maxSegments) WAL segments since the oldest backup: \(remedy)")
             }
             return isToEnd
         }
@@ -115,8 +115,8 @@ struct BucketWAL {
         return bytes
     }
 
-    private static let mostHoles = 3
-    private static let mostSegments = 500_000
+    private static let maxHoles = 3
+    private static let maxSegments = 500_000
 }
 
 /// Reads the names of archived WAL files in a bucket.
@@ -157,7 +157,7 @@ struct BucketWALReader {
 
     /// `nil` for objects that are too long for a history, or archived.
     func history(in file: S3Page.Object) async throws(AWSFailure) -> TimelineHistory? {
-        guard (1...Self.longestHistory).contains(file.bytes) else { return nil }
+        guard (1...Self.maxHistorySize).contains(file.bytes) else { return nil }
         do throws(AWSFailure) {
             let text = try await client.read(file.key, 0..<file.bytes, until: deadline)
             return TimelineHistory(String(decoding: text, as: UTF8.self))
@@ -167,5 +167,5 @@ struct BucketWALReader {
         }
     }
 
-    private static let longestHistory: Int64 = 65_536
+    private static let maxHistorySize: Int64 = 65_536
 }

@@ -35,7 +35,7 @@ struct S3Client: Sendable {
         var position = start.map { S3Bucket.Position.after($0) } ?? .beginning
         while true {
             let request = bucket.list(prefix, by: delimiter, from: position)
-            let answer = try await ask(request, longest: Self.longestPage, within: Self.patience, until: deadline)
+            let answer = try await ask(request, longest: Self.maxPageSize, within: Self.timeLimit, until: deadline)
             guard let page = S3Page(answer) else { throw AWSFailure("the answer is not a list") }
             guard try await take(page), let next = page.next else { return }
             guard clock.instant < deadline else {
@@ -52,7 +52,7 @@ struct S3Client: Sendable {
         let request = bucket.read(key, bytes)
         let answer: [UInt8]
         do throws(AWSFailure) {
-            answer = try await ask(request, longest: bytes.count, within: Self.patienceForBytes, until: deadline)
+            answer = try await ask(request, longest: bytes.count, within: Self.transferTimeout, until: deadline)
         } catch {
             guard error.isArchived else { throw error }
             var failure = error
@@ -78,8 +78,8 @@ struct S3Client: Sendable {
     }
 
     /// 1000 keys, each of 1 KiB in the form `%XY`.
-    private static let longestPage = 4 << 20
-    private static let patience = Duration.seconds(10)
+    private static let maxPageSize = 4 << 20
+    private static let timeLimit = Duration.seconds(10)
     /// Many of them take their time on a slow line.
-    private static let patienceForBytes = Duration.seconds(60)
+    private static let transferTimeout = Duration.seconds(60)
 }

@@ -18,7 +18,7 @@ struct AgentsPage {
             state: fields["state"].flatMap(AgentFilter.State.init) ?? (find == nil ? .notWell : nil),
             find: find,
             after: fields["after"].map { AgentID($0) },
-            limit: Self.most + 1
+            limit: Self.maxCount + 1
         )
         (census, agents, self.view) = (try await cluster.ask(.census), try await cluster.ask(.agents(filter)), view)
     }
@@ -80,11 +80,11 @@ struct AgentsPage {
         ]
         let heading = what.compactMap(\.self).joined(separator: ", ") + (filter.region.map { " in \($0)" } ?? "")
         var next = filter
-        next.after = agents.prefix(Self.most).last?.agent
+        next.after = agents.prefix(Self.maxCount).last?.agent
         return """
             <section id="chosen"><h2>\(text: heading)</h2>\("<p>None.</p>", if: agents.isEmpty)\
-            <ul class="rows">\(each: agents.prefix(Self.most).map(row))</ul>\
-            \("<p>\(view.link("The next \(Self.most)", to: place(next)))</p>", if: agents.count > Self.most)</section>
+            <ul class="rows">\(each: agents.prefix(Self.maxCount).map(row))</ul>\
+            \("<p>\(view.link("The next \(Self.maxCount)", to: place(next)))</p>", if: agents.count > Self.maxCount)</section>
             """
     }
 
@@ -101,13 +101,13 @@ struct AgentsPage {
         let action = one.isDrained ? ("Undrain", "undrain") : ("Drain", "drain")
         return """
             <li id="agent.\(text: one.agent)">\(mark.html(one.state?.rawValue))<b>\(text: one.agent)</b><div><p>\(text: one.region) · \(HTML(AgentText.state(of: one))) · \
-            \(text: heard)</p>\(each: notes.prefix(Self.mostNotes).map { "<p>\(HTML($0))</p>" })\
-            \(#"<p class="soft">and \#(text: notes.count - Self.mostNotes) more</p>"#, if: notes.count > Self.mostNotes)</div>\
+            \(text: heard)</p>\(each: notes.prefix(Self.maxNotes).map { "<p>\(HTML($0))</p>" })\
+            \(#"<p class="soft">and \#(text: notes.count - Self.maxNotes) more</p>"#, if: notes.count > Self.maxNotes)</div>\
             <span>\(view.confirmationLink(action.0, "agents \(action.1) \(one.agent)", isButton: false))</span></li>
             """
     }
 
-    private static let most = 100
+    private static let maxCount = 100
     private static let mostChecks = 20
-    private static let mostNotes = 3
+    private static let maxNotes = 3
 }

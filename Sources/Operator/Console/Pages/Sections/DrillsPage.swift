@@ -76,12 +76,12 @@ struct DrillsPage {
     private func cell(_ day: Int64, _ entries: [HTML]) -> HTML {
         let start = Timestamp(milliseconds: day * Self.dayLength)
         let blocked = drills.count { $0.blocked?.contains { $0.overlaps(start...start) } == true }
-        let more: HTML = #"<p class="soft">and \#(text: entries.count - Self.mostInDay) more</p>"#
+        let more: HTML = #"<p class="soft">and \#(text: entries.count - Self.maxPerDay) more</p>"#
         let closed: HTML = #"<p class="soft">blocked\#(" for \(text: blocked)", if: blocked < drills.count)</p>"#
         return """
             <td\(#" class="blocked""#, if: blocked > 0)\(#" aria-current="date""#, if: day == Self.day(of: view.times.now))>\
-            <time>\(text: CivilDate(daysSince1970: day).day)</time>\(each: entries.prefix(Self.mostInDay).map { "<p>\($0)</p>" })\
-            \(more, if: entries.count > Self.mostInDay)\(closed, if: blocked > 0)</td>
+            <time>\(text: CivilDate(daysSince1970: day).day)</time>\(each: entries.prefix(Self.maxPerDay).map { "<p>\($0)</p>" })\
+            \(more, if: entries.count > Self.maxPerDay)\(closed, if: blocked > 0)</td>
             """
     }
 
@@ -119,7 +119,7 @@ struct DrillsPage {
     }
 
     private static let dayLength: Int64 = 86_400_000
-    private static let mostInDay = 4
+    private static let maxPerDay = 4
     private static let months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
         "December",

@@ -63,7 +63,7 @@ struct PlanPage {
         func place(_ query: [String: PlanVersion]) -> String {
             view.places.place(of: .plans, id, query: query.mapValues(\.description))
         }
-        let newest = revisions.suffix(Self.most).reversed()
+        let newest = revisions.suffix(Self.maxCount).reversed()
         let rows = newest.map { one -> HTML in
             let changes = view.link(
                 "what it changed",
@@ -82,10 +82,10 @@ struct PlanPage {
             """
         return """
             <section class="side"><h2>Versions</h2><ul class="plain">\(each: rows)</ul>\
-            \("<p>Earlier ones: <code>holdfast plan history \(text: id)</code></p>", if: revisions.count > Self.most)\(compare, if: revisions.count > 1)\
+            \("<p>Earlier ones: <code>holdfast plan history \(text: id)</code></p>", if: revisions.count > Self.maxCount)\(compare, if: revisions.count > 1)\
             <div class="acts">\(view.confirmationLink("I have reviewed version \(record.applied.version)", "plan review \(id)"))</div></section>
             """
     }
 
-    private static let most = 20
+    private static let maxCount = 20
 }

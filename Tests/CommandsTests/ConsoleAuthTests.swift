@@ -8,8 +8,8 @@ import Testing
 @testable import HTTPAPI
 
 /// Nobody but the operator's own browser gets anything from the console.
-struct ConsoleEntranceTests {
-    private let controller = Night().controller()
+struct ConsoleAuthTests {
+    private let controller = PendingApproval().controller()
 
     @Test(arguments: ["evil.example", "evil.example:7000", "localhost:7000", "127.0.0.1:7001", ""])
     func anotherNameForTheMachineGetsNothing(host: String) async throws {
@@ -23,7 +23,7 @@ struct ConsoleEntranceTests {
         #expect(reply.status == 401 && controller.asked.isEmpty)
     }
 
-    @Test func outsideItsFolderTheConsoleTellsNothing() async throws {
+    @Test func outsideItsFolderTheConsoleReportsNothing() async throws {
         let visit = try await Visit(controller)
         let headers = ["host": Visit.host, "cookie": visit.cookie]
         let reply = await visit.console.answer(PageRequest(method: "GET", target: "/", headers: headers, body: []))
@@ -64,20 +64,20 @@ struct ConsoleEntranceTests {
     }
 
     @Test(arguments: ["http://127.0.0.1:7001", "http://evil.example", "null", ""])
-    func anotherSiteGivesNoOrder(origin: String) async throws {
+    func anotherSiteSendsNoCommand(origin: String) async throws {
         let visit = try await Visit(controller)
         let reply = await visit.post("order", try await visit.form("approve Q-7"), headers: ["origin": origin])
-        #expect(reply.status == 403 && controller.orders.isEmpty)
+        #expect(reply.status == 403 && controller.commands.isEmpty)
     }
 
-    @Test func aFormWithoutTheSessionsTokenGivesNoOrder() async throws {
+    @Test func aFormWithoutTheSessionsTokenSendsNoCommand() async throws {
         let visit = try await Visit(controller)
         var form = try await visit.form("approve Q-7")
         for token in [RandomSecret.make(), nil] {
             form["token"] = token
             #expect(await visit.post("order", form).status == 403)
         }
-        #expect(controller.orders.isEmpty)
+        #expect(controller.commands.isEmpty)
     }
 
     @Test(arguments: ["//evil.example/", "http://evil.example/", "FOLDER\r\nset-cookie: a=b", "FOLDER?x=\\"])

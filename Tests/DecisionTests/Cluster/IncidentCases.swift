@@ -5,7 +5,7 @@ import Runbook
 import Testing
 
 /// A fault that pages the on-call, injected into a healthy cluster.
-struct Trouble: Sendable, CustomTestStringConvertible {
+struct IncidentCase: Sendable, CustomTestStringConvertible {
     let testDescription: String
     var plan = Plan.measured()
     var hasThreeControllers = false
@@ -28,7 +28,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
     static let all = inTheActiveRegion + duringAMove + whileItServes
 
     private static let inTheActiveRegion = [
-        Trouble(
+        IncidentCase(
             testDescription: "the standby is far behind, and the active region dies",
             plan: strict,
             service: .notServed,
@@ -37,7 +37,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
             $0.write(transactions: 300, behind: 70)
             $0.kill("a")
         },
-        Trouble(
+        IncidentCase(
             testDescription: "a colleague has frozen everything, and the region dies",
             service: .notServed,
             isEndedByItsCommand: true
@@ -46,7 +46,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
             $0.run(for: .seconds(10))
             $0.kill("a")
         },
-        Trouble(
+        IncidentCase(
             testDescription: "the plan asks before it moves",
             plan: .measured(mode: .approval),
             service: .notServed,
@@ -54,7 +54,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
         ) {
             $0.kill("a")
         },
-        Trouble(
+        IncidentCase(
             testDescription: "only the database is dead",
             plan: withCriticalCheck,
             service: .notServed,
@@ -62,24 +62,24 @@ struct Trouble: Sendable, CustomTestStringConvertible {
         ) {
             $0.unready = ["a"]
         },
-        Trouble(testDescription: "a plan is applied while the region is dead", service: .unknown) {
+        IncidentCase(testDescription: "a plan is applied while the region is dead", service: .unknown) {
             _ = $0.ask(.freeze(application: "app", reason: "audit", duration: .seconds(40)))
             $0.kill("a")
             $0.run(for: .seconds(20))
             $0.apply(.measured())
         },
-        Trouble(testDescription: "both regions die", service: .unknown) {
+        IncidentCase(testDescription: "both regions die", service: .unknown) {
             $0.kill("b")
             $0.kill("a")
         },
-        Trouble(testDescription: "the certificates of the active region have expired", service: .notServed) {
+        IncidentCase(testDescription: "the certificates of the active region have expired", service: .notServed) {
             for agent in ["a1", "a2"] as [AgentID] {
                 $0.kill(agent: agent)
                 $0.handle(.certificateShown(.agent(region: "a", id: agent), .expired($0.wall)))
             }
         },
-        Trouble(testDescription: "one of two guardians is gone", service: .unknown) { $0.kill(agent: "a1") },
-        Trouble(testDescription: "the database takes no writes, and no check sees it", service: .notServed) {
+        IncidentCase(testDescription: "one of two guardians is gone", service: .unknown) { $0.kill(agent: "a1") },
+        IncidentCase(testDescription: "the database takes no writes, and no check sees it", service: .notServed) {
             $0.introduce("a1") { $0.databases = [.init(name: "main", application: "app", takesWrites: true)] }
             $0.introduce("a1") {
                 $0.databases = [
@@ -92,73 +92,79 @@ struct Trouble: Sendable, CustomTestStringConvertible {
                 ]
             }
         },
-        Trouble(testDescription: "someone has changed DNS", plan: withDNS, service: .unknown) {
+        IncidentCase(testDescription: "someone has changed DNS", plan: withDNS, service: .unknown) {
             $0.adoptDNS("public")
             $0.dns = .untouchable(["app.example.com is 192.0.2.9"], mayBeAdopted: true)
         },
-        Trouble(testDescription: "a repair in place is frozen", plan: withRepair, service: .notServed) {
+        IncidentCase(testDescription: "a repair in place is frozen", plan: withRepair, service: .notServed) {
             _ = $0.ask(.freeze(application: "app", reason: "audit", duration: nil))
             $0.unready = ["a"]
         },
-        Trouble(testDescription: "the region dies, and its loss is unknown", plan: strict, service: .notServed) {
+        IncidentCase(testDescription: "the region dies, and its loss is unknown", plan: strict, service: .notServed) {
             $0.gauges = [:]
             $0.run(for: .seconds(2))
             $0.restartController()
             $0.run(for: .seconds(15))
             $0.kill("a")
         },
-        Trouble(testDescription: "the controller hears no other region", service: .unknown) {
+        IncidentCase(testDescription: "the controller hears no other region", service: .unknown) {
             for region in ["a", "b"] as [RegionID] { $0.deafen(to: region) }
         },
     ]
 
     private static let duringAMove = [
-        Trouble(
+        IncidentCase(
             testDescription: "a hook fails in the middle of a failover",
             service: .notServed,
             isEndedByItsCommand: true
         ) {
             $0.failTheHookOfAFailover()
         },
-        Trouble(testDescription: "a failover was aborted", service: .notServed, isEndedByItsCommand: true) {
+        IncidentCase(testDescription: "a failover was aborted", service: .notServed, isEndedByItsCommand: true) {
             $0.failTheHookOfAFailover()
             _ = $0.ask(.abort("app-1", reason: "a slip"))
         },
-        Trouble(testDescription: "the name server refuses the change", service: .notServed, isEndedByItsCommand: true) {
+        IncidentCase(
+            testDescription: "the name server refuses the change",
+            service: .notServed,
+            isEndedByItsCommand: true
+        ) {
             $0.stepResults["dns"] = .refused(reason: "BADSIG")
             $0.kill("a")
         },
     ]
 
     private static let whileItServes = [
-        Trouble(testDescription: "an etcd member is dead", hasThreeControllers: true, service: .served) {
+        IncidentCase(testDescription: "an etcd member is dead", hasThreeControllers: true, service: .served) {
             $0.probe { $0.members[0].state = .unreachable }
             $0.run(for: .seconds(60))
         },
-        Trouble(testDescription: "nothing", service: .served) { _ in },
-        Trouble(testDescription: "a region has died, and the other has taken over", service: .served) { $0.kill("a") },
-        Trouble(testDescription: "a bad release answers with errors", service: .served) { $0.serving.remove("a") },
-        Trouble(testDescription: "the regions cannot reach each other", service: .served) {
+        IncidentCase(testDescription: "nothing", service: .served) { _ in },
+        IncidentCase(testDescription: "a region has died, and the other has taken over", service: .served) {
+            $0.kill("a")
+        },
+        IncidentCase(testDescription: "a bad release answers with errors", service: .served) { $0.serving.remove("a") },
+        IncidentCase(testDescription: "the regions cannot reach each other", service: .served) {
             $0.blindTo = ["a": ["b"], "b": ["a"]]
             $0.write(transactions: 300, behind: 1)
             $0.logs["b"]?[.stopped] = 1
         },
-        Trouble(testDescription: "the disk of the standby is full", plan: withCriticalCheck, service: .served) {
+        IncidentCase(testDescription: "the disk of the standby is full", plan: withCriticalCheck, service: .served) {
             $0.introduce("b1") { $0.shortages = [Shortage("the disk of /var/lib/postgresql", "nothing is left")] }
             $0.unready = ["b"]
         },
-        Trouble(testDescription: "the controller dies in the middle of a failover", service: .served) { cluster in
+        IncidentCase(testDescription: "the controller dies in the middle of a failover", service: .served) { cluster in
             cluster.kill("a")
             _ = cluster.run(atMost: .seconds(60)) { cluster.epoch == 2 }
             cluster.restartController()
         },
-        Trouble(testDescription: "the controller is restarted by plan", service: .served) {
+        IncidentCase(testDescription: "the controller is restarted by plan", service: .served) {
             $0.stopController()
             $0.run(for: .seconds(20))
             $0.restartController()
         },
-        Trouble(testDescription: "the standby region dies", service: .served) { $0.kill("b") },
-        Trouble(testDescription: "it is frozen", service: .served) {
+        IncidentCase(testDescription: "the standby region dies", service: .served) { $0.kill("b") },
+        IncidentCase(testDescription: "it is frozen", service: .served) {
             _ = $0.ask(.freeze(application: "app", reason: "audit", duration: nil))
         },
     ]

@@ -6,7 +6,7 @@ import Testing
 @testable import Console
 
 /// The console's pages for the questions of the day.
-struct ConsoleDayTests {
+struct ConsoleSectionTests {
     @Test func theStatusIsAskedForBeforeTheFirstPage() async throws {
         let controller = Day.controller()
         let visit = try await Visit(controller)
@@ -15,7 +15,7 @@ struct ConsoleDayTests {
         #expect(await visit.get().status == 200 && controller.asked == [.status], "the first page finds it there")
     }
 
-    @Test func theLongestTroubleComesFirst() async throws {
+    @Test func theLongestFaultComesFirst() async throws {
         let body = try await Visit(Day.controller()).get("readiness").body
         #expect(body.matches(of: /id="ready\.(\w+)"/).map(\.1) == ["stock", "mail", "new", "printapp"])
         #expect(
@@ -70,7 +70,7 @@ struct ConsoleDayTests {
             "plans/printapp", "objectives/printapp", "plans/printapp?from=1&version=1",
         ]
     )
-    func noPageGivesAnOrderOrFailsOnWhatStandsInItsAddress(page: String) async throws {
+    func noPageSendsACommandOrFailsOnWhatStandsInItsAddress(page: String) async throws {
         let controller = Day.controller()
         let visit = try await Visit(controller)
         for value in ["", "0", "-1", "18446744073709551615", "9999-99", "%3Cscript%3E"] {
@@ -79,6 +79,6 @@ struct ConsoleDayTests {
             let reply = await visit.get(page + (page.contains("?") ? "&" : "?") + query)
             #expect(reply.status == 200 && !reply.body.contains("<script>"))
         }
-        #expect(controller.orders.isEmpty)
+        #expect(controller.commands.isEmpty)
     }
 }

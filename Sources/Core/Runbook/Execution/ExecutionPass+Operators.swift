@@ -18,7 +18,7 @@ extension ExecutionPass {
 
     /// Ends at once when the epoch has advanced. The new epoch's execution inspects the actual state itself, and this
     /// one's in-flight requests are rejected by their epoch (rule S3).
-    mutating func giveWay(to epoch: Epoch) {
+    mutating func preempt(to epoch: Epoch) {
         guard epoch > header.epoch else { return }
         endAtOnce("epoch \(epoch) took over from epoch \(header.epoch)")
     }
@@ -28,7 +28,7 @@ extension ExecutionPass {
         if !state.isAborting { record(.execution(.aborted(execution: header.id, by: nil, reason: reason))) }
         for step in execution.watches.keys.sorted() {
             guard let watch = execution.watches[step], watch.mode != .asking else { continue }
-            order(.stop(watch.order.key))
+            emit(.stop(watch.request.key))
             conclude(watch, with: .inDoubt(reason: "\(reason) while it ran"))
         }
     }
@@ -117,9 +117,9 @@ extension ExecutionPass {
             text: request.action.with["question"]?.scalarText ?? "May \(header.scenario) go on at \(key.step)?",
             incident: header.incident
         )
-        execution.watches[key.step] = Watch(order: request, mode: .asking, deadline: deadline)
+        execution.watches[key.step] = Watch(request: request, mode: .asking, deadline: deadline)
         record(.question(.asked(question)))
-        self.order(.ask(question))
+        self.emit(.ask(question))
     }
 
     mutating func takeAnswer(to id: QuestionID, isApproved: Bool, by operatorName: OperatorName, reason: String) {
@@ -136,23 +136,26 @@ extension ExecutionPass {
             guard let watch = execution.watches[step], watch.mode == .asking else { continue }
             switch state.progress(of: step)?.approval {
             case .answered(let isApproved, let operatorName, let reason)?:
-                let said = "\(isApproved ? "approved" : "rejected") by \(operatorName): \(reason)"
-                conclude(watch, with: isApproved ? .succeeded(outputs: [:], summary: said) : .refused(reason: said))
+                let message = "\(isApproved ? "approved" : "rejected") by \(operatorName): \(reason)"
+                conclude(
+                    watch,
+                    with: isApproved ? .succeeded(outputs: [:], summary: message) : .refused(reason: message)
+                )
             case .asked?, nil:
-                guard !state.mayTryAgain(isCompensation: watch.order.isCompensation) else { continue }
+                guard !state.mayTryAgain(isCompensation: watch.request.isCompensation) else { continue }
                 conclude(watch, with: .interrupted(reason: "the question no longer matters: \(state.phase.text)"))
             }
         }
     }
 
     /// Withdraws the questions whose step no longer waits for them.
-    mutating func withdrawMootQuestions() {
+    mutating func withdrawObsoleteQuestions() {
         for progress in state.steps {
             guard let question = progress.openQuestion, !progress.isRunning else { continue }
             record(
                 .question(.withdrawn(question: question.id, reason: "step \(progress.step.id) no longer waits for it"))
             )
-            order(.withdraw(question.id))
+            emit(.withdraw(question.id))
         }
     }
 }

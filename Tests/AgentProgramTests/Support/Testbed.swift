@@ -10,7 +10,7 @@ import Testing
 
 /// The real programs: a controller that grants, and an agent under a supervisor that obeys the unit that is shipped, around a
 /// writer that writes while its gate is open.
-final class World: Sendable {
+final class Testbed: Sendable {
     /// What agent.yaml promises.
     static let fenceTimeout = Duration.seconds(7)
     static let unit = root + "/deploy/systemd/holdfast-agent.service"
@@ -28,17 +28,17 @@ final class World: Sendable {
     }
 
     /// Sets up a testbed, runs the body, and stops every process in the testbed.
-    static func with(_ body: (World) async throws -> Void) async throws {
-        let world = try World()
+    static func with(_ body: (Testbed) async throws -> Void) async throws {
+        let testbed = try Testbed()
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { await world.runLaunched() }
+            group.addTask { await testbed.runLaunched() }
             do {
-                try await body(world)
+                try await body(testbed)
             } catch {
-                world.end()
+                testbed.end()
                 throw error
             }
-            world.end()
+            testbed.end()
         }
     }
 
@@ -105,7 +105,7 @@ final class World: Sendable {
     }
 
     func startWriter() async throws {
-        _ = launch([python, Files.script("writer.py"), door, scratch.file("writes"), scratch.file("writer.pid")])
+        _ = launch([python, Files.script("writer.py"), writeGate, scratch.file("writes"), scratch.file("writer.pid")])
         try #require(await eventually { self.scratch.exists("writer.pid") })
     }
 
@@ -156,7 +156,7 @@ final class World: Sendable {
 
     // MARK: What the writer does
 
-    var door: String { scratch.file("door") }
+    var writeGate: String { scratch.file("door") }
 
     private func lines(of name: String) -> [Substring] { (scratch.text(name) ?? "").split(separator: "\n") }
 

@@ -2,14 +2,14 @@ import AgentCore
 import Domain
 
 /// A lease holder on a bench: the test sends its reports, answers them and works its fence.
-struct GuardianBench {
-    var guardian: LeaseHolder
+struct LeaseHolderBench {
+    var leaseHolder: LeaseHolder
     /// Whether its fence confirms at once the renewals that answers lead to.
     var takesRenewals = true
     private(set) var reportAnswered: ReportNumber = 0
 
     init(highestEpoch: Epoch = 0, fenceBound: Duration = .seconds(2), inherited: InheritedLease? = nil) {
-        guardian = LeaseHolder(
+        leaseHolder = LeaseHolder(
             application: Sample.application,
             region: Sample.east,
             fenceBound: fenceBound,
@@ -19,27 +19,27 @@ struct GuardianBench {
     }
 
     /// One that has started and closed its fence.
-    static func fenced(highestEpoch: Epoch = 0) -> GuardianBench {
-        var bench = GuardianBench(highestEpoch: highestEpoch)
-        _ = bench.guardian.start(at: .at(0))
-        _ = bench.guardian.handle(.fenceClosed, at: .at(0))
+    static func fenced(highestEpoch: Epoch = 0) -> LeaseHolderBench {
+        var bench = LeaseHolderBench(highestEpoch: highestEpoch)
+        _ = bench.leaseHolder.start(at: .at(0))
+        _ = bench.leaseHolder.handle(.fenceClosed, at: .at(0))
         return bench
     }
 
     /// One that `a` and `b` of three controllers have granted a lease for a report sent at 10 s, and that is open.
-    static func open() -> GuardianBench {
+    static func open() -> LeaseHolderBench {
         var bench = fenced()
         bench.report(at: 10)
         bench.grant(by: "a", at: 10)
         bench.grant(by: "b", at: 10)
-        _ = bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(10))
+        _ = bench.leaseHolder.handle(.fenceOpened(until: .at(13)), at: .at(10))
         return bench
     }
 
     @discardableResult
     mutating func report(at seconds: Double) -> ReportNumber {
-        reportAnswered = guardian.nextReport
-        _ = guardian.handle(.reportSent, at: .at(seconds))
+        reportAnswered = leaseHolder.nextReport
+        _ = leaseHolder.handle(.reportSent, at: .at(seconds))
         return reportAnswered
     }
 
@@ -71,12 +71,12 @@ struct GuardianBench {
         for report: ReportNumber? = nil,
         at seconds: Double
     ) -> [LeaseHolder.Effect] {
-        let effects = guardian.handle(
+        let effects = leaseHolder.handle(
             .answered(controller: controller, report: report ?? reportAnswered, answer),
             at: .at(seconds)
         )
         for case .extend(let deadline) in effects where takesRenewals {
-            _ = guardian.handle(.fenceOpened(until: deadline), at: .at(seconds))
+            _ = leaseHolder.handle(.fenceOpened(until: deadline), at: .at(seconds))
         }
         return effects
     }
@@ -88,21 +88,21 @@ struct GuardianBench {
         by controller: ControllerID = "c",
         at seconds: Double
     ) -> [LeaseHolder.Effect] {
-        let told = LeaseAnswer(
+        let reported = LeaseAnswer(
             application: Sample.application,
             assignment: Sample.assignment(),
             openProposal: number
         )
-        return answer(told, by: controller, at: seconds)
+        return answer(reported, by: controller, at: seconds)
     }
 
     /// Closes the fence that was ordered, and forgets what closed it.
-    mutating func finishFence(at seconds: Double) { _ = guardian.handle(.fenceClosed, at: .at(seconds)) }
+    mutating func finishFence(at seconds: Double) { _ = leaseHolder.handle(.fenceClosed, at: .at(seconds)) }
 }
 
 extension [LeaseHolder.Effect] {
     /// The orders to the fence, without what is kept on disk and without wakes.
-    var orders: [LeaseHolder.Effect] {
+    var actions: [LeaseHolder.Effect] {
         filter {
             switch $0 {
             case .close, .open, .extend: true

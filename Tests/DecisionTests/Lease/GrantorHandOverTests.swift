@@ -4,7 +4,7 @@ import Testing
 
 /// Safety contract, 3.1 "Availability of leases" and rule 6: what a controller leaves to lease holders when it stops by
 /// plan.
-struct KeeperHandOverTests {
+struct GrantorHandOverTests {
     private static let guardian = AgentProcess(agent: "db1", process: 1)
     /// (300 s + 2 s) × 1.01 / 0.99.
     private static let hold = 308.2
@@ -22,54 +22,54 @@ struct KeeperHandOverTests {
     // MARK: The process that stops
 
     @Test func theLastGrantAnswersTheLastReportOnceMoreAndIsLong() {
-        var bench = KeeperBench.granting()
+        var bench = GrantorBench.granting()
         bench.report(7, at: 1)
-        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 7)])
-        let given = bench.keeper.giveHandOver(at: .at(3))
+        #expect(bench.grantor.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 7)])
+        let given = bench.grantor.giveHandOver(at: .at(3))
         #expect(given.map(\.0) == [Self.left(report: 7)])
         #expect(given.first?.1.grant?.terms == Sample.handOver)
     }
 
     @Test func fromThenOnNothingElseIsGranted() {
-        var bench = KeeperBench.granting()
+        var bench = GrantorBench.granting()
         bench.report(7, at: 1)
-        _ = bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2))
+        _ = bench.grantor.beginHandOver(to: [Self.guardian], at: .at(2))
         #expect(!bench.isGranting(at: 2.5))
-        _ = bench.keeper.giveHandOver(at: .at(3))
+        _ = bench.grantor.giveHandOver(at: .at(3))
         #expect(!bench.isGranting(at: 3.5))
     }
 
-    @Test func aGuardianWhoseGrantHasEndedOrThatHasFencedGetsNone() {
-        var bench = KeeperBench.granting()
+    @Test func aLeaseHolderWhoseGrantHasEndedOrThatHasFencedGetsNone() {
+        var bench = GrantorBench.granting()
         bench.report(7, at: 1)
         bench.report(8, by: AgentProcess(agent: "db2", process: 4), at: 8)
         bench.report(9, by: AgentProcess(agent: "db2", process: 4), fencedSince: 9, isSound: false, at: 8.5)
         #expect(
-            bench.keeper.beginHandOver(to: [Self.guardian, AgentProcess(agent: "db2", process: 4)], at: .at(9)).isEmpty
+            bench.grantor.beginHandOver(to: [Self.guardian, AgentProcess(agent: "db2", process: 4)], at: .at(9)).isEmpty
         )
     }
 
     @Test func aProcessThatWasJustReplacedGetsNone() {
-        var bench = KeeperBench.granting()
+        var bench = GrantorBench.granting()
         let successor = AgentProcess(agent: "db1", process: 2)
         bench.report(7, at: 1)
         bench.report(1, by: successor, at: 1.5)
-        #expect(bench.keeper.beginHandOver(to: [successor], at: .at(2)).map(\.guardian) == [successor])
+        #expect(bench.grantor.beginHandOver(to: [successor], at: .at(2)).map(\.guardian) == [successor])
     }
 
     @Test func nothingIsGivenForAnEpochThatIsToEnd() {
-        var bench = KeeperBench.granting()
+        var bench = GrantorBench.granting()
         bench.report(7, at: 1)
-        _ = bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2))
+        _ = bench.grantor.beginHandOver(to: [Self.guardian], at: .at(2))
         bench.agree(at: 2.5)
-        #expect(bench.keeper.giveHandOver(at: .at(3)).isEmpty)
+        #expect(bench.grantor.giveHandOver(at: .at(3)).isEmpty)
     }
 
     @Test func itsOwnVoteWaitsForWhatItGave() {
-        var bench = KeeperBench.granting()
+        var bench = GrantorBench.granting()
         bench.report(7, at: 1)
-        _ = bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2))
-        _ = bench.keeper.giveHandOver(at: .at(3))
+        _ = bench.grantor.beginHandOver(to: [Self.guardian], at: .at(2))
+        _ = bench.grantor.giveHandOver(at: .at(3))
         bench.agree(at: 4)
         #expect(bench.cast == nil)
         bench.handle(.woken, at: 3 + Self.hold)
@@ -79,7 +79,7 @@ struct KeeperHandOverTests {
     // MARK: The next process
 
     @Test func rule6_theVoteWaitsForWhatWasLeft() {
-        var bench = KeeperBench.granting(left: [Self.left()])
+        var bench = GrantorBench.granting(left: [Self.left()])
         bench.agree(at: 1)
         #expect(bench.cast == nil)
         bench.handle(.woken, at: Self.hold - 0.3)
@@ -89,22 +89,22 @@ struct KeeperHandOverTests {
     }
 
     @Test func lastGrantsOfAnotherEpochNoLongerCount() {
-        var bench = KeeperBench.granting(left: [Self.left(epoch: 7)])
+        var bench = GrantorBench.granting(left: [Self.left(epoch: 7)])
         bench.agree(at: 1)
         #expect(bench.cast != nil)
     }
 
     @Test(arguments: [(9, false), (10, true)] as [(ReportNumber, Bool)])
-    func aGuardianThatFencedAfterItsLastGrantNeedNotBeWaitedFor(since: ReportNumber, isProof: Bool) {
-        var bench = KeeperBench.granting(left: [Self.left(report: 9)])
+    func aLeaseHolderThatFencedAfterItsLastGrantNeedNotBeWaitedFor(since: ReportNumber, isProof: Bool) {
+        var bench = GrantorBench.granting(left: [Self.left(report: 9)])
         bench.agree(at: 1)
         bench.report(12, fencedSince: since, at: 2)
         #expect((bench.cast != nil) == isProof)
     }
 
     /// The fence may have been promised 15 s under the long grant just before: (15 s + 2 s) × 1.01 / 0.99 is 17.4 s.
-    @Test func aGuardianThatHoldsANewerGrantIsWaitedForAsLongAsItsFenceMayHaveBeenPromised() {
-        var bench = KeeperBench.granting(left: [Self.left(report: 9)])
+    @Test func aLeaseHolderThatHoldsANewerGrantIsWaitedForAsLongAsItsFenceMayHaveBeenPromised() {
+        var bench = GrantorBench.granting(left: [Self.left(report: 9)])
         bench.report(12, at: 1)
         bench.report(13, held: 9, at: 2)
         bench.report(14, held: 12, at: 3)
@@ -118,12 +118,12 @@ struct KeeperHandOverTests {
 
     /// A region that dies soon after a planned restart may be judged unreachable for a moment.
     @Test func expiredLastGrantsDelayNoProposalByConfirmation() {
-        var bench = KeeperBench.granting(left: [Self.left(report: 9)])
+        var bench = GrantorBench.granting(left: [Self.left(report: 9)])
         bench.report(12, at: 1)
         bench.report(13, held: 12, at: 2)
         bench.report(14, held: 13, at: 30)
         bench.agree(proof: .confirmationOnly, at: 31)
-        let hold = Sample.terms.longestHold / .seconds(1)
+        let hold = Sample.terms.maxHold / .seconds(1)
         bench.handle(.woken, at: 30 + hold - 0.01)
         #expect(bench.cast == nil)
         bench.handle(.woken, at: 30 + hold + 0.01)
@@ -132,7 +132,7 @@ struct KeeperHandOverTests {
 
     /// Also where this process has answered the same report once more.
     @Test func aHeldGrantOfThePredecessorProvesNothing() {
-        var bench = KeeperBench.granting(left: [Self.left(report: 9)])
+        var bench = GrantorBench.granting(left: [Self.left(report: 9)])
         bench.report(9, at: 1)
         bench.report(12, held: 9, at: 2)
         bench.agree(at: 5)
@@ -141,31 +141,31 @@ struct KeeperHandOverTests {
     }
 
     @Test func aStoppingProcessLeavesInheritedGrantsAgain() {
-        var bench = KeeperBench.granting(left: [Self.left(report: 9)])
-        #expect(bench.keeper.validInheritedGrants(at: .at(2)) == [Self.left(report: 9)])
-        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 9)])
-        #expect(bench.keeper.validInheritedGrants(at: .at(Self.hold)).isEmpty)
+        var bench = GrantorBench.granting(left: [Self.left(report: 9)])
+        #expect(bench.grantor.validInheritedGrants(at: .at(2)) == [Self.left(report: 9)])
+        #expect(bench.grantor.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 9)])
+        #expect(bench.grantor.validInheritedGrants(at: .at(Self.hold)).isEmpty)
     }
 
     /// The plan promises less by now, but the lease holder may have heard nothing of this process.
     @Test func aGrantLeftAgainIsNotShorterThanTheFirst() {
-        var bench = KeeperBench.granting(left: [Self.left(report: 9)])
+        var bench = GrantorBench.granting(left: [Self.left(report: 9)])
         bench.handle(.guardingChanged(.leases(Sample.terms, handOver: Sample.terms)), at: 1)
         bench.report(12, at: 2)
-        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(3)) == [Self.left(report: 12)])
+        #expect(bench.grantor.beginHandOver(to: [Self.guardian], at: .at(3)) == [Self.left(report: 12)])
     }
 
     @Test func rule8_nothingIsLeftForAnEpochThatTheStoreHasForgotten() {
-        var bench = KeeperBench.granting()
+        var bench = GrantorBench.granting()
         bench.report(7, at: 1)
         bench.report(8, highestEpoch: 2, at: 2)
-        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(3)).isEmpty)
+        #expect(bench.grantor.beginHandOver(to: [Self.guardian], at: .at(3)).isEmpty)
     }
 
     @Test func rule7_grantsUnderAnOutgoingSetMayHaveBeenLeft() {
-        var bench = KeeperBench.granting(left: [Self.left()])
-        bench.keeper.adopt(Sample.set(version: 2))
-        #expect(!bench.keeper.grantsNothing(before: 2, at: .at(200)))
-        #expect(bench.keeper.grantsNothing(before: 2, at: .at(Self.hold)))
+        var bench = GrantorBench.granting(left: [Self.left()])
+        bench.grantor.adopt(Sample.set(version: 2))
+        #expect(!bench.grantor.grantsNothing(before: 2, at: .at(200)))
+        #expect(bench.grantor.grantsNothing(before: 2, at: .at(Self.hold)))
     }
 }

@@ -4,7 +4,7 @@ import OperatorAPI
 import Testing
 
 /// The inputs of the gates in a whole cluster (safety contract, 3.2).
-@Suite struct GateSightTests {
+@Suite struct GateInputsTests {
     /// A region that is lost must not keep everybody from the one that it cannot see.
     @Test func howTheSourceSeesTheTargetDoesNotCount() throws {
         var plan = Plan.example()

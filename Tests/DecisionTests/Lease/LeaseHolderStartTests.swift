@@ -4,7 +4,7 @@ import Testing
 
 /// Safety contract, 3.1 rule 6 and "Availability of leases": how an agent process starts, and what it leaves its
 /// successor.
-struct GuardianStartTests {
+struct LeaseHolderStartTests {
     private func inherited(epoch: Epoch = 1, until ends: [ControllerID: Double]) -> InheritedLease {
         InheritedLease(
             application: Sample.application,
@@ -15,34 +15,34 @@ struct GuardianStartTests {
     }
 
     @Test func rule6_anAgentStartsFenced() {
-        var bench = GuardianBench()
-        #expect(bench.guardian.start(at: .at(0)) == [.close, .saveLeaseForSuccessor(nil)])
+        var bench = LeaseHolderBench()
+        #expect(bench.leaseHolder.start(at: .at(0)) == [.close, .saveLeaseForSuccessor(nil)])
         bench.report(at: 1)
-        for controller in Sample.controllers { #expect(bench.grant(by: controller, at: 1).orders == []) }
+        for controller in Sample.controllers { #expect(bench.grant(by: controller, at: 1).actions == []) }
         bench.finishFence(at: 2)
-        #expect(bench.guardian.report(at: .at(2)).fencedSince == 2)
-        #expect(bench.guardian.handle(.woken, at: .at(2)).orders == [])
+        #expect(bench.leaseHolder.report(at: .at(2)).fencedSince == 2)
+        #expect(bench.leaseHolder.handle(.woken, at: .at(2)).actions == [])
     }
 
     @Test func rule6_aSuccessorGoesOnWithALiveLease() {
-        var bench = GuardianBench(inherited: inherited(until: ["a": 13, "b": 12, "c": 9]))
-        #expect(bench.guardian.start(at: .at(10)).orders == [.open(until: .at(12))])
-        _ = bench.guardian.handle(.fenceOpened(until: .at(12)), at: .at(10))
-        #expect(bench.guardian.handle(.woken, at: .at(12)) == [.close, .saveLeaseForSuccessor(nil)])
+        var bench = LeaseHolderBench(inherited: inherited(until: ["a": 13, "b": 12, "c": 9]))
+        #expect(bench.leaseHolder.start(at: .at(10)).actions == [.open(until: .at(12))])
+        _ = bench.leaseHolder.handle(.fenceOpened(until: .at(12)), at: .at(10))
+        #expect(bench.leaseHolder.handle(.woken, at: .at(12)) == [.close, .saveLeaseForSuccessor(nil)])
     }
 
     @Test func rule6_aSuccessorDoesNotGoOnWithALeaseThatHasEnded() {
-        var bench = GuardianBench(inherited: inherited(until: ["a": 13, "b": 10]))
-        #expect(bench.guardian.start(at: .at(10)) == [.close, .saveLeaseForSuccessor(nil)])
+        var bench = LeaseHolderBench(inherited: inherited(until: ["a": 13, "b": 10]))
+        #expect(bench.leaseHolder.start(at: .at(10)) == [.close, .saveLeaseForSuccessor(nil)])
     }
 
     @Test func rule6_aLeaseOfAnEarlierEpochIsNotInherited() {
-        var bench = GuardianBench(highestEpoch: 2, inherited: inherited(epoch: 1, until: ["a": 13, "b": 13]))
-        #expect(bench.guardian.start(at: .at(10)) == [.close, .saveLeaseForSuccessor(nil)])
+        var bench = LeaseHolderBench(highestEpoch: 2, inherited: inherited(epoch: 1, until: ["a": 13, "b": 13]))
+        #expect(bench.leaseHolder.start(at: .at(10)) == [.close, .saveLeaseForSuccessor(nil)])
     }
 
     @Test func rule6_theSuccessorIsLeftTheLeaseBeforeTheFenceLifts() throws {
-        var bench = GuardianBench.fenced()
+        var bench = LeaseHolderBench.fenced()
         bench.report(at: 10)
         bench.grant(by: "a", at: 10)
         bench.report(at: 11)
@@ -55,7 +55,7 @@ struct GuardianStartTests {
     }
 
     @Test func rule6_grantsThatDoNotCountAreNotLeft() {
-        var bench = GuardianBench.fenced()
+        var bench = LeaseHolderBench.fenced()
         bench.report(at: 10)
         bench.grant(by: "c", over: 0, at: 10)
         bench.hear(ofProposal: 1, at: 10)

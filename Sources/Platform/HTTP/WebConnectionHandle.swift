@@ -5,9 +5,9 @@ import Synchronization
 import TLS
 
 /// A ``WebConnection`` for use outside its event loop. Cancelling a waiting task closes it.
-struct WebLink: Sendable {
+struct WebConnectionHandle: Sendable {
     let channel: any NIOCore.Channel
-    let place: KeptLinks.Place
+    let place: ConnectionPool.Place
     private let connection: NIOLoopBound<WebConnection>
 
     /// Sends the first request over an open channel that does not read yet.
@@ -25,10 +25,10 @@ struct WebLink: Sendable {
         on channel: any NIOCore.Channel,
         _ call: Call,
         _ context: TLSContext?,
-        _ place: KeptLinks.Place,
+        _ place: ConnectionPool.Place,
         connectLimit: Duration,
         within limit: Duration
-    ) async throws -> WebLink {
+    ) async throws -> WebConnectionHandle {
         do {
             if let proxy = call.proxy, call.url.isEncrypted {
                 try await tunnel(through: proxy, to: call.url.place, on: channel, within: connectLimit)
@@ -42,8 +42,8 @@ struct WebLink: Sendable {
                 let tls = try context.map { try TLSHandler(context: $0, role: role, handshakeTimeout: timeout) }
                 let connection = WebConnection(on: channel.eventLoop, tls)
                 try pipeline.addHandler(connection)
-                connection.send(call.head, call.question.body, within: limit)
-                return WebLink(
+                connection.send(call.head, call.request.body, within: limit)
+                return WebConnectionHandle(
                     channel: channel,
                     place: place,
                     connection: NIOLoopBound(connection, eventLoop: channel.eventLoop)
@@ -76,7 +76,7 @@ struct WebLink: Sendable {
 
     /// Sends another request.
     func send(_ call: Call, within limit: Duration) {
-        channel.eventLoop.execute { connection.value.send(call.head, call.question.body, within: limit) }
+        channel.eventLoop.execute { connection.value.send(call.head, call.request.body, within: limit) }
     }
 
     func head() async throws -> WebConnection.Head { try await perform { $0.head() } }
@@ -113,7 +113,7 @@ struct WebLink: Sendable {
 /// A response that arrives in parts.
 package struct WebStream: Sendable {
     package let status: Int
-    let link: WebLink
+    let link: WebConnectionHandle
 
     /// The next bytes; `nil` at the end.
     ///
@@ -126,7 +126,7 @@ package struct WebStream: Sendable {
 }
 
 /// Idle connections that wait for another request to the same server.
-final class KeptLinks: Sendable {
+final class ConnectionPool: Sendable {
     /// What two requests must have in common to share a connection.
     struct Place: Hashable {
         private let host: String
@@ -140,17 +140,17 @@ final class KeptLinks: Sendable {
         init(_ call: Call, _ context: TLSContext?) {
             host = call.url.host
             port = call.url.port
-            pinnedAddress = call.question.pinnedAddress
+            pinnedAddress = call.request.pinnedAddress
             proxy = call.proxy
             self.context = context.map(ObjectIdentifier.init)
-            isKept = call.question.keepsConnection
+            isKept = call.request.keepsConnection
         }
     }
 
-    private let links = Mutex<[Place: [WebLink]]>([:])
+    private let links = Mutex<[Place: [WebConnectionHandle]]>([:])
 
     /// The most recently used connection, so that the others can expire.
-    func link(to place: Place) -> WebLink? {
+    func link(to place: Place) -> WebConnectionHandle? {
         links.withLock { links in
             while let link = links[place]?.popLast() {
                 if links[place]?.isEmpty == true { links[place] = nil }
@@ -161,12 +161,12 @@ final class KeptLinks: Sendable {
     }
 
     /// Keeps a connection whose answer is complete, or closes it.
-    func take(back link: WebLink) async {
+    func take(back link: WebConnectionHandle) async {
         guard link.place.isKept, await link.isReusable() else { return link.close() }
-        await link.limit(Self.longestRest)
+        await link.limit(Self.maxIdleTime)
         let hasCapacity = links.withLock { links in
             let others = links[link.place, default: []].filter(\.channel.isActive)
-            guard others.count < Self.most else { return false }
+            guard others.count < Self.maxIdlePerServer else { return false }
             links[link.place] = others + [link]
             return true
         }
@@ -182,7 +182,7 @@ final class KeptLinks: Sendable {
     }
 
     /// Shorter than the time after which most servers and firewalls drop an idle connection.
-    private static let longestRest = Duration.seconds(30)
+    private static let maxIdleTime = Duration.seconds(30)
     /// Per server: the number of concurrent requests when a bucket's objects are restored.
-    private static let most = 64
+    private static let maxIdlePerServer = 64
 }

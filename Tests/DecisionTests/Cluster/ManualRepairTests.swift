@@ -4,7 +4,7 @@ import OperatorAPI
 import Testing
 
 /// `holdfast run`: an operator starts a scenario that moves nothing (safety contract, 3.2).
-@Suite struct OrderedRepairTests {
+@Suite struct ManualRepairTests {
     private static func plan(mode: Scenario.Mode = .automatic) -> Plan {
         var plan = DegradedScenarioTests.plan
         plan.scenarios[1].mode = mode
@@ -13,7 +13,7 @@ import Testing
     }
 
     @discardableResult
-    private static func order(_ scenario: ScenarioID = "mend", of cluster: Cluster, dryRun: Bool = false) throws
+    private static func submit(_ scenario: ScenarioID = "mend", of cluster: Cluster, dryRun: Bool = false) throws
         -> OperatorAnswer
     {
         try #require(cluster.ask(.run(scenario, application: "app", reason: "customers report errors", dryRun: dryRun)))
@@ -25,9 +25,9 @@ import Testing
 
     @Test func itRunsWhileNoCheckSeesAnythingAndNeedsNoApproval() throws {
         let cluster = Cluster.healthy(Self.plan(mode: .approval))
-        #expect(try Self.order(of: cluster, dryRun: true).message == "would run mend in a")
+        #expect(try Self.submit(of: cluster, dryRun: true).message == "would run mend in a")
         #expect(Self.runs(cluster).isEmpty)
-        #expect(try Self.order(of: cluster).outcome == .done)
+        #expect(try Self.submit(of: cluster).outcome == .done)
         cluster.run(for: .seconds(5))
         #expect(cluster.controller.cluster.executions["app-1"]?.ending == .succeeded)
         #expect(cluster.epoch == 1 && cluster.writableRegions == ["a"])
@@ -36,10 +36,10 @@ import Testing
     @Test func aFreezeAndAnOpenExecutionDenyIt() throws {
         let cluster = Cluster.healthy(Self.plan())
         for id in ["a1", "a2"] as [AgentID] { cluster.agents[id]?.openHook = .running }
-        try Self.order(of: cluster)
+        try Self.submit(of: cluster)
         _ = cluster.ask(.freeze(application: "app", reason: "audit", duration: nil))
         for dryRun in [true, false] {
-            let answer = try Self.order(of: cluster, dryRun: dryRun)
+            let answer = try Self.submit(of: cluster, dryRun: dryRun)
             guard case .run(let view)? = answer.body else { throw CancellationError() }
             #expect(answer.outcome == .refused && view.denials.map(\.gate) == [.freeze, .otherExecution])
         }
@@ -48,14 +48,14 @@ import Testing
 
     @Test func itNeverRunsARunbookThatMoves() throws {
         let cluster = Cluster.healthy(Self.plan())
-        let answer = try Self.order("region-failure", of: cluster)
+        let answer = try Self.submit("region-failure", of: cluster)
         #expect(answer.outcome == .usage && answer.message.contains("holdfast failover app"))
         #expect(Self.runs(cluster).isEmpty)
     }
 
     @Test func checksThatAreLateRepeatItOnlyAfterTheCoolDown() throws {
         let cluster = Cluster.healthy(Self.plan())
-        try Self.order(of: cluster)
+        try Self.submit(of: cluster)
         cluster.unready = ["a"]
         cluster.run(for: .seconds(110))
         #expect(Self.runs(cluster) == [.manual])
@@ -67,7 +67,7 @@ import Testing
         let cluster = Cluster.healthy(Self.plan(mode: .approval))
         cluster.unready = ["a"]
         _ = try #require(cluster.run(atMost: .seconds(60)) { !cluster.controller.cluster.questions.isEmpty })
-        try Self.order(of: cluster)
+        try Self.submit(of: cluster)
         cluster.run(for: .seconds(300))
         #expect(cluster.controller.cluster.questions.isEmpty && Self.runs(cluster) == [.manual])
     }
@@ -75,7 +75,7 @@ import Testing
     @Test func theLossOfTheRegionTakesOver() throws {
         let cluster = Cluster.healthy(Self.plan())
         for id in ["a1", "a2"] as [AgentID] { cluster.agents[id]?.openHook = .running }
-        try Self.order(of: cluster)
+        try Self.submit(of: cluster)
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "b" })
     }

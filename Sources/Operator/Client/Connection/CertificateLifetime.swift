@@ -2,7 +2,7 @@ import Domain
 import Foundation
 
 /// How long certificates and lists are valid.
-package enum CertificateLife {
+package enum CertificateLifetime {
     package static let day = Duration.seconds(86_400)
 
     /// Ten years, because an expired authority has to be replaced on every host.

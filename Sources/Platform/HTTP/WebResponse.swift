@@ -4,7 +4,7 @@ import NIOHTTP1
 import TLS
 
 /// The response of a web server, as far as it arrived.
-package struct WebAnswer: Sendable {
+package struct WebResponse: Sendable {
     /// How long the TLS handshake took.
     package internal(set) var handshake: Duration?
     /// When the server's certificate expires.
@@ -34,7 +34,7 @@ package struct WebAnswer: Sendable {
     ///
     /// - Parameter limit: how long it was waited for.
     /// - Returns: the error message.
-    package func trouble(within limit: Duration) -> WebFailure? {
+    package func transferFailure(within limit: Duration) -> WebFailure? {
         guard let failure else { return nil }
         guard failure is TimedOut else { return WebFailure(failure, mayHaveArrived: mayHaveArrived) }
         let what = status.map { "status \($0), but no complete answer" } ?? "no answer"

@@ -1,7 +1,7 @@
 import Domain
 
 extension FindingCode {
-    package static let nobodyTold: FindingCode = "nobody-told"
+    package static let nobodyNotified: FindingCode = "nobody-told"
     package static let pagerFailsToo: FindingCode = "pager-fails-too"
     package static let unknownContact: FindingCode = "unknown-contact"
     package static let unreachableContact: FindingCode = "unreachable-contact"
@@ -39,18 +39,18 @@ struct CommunicationRule: LintRule {
     private func pages(_ context: LintContext) -> [Finding] {
         let channels = context.plan.communications.staffChannels
         let pagers = channels.filter { $0.uses.kind != .log }
-        guard pagers.isEmpty else { return sharedFate(of: pagers, context) }
+        guard pagers.isEmpty else { return sharedFailureDomain(of: pagers, context) }
         // Someone is on call.
         guard context.plan.communications.onCall == nil else { return [] }
         let message = """
             \(channels.isEmpty ? "there is no channel for pages" : "a log alerts no one"), so operators are not notified of failovers and holds; \
             add a channel such as pagerduty, slack, email or webhook under communications.channels
             """
-        return [Finding(.warning, .nobodyTold, at: PlanPath.root["communications"], message)]
+        return [Finding(.warning, .nobodyNotified, at: PlanPath.root["communications"], message)]
     }
 
     /// The channel that reports a region's failure must not fail with it.
-    private func sharedFate(of pagers: [Channel], _ context: LintContext) -> [Finding] {
+    private func sharedFailureDomain(of pagers: [Channel], _ context: LintContext) -> [Finding] {
         let hosts = pagers.map { channel in
             channel.with.text("url").flatMap { WebAddress($0)?.host }
                 ?? channel.with.text("server").flatMap { HostAndPort($0)?.host }
@@ -86,7 +86,7 @@ extension String {
 }
 
 /// Everyone to be paged must be reachable, and customer announcements need a channel.
-struct PeopleRule: LintRule {
+struct AlertingRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let plan = context.plan.communications
         return plan.contacts.flatMap { channel(of: $0, plan) } + escalation(plan) + rota(plan) + announcements(plan)

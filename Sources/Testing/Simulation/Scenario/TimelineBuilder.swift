@@ -1,12 +1,12 @@
 import Domain
 
 /// Turns the significant events into timeline lines.
-struct StoryTeller {
+struct TimelineBuilder {
     /// Where each application was last written, and when.
     private var lastWrites: [ApplicationID: (region: RegionID, time: Duration)] = [:]
 
     /// - Returns: `nil` for what a reader need not know.
-    mutating func tell(_ event: WorldEvent, at time: Duration) -> StoryLine? {
+    mutating func storyLine(_ event: WorldEvent, at time: Duration) -> StoryLine? {
         switch event {
         case .agentStarted(let agent): StoryLine(time: time, who: agent.rawValue, what: "starts")
         case .agentEnded(let agent): StoryLine(time: time, who: agent.rawValue, what: "is gone")
@@ -16,7 +16,7 @@ struct StoryTeller {
             StoryLine(time: time, who: agent.rawValue, what: "lets \(application) be written in \(region)")
         case .fenceClosed(let application, let region, let agent):
             StoryLine(time: time, who: agent.rawValue, what: "fences \(application) in \(region)")
-        case .journalled(let record): tell(record, at: time)
+        case .journalled(let record): storyLine(record, at: time)
         case .voted(let vote):
             StoryLine(
                 time: time,
@@ -36,7 +36,7 @@ struct StoryTeller {
                 what: "refuses what \(controller) writes: \(changes.text)",
                 why: [detail]
             )
-        case .told(let notification, _, _):
+        case .notified(let notification, _, _):
             StoryLine(time: time, who: "people", what: notification.storyText, why: notification.advice)
         case .answered(let name, let answer):
             StoryLine(time: time, who: name.rawValue, what: answer.map { "is told: \($0.message)" } ?? "gets no answer")
@@ -59,7 +59,7 @@ struct StoryTeller {
 
     // MARK: The journal
 
-    private func tell(_ record: JournalRecord, at time: Duration) -> StoryLine? {
+    private func storyLine(_ record: JournalRecord, at time: Duration) -> StoryLine? {
         let line = StoryLine(time: time, who: record.controller.rawValue, what: record.event.summary)
         switch record.event {
         case .failover(.verdictTaken(let application, let region, let verdict, let evidence, _)):

@@ -5,10 +5,10 @@ import Testing
 @testable import Client
 
 /// Whom a plan notifies and which AWS permissions it needs, without a controller.
-struct PeopleAndRightsTests {
+struct NotifyPreviewAndIAMTests {
     private static let plan = "\(PlanTests.examples)/print-on-demand.yaml"
 
-    @Test func peopleSeeWhoWouldBeToldWhat() async throws {
+    @Test func operatorsSeeWhoWouldBeNotifiedOfWhat() async throws {
         let run = await (try Bench()).run(["notify", "preview", Self.plan])
         #expect(run.code == 0, "\(run.error)")
         try golden.check(run.output, against: "notify-preview.txt")
@@ -44,11 +44,11 @@ struct PeopleAndRightsTests {
             "agent.yaml:2: this is a plan; write the agent.yaml of an agent after --agent"
         ),
     ])
-    func whatIsNoAgentsFileIsNamed(text: String, complaint: String) async throws {
+    func whatIsNoAgentsFileIsNamed(text: String, problem: String) async throws {
         let bench = try Bench()
         try bench.write(text, to: "agent.yaml")
         let run = await bench.run(["plan", "iam", Self.plan, "--agent", bench.path("agent.yaml")])
-        #expect(run.code == 1 && run.error.contains(complaint), "\(run)")
+        #expect(run.code == 1 && run.error.contains(problem), "\(run)")
     }
 
     @Test func whatAnAgentsFileLacksIsNamedWithItsPlaceInThePlan() async throws {
@@ -61,7 +61,7 @@ struct PeopleAndRightsTests {
         let lines = run.error.split(separator: "\n")
         #expect(run.code == 0 && lines.count == 1, "\(run.error)")
         #expect(lines.first?.hasPrefix("warning: \(Self.plan):34:") == true, "\(run.error)")
-        let words = #"east.yaml has no service assets, and gets no permissions for it; did you mean "asets"?"#
-        #expect(run.error.contains(words), "\(run.error)")
+        let message = #"east.yaml has no service assets, and gets no permissions for it; did you mean "asets"?"#
+        #expect(run.error.contains(message), "\(run.error)")
     }
 }

@@ -2,8 +2,8 @@ import Decision
 import Domain
 
 /// A controller's lease grantor on a bench: the test is the store and the lease holders.
-struct KeeperBench {
-    var keeper: LeaseGrantor
+struct GrantorBench {
+    var grantor: LeaseGrantor
     private(set) var effects: [LeaseGrantor.Effect] = []
 
     /// Registers at 0 s in a store that has `stored` terms; by default there was no grant before.
@@ -19,7 +19,7 @@ struct KeeperBench {
             longestTerms: stored,
             handOver: HandOver(left)
         )
-        keeper = LeaseGrantor(
+        grantor = LeaseGrantor(
             application: Sample.application,
             registration: registration,
             snapshot: Self.snapshot(sequence: sequence),
@@ -28,15 +28,15 @@ struct KeeperBench {
     }
 
     /// One that grants the sample's terms, long after its start.
-    static func granting(left: [HandOver.Entry] = []) -> KeeperBench {
-        var bench = KeeperBench(left: left)
+    static func granting(left: [HandOver.Entry] = []) -> GrantorBench {
+        var bench = GrantorBench(left: left)
         bench.handle(.guardingChanged(.leases(Sample.terms, handOver: Sample.handOver)), at: 0)
         bench.handle(.raiseEnded(Sample.terms), at: 0)
         return bench
     }
 
     /// One that agrees to proposal 1 and has cast its vote for it at 20 s, having granted nothing.
-    static func casting() -> KeeperBench {
+    static func casting() -> GrantorBench {
         var bench = granting()
         bench.agree(at: 20)
         return bench
@@ -60,14 +60,14 @@ struct KeeperBench {
 
     @discardableResult
     mutating func handle(_ event: LeaseGrantor.Event, at seconds: Double) -> [LeaseGrantor.Effect] {
-        effects = keeper.handle(event, at: .at(seconds))
+        effects = grantor.handle(event, at: .at(seconds))
         return effects
     }
 
     /// A proposal is opened, and the controller agrees to it.
     @discardableResult
     mutating func agree(proof: Proposal.Proof = .confirmationOrWait, at seconds: Double) -> [LeaseGrantor.Effect] {
-        handle(.boardChanged(Self.snapshot(open: Sample.proposal(proof: proof))), at: seconds)
+        handle(.snapshotChanged(Self.snapshot(open: Sample.proposal(proof: proof))), at: seconds)
         return handle(.agreed(1, true), at: seconds)
     }
 
@@ -98,7 +98,7 @@ struct KeeperBench {
             lease: lease,
             hasSoundFence: isSound
         )
-        let (answer, effects) = keeper.answer(to: guardian, at: .at(seconds))
+        let (answer, effects) = grantor.answer(to: guardian, at: .at(seconds))
         self.effects = effects
         return answer
     }
