@@ -41,11 +41,13 @@ struct ReadyCommand: RunnableCommand {
         let name = StyledText(view.application.rawValue, .strong)
         let way = StyledText(" · \(view.active) → \(view.target?.rawValue ?? "no region")", .faint)
         let doubt = view.doubt.map { StyledText("  ? ", .warning) + StyledText("\($0); ask again in a moment") }
-        return [name + way + StyledText(" · ") + answer(view)]
-            + view.obstacles.flatMap { obstacle in
-                [StyledText("  ✗ ", .bad) + StyledText(obstacle.reason)]
-                    + (obstacle.remedy.map { [StyledText("    \($0)", .accent)] } ?? [])
-            } + [doubt].compactMap { $0 } + (view.notes ?? []).flatMap { StyledText.lines(of: "  · \($0)") }
+        var lines: [StyledText] = [name + way + StyledText(" · ") + answer(view)]
+        for obstacle in view.obstacles {
+            lines.append(StyledText("  ✗ ", .bad) + StyledText(obstacle.reason))
+            if let remedy = obstacle.remedy { lines.append(StyledText("    \(remedy)", .accent)) }
+        }
+        if let doubt { lines.append(doubt) }
+        return lines + (view.notes ?? []).flatMap { StyledText.lines(of: "  · \($0)") }
     }
 
     private static func answer(_ view: ReadinessView) -> StyledText {

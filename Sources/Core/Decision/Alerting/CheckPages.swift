@@ -144,9 +144,11 @@ extension Alerting {
         guard let plan = cluster.applications[application]?.plan, let definition = plan.check(check) else {
             return true
         }
-        let reports = monitoring.agents(of: plan).filter {
+        let agents = monitoring.agents(of: plan).filter {
             $0.isExpected(at: now.instant) && !monitoring.isForOthers(definition, of: application, than: $0)
-        }.flatMap { $0.report?.checks ?? [] }.filter { $0.check == check && $0.application == application }
+        }
+        let checks = agents.compactMap(\.report).flatMap(\.checks)
+        let reports = checks.filter { $0.check == check && $0.application == application }
         return context.hasWaitedForReports(plan.detection) && !reports.isEmpty
             && reports.allSatisfy { $0.status != .unknown }
     }

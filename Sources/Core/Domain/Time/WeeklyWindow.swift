@@ -20,11 +20,14 @@ package struct WeeklyWindow: Hashable, Sendable {
 
     /// The first occurrence that ends at the given moment or later, whether or not it has begun.
     func next(endingAfter time: Timestamp) -> ClosedRange<Timestamp>? {
-        let yesterday = time.floored(to: Self.day) + (.zero - Self.day)
-        return (0...8).lazy.map { yesterday + Self.day * $0 }
-            .filter { days.isEmpty || days.contains($0.weekday) }
-            .map { ($0 + begin)...($0 + begin + length) }
-            .first { $0.upperBound >= time }
+        let today: Timestamp = time.floored(to: Self.day)
+        for offset: Int in -1...7 {
+            let midnight: Timestamp = today + Self.day * offset
+            let start: Timestamp = midnight + begin
+            let end: Timestamp = start + length
+            if end >= time, days.isEmpty || days.contains(midnight.weekday) { return start...end }
+        }
+        return nil
     }
 
     fileprivate static let day = Duration.seconds(86_400)

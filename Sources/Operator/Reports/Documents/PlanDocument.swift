@@ -122,10 +122,14 @@ package struct PlanDocument {
         let others = plan.scenarios.filter(\.when.verdicts.isEmpty)
         let note =
             "Regions are named as they stand while \(plan.home ?? "") is active. After a move they have changed places."
-        return [.heading(2, "Failure scenarios and recovery procedures"), .paragraph([.text(note)])]
-            + failures.enumerated().flatMap { ScenarioChapter($1, of: plan).blocks(under: "\($0 + 1). \($1.heading)") }
-            + (others.isEmpty ? [] : [.heading(2, "Planned moves and tests")])
-            + others.flatMap { ScenarioChapter($0, of: plan).blocks(under: $0.heading) }
+        var blocks: [Document.Block] = [
+            .heading(2, "Failure scenarios and recovery procedures"), .paragraph([.text(note)]),
+        ]
+        for (index, scenario) in failures.enumerated() {
+            blocks += ScenarioChapter(scenario, of: plan).blocks(under: "\(index + 1). \(scenario.heading)")
+        }
+        if !others.isEmpty { blocks.append(.heading(2, "Planned moves and tests")) }
+        return blocks + others.flatMap { ScenarioChapter($0, of: plan).blocks(under: $0.heading) }
     }
 
     // MARK: Communication

@@ -62,16 +62,17 @@ private struct InitReport: Encodable {
         let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
         let standby =
             "The page must answer in the standby, without a database. If it cannot, remove \(directory) and add --needs-database."
-        return [StyledText("\(directory) has the cluster \(outline.cluster). Next:", .good)]
-            + steps.enumerated().flatMap { index, step in
-                [StyledText("\(index + 1). \(step.title)"), StyledText("   \(step.command)", .strong)]
-            }
-            + (isForgotten ? [StyledText(database, .warning)] : [])
-            + (outline.postgres == nil || outline.startup.needsDatabase ? [] : [StyledText(standby)])
-            + [
-                StyledText("At any time, holdfast check says what is done and what comes next."),
-                StyledText("Keep \(directory) safe and off the hosts: it has their keys, and can issue certificates."),
-            ]
+        var lines: [StyledText] = [StyledText("\(directory) has the cluster \(outline.cluster). Next:", .good)]
+        for (index, step) in steps.enumerated() {
+            lines.append(StyledText("\(index + 1). \(step.title)"))
+            lines.append(StyledText("   \(step.command)", .strong))
+        }
+        if isForgotten { lines.append(StyledText(database, .warning)) }
+        if outline.postgres != nil, !outline.startup.needsDatabase { lines.append(StyledText(standby)) }
+        return lines + [
+            StyledText("At any time, holdfast check says what is done and what comes next."),
+            StyledText("Keep \(directory) safe and off the hosts: it has their keys, and can issue certificates."),
+        ]
     }
 }
 

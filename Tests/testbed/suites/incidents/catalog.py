@@ -89,7 +89,8 @@ def the_dns_key_was_exchanged(incident: Incident) -> None:
 def only_the_database_is_dead(incident: Incident) -> None:
     incident.begin()
     incident.home.do(f"systemctl stop {incident.servers.unit}")
-    incident.expect_page(CANNOT, "db down", incident.home.known, f"systemctl start {incident.servers.unit}", "nothing happens automatically")
+    start = f"systemctl start {incident.servers.unit}"
+    incident.expect_page(CANNOT, "db down", incident.home.known, start, "nothing happens automatically")
     incident.expect_status(CANNOT, "db down", "nothing happens automatically", command="holdfast failover")
     incident.type_last_line()
     incident.expect_served(incident.away)

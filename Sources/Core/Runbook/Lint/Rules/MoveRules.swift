@@ -15,12 +15,13 @@ extension FindingCode {
 /// A runbook that moves an application must redirect its clients, and no other runbook may.
 struct MoveRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.runbooks.flatMap { runbook in
-            runbook.scenario.movesRegion
-                ? missingRedirect(in: runbook) + target(of: runbook, context) + order(of: runbook)
-                    + hooks(beside: runbook)
-                    + unmoved(by: runbook, context)
-                : misplaced(in: runbook)
+        context.runbooks.flatMap { runbook -> [Finding] in
+            guard runbook.scenario.movesRegion else { return misplaced(in: runbook) }
+            let groups: [[Finding]] = [
+                missingRedirect(in: runbook), target(of: runbook, context), order(of: runbook), hooks(beside: runbook),
+                unmoved(by: runbook, context),
+            ]
+            return Array(groups.joined())
         }
     }
 

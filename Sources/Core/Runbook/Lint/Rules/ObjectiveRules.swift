@@ -194,10 +194,13 @@ struct GaugeRule: LintRule {
 /// Backups must outlive their region, be recent enough, and be known to work.
 struct BackupRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.plan.checks.filter(\.isAboutBackups).flatMap { check in
+        context.plan.checks.filter(\.isAboutBackups).flatMap { check -> [Finding] in
             let path = LintContext.checks[check.id]
-            return places(of: check, at: path) + absences(of: check, at: path, context)
-                + age(of: check, at: path, context.plan.objectives) + tests(of: check, at: path, context)
+            let groups: [[Finding]] = [
+                places(of: check, at: path), absences(of: check, at: path, context),
+                age(of: check, at: path, context.plan.objectives), tests(of: check, at: path, context),
+            ]
+            return Array(groups.joined())
         }
     }
 
