@@ -215,16 +215,22 @@ import Testing
     /// The line about the first application ends with the whole line about the second.
     @Test func pageForOneApplicationDoesNotSuppressAnother() {
         let cluster = Cluster.healthy()
-        cluster.kill("b")
         for name: ApplicationID in ["printshop", "shop"] {
             var plan = Plan.example()
             (plan.application, plan.fencing) = (name, .none)
             cluster.apply(plan)
-            cluster.run(for: .seconds(600))
-            #expect(cluster.pages.last?.title.hasSuffix("\(name): a failover would not succeed now") == true)
         }
-        #expect(cluster.pages.last?.details.contains { $0.hasPrefix("shop: ") } == true)
-        #expect(cluster.pages.last?.details.contains { $0.hasPrefix("printshop: ") } == false)
+        func isPaged(_ name: String) -> Bool {
+            cluster.pages.flatMap(\.details).contains { $0.hasPrefix("\(name): ") }
+        }
+        cluster.run(for: .seconds(60))
+        _ = cluster.ask(.freeze(application: "shop", reason: "new disks", duration: nil))
+        cluster.kill("b")
+        cluster.run(for: .seconds(900))
+        #expect(isPaged("printshop") && !isPaged("shop"), "\(cluster.pages)")
+        _ = cluster.ask(.unfreeze(application: "shop", reason: "done"))
+        cluster.run(for: .seconds(900))
+        #expect(isPaged("shop"), "\(cluster.pages)")
     }
 
     // MARK: What stops a move

@@ -227,7 +227,7 @@ import Testing
             return ["`\(blocker.gate.name)`", blocker.when, passes(drill) ? "not checked" : "checked", request]
         }
         try Golden(below: "../../../Sources/Core/Decision/Decision.docc")
-            .check(table: ["Gate", "Closed while", "A drill", "A person's order"], rows, in: "SafetyContract.md")
+            .check(table: ["Gate", "Closed while", "A drill", "An operator's command"], rows, in: "SafetyContract.md")
     }
 
     @Test func anAcceptedLossIsTheMostThatMayBeLost() {

@@ -15,7 +15,7 @@ struct ControllerPages: Sendable {
     mutating func stopLeading() { (blindSince, known) = (nil, [:]) }
 }
 
-// When nothing can be decided (safety contract, 3.5), every controller that sees it pages, by channels that need
+// On a loss of quorum (safety contract, 3.5), every controller that sees it pages, by channels that need
 // neither store nor leader. All use the same key, so that the pages are deduplicated. The next leader writes it into
 // the journal.
 extension Alerting {

@@ -99,7 +99,7 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     /// DNS is repaired to point at a region whose runbook never activated it.
     case dnsIsRepairedBeforeActivation
 
-    // MARK: 3.5, when nothing can be decided
+    // MARK: 3.5, loss of quorum
 
     /// Operators are not paged when no decisions are possible.
     case nobodyIsToldWithoutQuorum

@@ -190,7 +190,7 @@ class ApplicationCluster(SystemdCluster):
         self.desk.type(f"holdfast dns adopt {name} public --reason second").must_be(DONE)
 
     def replicate(self, pair: ServerPair[Machine]) -> None:
-        """"Set up two servers by hand" of postgresql.md."""
+        """"Set up two servers manually" of postgresql.md."""
         for host in pair.hosts:
             pair.allow(host, *(f"host all all {address}/32 reject" for address in pair.peers(host)))
             pair.configure(host, wal_keep_size="256MB")
