@@ -8,7 +8,7 @@ import Testing
 
 @testable import Client
 
-/// `holdfast check` and the refusals of `holdfast add-controllers`. deploy/package.d/cluster.py has both on real hosts.
+/// `holdfast check` and the refusals of `holdfast add-controllers`. Tests/testbed/suites/packages/cluster.py has both on real hosts.
 struct SetUpTests {
     /// What hosts and controllers say.
     private final class Testbed: Sendable {

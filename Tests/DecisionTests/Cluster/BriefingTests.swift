@@ -63,7 +63,7 @@ import Testing
         ]
         let root = Golden().folder.appending(path: "../../..")
         for file in try FileManager.default.contentsOfDirectory(
-            atPath: root.appending(path: "deploy/lab.d/scenarios").path
+            atPath: root.appending(path: "Tests/testbed/suites/lab/scenarios").path
         )
         where file.hasSuffix(".py") {
             let text = try #require(texts[String(file.dropLast(3))], "\(file) needs a trouble or a story")

@@ -1,7 +1,8 @@
 """The example plan for AWS once more, while agents die whenever they have noted something about a step: what comes of it is the same."""
 
+from testbed.clusters.printshop.aws_incidents import STORIES, us_east_1_is_left_without_route_53
 from testbed.clusters.printshop.deaths import Deaths
-from testbed.clusters.printshop.print_on_demand import STORIES, a_lost_region_is_left, begin
+from testbed.clusters.printshop.print_on_demand import begin
 from testbed.clusters.printshop.world import World
 from testbed.hosts.regions import EAST, SERVING
 
@@ -9,14 +10,14 @@ SECONDS = 400
 
 
 def run(world: World) -> None:
-    aws = begin(world)
+    shop = begin(world)
     agents = [agent for region in SERVING for agent in region.agents]
     count = 0
     for story in STORIES:
         # In a lost region, agents stay dead.
-        mortal = EAST.agents if story is a_lost_region_is_left else agents
+        mortal = EAST.agents if story is us_east_1_is_left_without_route_53 else agents
         with Deaths(world.cluster, mortal, "/hooks", 8, lambda: len(world.journal.records)) as deaths:
-            world.prove(story, aws)
+            world.prove(story, shop)
         count += deaths.count
     world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
     print(f"agents died {count} times")

@@ -3,9 +3,10 @@
 import sqlite3
 from contextlib import closing
 
+from testbed.clusters.printshop.aws_incidents import STORIES
 from testbed.clusters.printshop.cluster import CONTROLLER
 from testbed.clusters.printshop.deaths import Deaths
-from testbed.clusters.printshop.print_on_demand import STORIES, begin
+from testbed.clusters.printshop.print_on_demand import begin
 from testbed.clusters.printshop.world import World
 
 SECONDS = 400
@@ -13,11 +14,11 @@ DATABASE = "coordination.sqlite"
 
 
 def run(world: World) -> None:
-    aws = begin(world)
+    shop = begin(world)
     count = 0
     for story in STORIES:
         with Deaths(world.cluster, [CONTROLLER], DATABASE, 3, lambda: records(world)) as deaths:
-            world.prove(story, aws)
+            world.prove(story, shop)
         count += deaths.count
     world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
     print(f"the controller died {count} times")

@@ -3,108 +3,15 @@
 Requests are throttled all the time, and in each runbook an agent dies.
 """
 
-import time
-
 from testbed.clusters.printshop import print_on_demand
-from testbed.clusters.printshop.print_on_demand import Shop, by_hand, command, distribution, expect_runbook, expect_served, version
+from testbed.clusters.printshop.aws_incidents import STORIES
 from testbed.clusters.printshop.world import World
-from testbed.hosts.regions import APPLICATION, EAST, WEST
-from testbed.services.aws_account import BUCKETS, INSTANCES, KEYS, STATIC, measure
-from testbed.support.answer import expect
 
 SECONDS = 240
 
 
 def run(world: World) -> None:
     shop = print_on_demand.begin(world)
-    for story in (
-        an_operator_rolls_back_what_no_check_has_seen, a_bad_release_is_rolled_back, lost_objects_come_back,
-        what_is_delivered_wrongly_is_fetched_again, a_spare_distribution_takes_the_name_over,
-        the_replica_takes_over_for_a_lost_database, the_failback_is_a_planned_move, us_east_1_is_left_without_route_53,
-    ):
+    for story in STORIES:
         world.prove(story, shop)
     print_on_demand.expect_nothing_refused(shop)
-
-
-def an_operator_rolls_back_what_no_check_has_seen(world: World, shop: Shop) -> None:
-    command(world, "run", APPLICATION, "application-failure", "--dry-run")
-    expect(version(shop, "printapp-api") == "3", "a dry run changes nothing")
-    command(world, "run", APPLICATION, "application-failure")
-    expect(version(shop, "printapp-api") == "2", "the alias leads to the version before")
-
-
-def a_bad_release_is_rolled_back(world: World, shop: Shop) -> None:
-    since = time.time()
-    measure(shop.aws, EAST, "AWS/ApiGateway/5XXError", 50, 4, ApiName="printapp")
-    expect_runbook(world, "application-failure", since)
-    measure(shop.aws, EAST, "AWS/ApiGateway/5XXError", 0, 2, ApiName="printapp")
-    expect(version(shop, "printapp-api") == "1", "the alias leads to the version before, and no further")
-    expect(any("post-mortem" in one["text"] for one in world.ask("actions")["actions"]), "operators are reminded of the post-mortem")
-    world.wait_until_well(EAST)
-
-
-def lost_objects_come_back(world: World, shop: Shop) -> None:
-    since, bucket = time.time(), BUCKETS[EAST.name]
-    shop.aws.request("DELETE", f"{bucket}/assets/")
-    shop.aws.request("PUT", f"{bucket}/assets/7.css", "0", __file__)
-    expect_runbook(world, "content-failure", since)
-    expect(all(shop.aws.request("TEXT", f"{bucket}/assets/{key}") == "body {}" for key in KEYS), "all objects are back")
-    world.wait_until_well(EAST)
-    again = by_hand(world, EAST, "service", "restore", "assets", "--since", "manifest")
-    expect("restored 0 objects" in again, f"a second run finds nothing to do: {again}")
-
-
-def what_is_delivered_wrongly_is_fetched_again(world: World, shop: Shop) -> None:
-    since, aws = time.time(), shop.aws
-    aws.request("FAULT", f"spoilt {distribution(aws)}", "1")
-    aws.call("cloudfront", "create_invalidation", DistributionId=distribution(aws), InvalidationBatch={
-        "Paths": {"Quantity": 1, "Items": ["/*"]}, "CallerReference": "the copy has become too old"})
-    expect_runbook(world, "delivery-failure", since)
-    world.wait_until_well(EAST)
-
-
-def a_spare_distribution_takes_the_name_over(world: World, shop: Shop) -> None:
-    since, broken = time.time(), distribution(shop.aws)
-    shop.aws.request("FAULT", f"broken {broken}", "1000000")
-    expect_runbook(world, "delivery-loss", since)
-    spare = distribution(shop.aws)
-    expect(spare != broken, f"{STATIC} leads to the other distribution")
-    by_hand(world, EAST, "service", "move_alias", "spare-site", "--alias", STATIC)
-    expect(distribution(shop.aws) == spare, "a second run finds nothing to do")
-    world.wait_until_well(EAST)
-
-
-def the_replica_takes_over_for_a_lost_database(world: World, shop: Shop) -> None:
-    world.wait_until_movable()
-    since = time.time()
-    shop.aws.request("STATE", INSTANCES[EAST.name], EAST.name, "failed")
-    shop.postgres.lose(EAST)
-    expect_runbook(world, "database-failure", since)
-    expect_served(world, shop, WEST)
-    expect("run verify:integrations" in shop.scripts, f"the checks after a recovery have run: {shop.scripts}")
-
-
-def the_failback_is_a_planned_move(world: World, shop: Shop) -> None:
-    """As the plan's document says."""
-    shop.aws.request("STATE", INSTANCES[EAST.name], EAST.name, "available")
-    for _ in "first", "second":
-        printed = by_hand(world, EAST, "database", "rejoin", "main")
-        expect("printapp-db follows printapp-db-replica" in printed, f"the old region has a replica: {printed}")
-    expect("making a replica" not in printed, f"a second run finds nothing to do: {printed}")
-    world.wait_until_movable()
-    since = time.time()
-    command(world, "failback", APPLICATION, "--no-follow")
-    expect_runbook(world, "switchover", since)
-    expect_served(world, shop, EAST)
-    world.wait_until_well(EAST)
-    world.wait_until_movable()
-
-
-def us_east_1_is_left_without_route_53(world: World, shop: Shop) -> None:
-    """No service of AWS answers there, Route 53 takes no request, and the CDN has lost its origin."""
-    since = time.time()
-    shop.aws.request("FAULT", f"region {EAST.name}", "1000000")
-    shop.aws.request("FAULT", f"broken {distribution(shop.aws)}", "1000000")
-    world.cluster.kill_region(EAST)
-    expect_runbook(world, "region-failure", since)
-    expect_served(world, shop, WEST)
