@@ -44,7 +44,8 @@ prepare() {
     local build=("$root/deploy/build" ${build_options-})
     # A debug build beside the tests keeps their settings: otherwise each would recompile what the other has built.
     if [ -n "${build_options-}" ] || [ ! -e "$root/.build/debug/holdfastPackageTests.xctest" ]; then
-        build=(env HOLDFAST_PROGRAMS_ONLY=1 "${build[@]}")
+        # Only the discovery of tests needs the index.
+        build=(env HOLDFAST_PROGRAMS_ONLY=1 "${build[@]}" --disable-index-store)
     fi
     echo "building the three programs (the first time, that takes about five minutes on two processors)" >&2
     "${build[@]}" >&2
