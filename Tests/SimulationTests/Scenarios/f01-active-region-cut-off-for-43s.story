@@ -4,8 +4,8 @@
   14.32  a1           fences app1 in a
   16.62  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 7s282ms
-                       - agent a2 silent for 7s478ms
+                       - agent a1 silent for 7.3s
+                       - agent a2 silent for 7.5s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   16.62  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
@@ -43,7 +43,7 @@
                        - holdfast status
   53.11  controller2  a is unreachable for app1
                        - 1 of 2 agents report
-                       - agent a2 silent for 43s978ms
+                       - agent a2 silent for 44s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   54.22  people       are told: resolved: losing one more controller fences b

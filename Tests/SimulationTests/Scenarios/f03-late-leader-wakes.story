@@ -5,8 +5,8 @@
    5.00  a2           fences app1 in a
   10.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s76ms
-                       - agent a2 silent for 6s274ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
@@ -47,8 +47,8 @@
   15.00  WORLD        over: power off a for 10s
   15.42  controller2  a is unknown for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 11s81ms
-                       - agent a2 silent for 11s278ms
+                       - agent a1 silent for 12s
+                       - agent a2 silent for 12s
                        - b abstains: checks not decided
                        - c abstains: checks not decided
   25.72  controller2  a is healthy for app1

@@ -6,8 +6,8 @@
                        - controller controller2 says isolated
                        - controller controller3 says healthy
                        - 0 of 2 agents report
-                       - agent a1 silent for 9s182ms
-                       - agent a2 silent for 9s378ms
+                       - agent a1 silent for 9.2s
+                       - agent a2 silent for 9.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes up: 2 of 2 agents see it up
   19.51  people       are paged: Customers may be without app1: active region a is unknown

@@ -3,8 +3,8 @@
   14.33  a1           fences app1 in a
   14.41  controller1  a is isolated for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s74ms
-                       - agent a2 silent for 5s274ms
+                       - agent a1 silent for 5.1s
+                       - agent a2 silent for 5.3s
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
   14.42  people       are paged: Customers cannot use app1: active region a is isolated

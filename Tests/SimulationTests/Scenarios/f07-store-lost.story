@@ -16,8 +16,8 @@
   50.51  people       are told: resolved: no decisions possible
   50.52  controller3  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 11s179ms
-                       - agent a2 silent for 11s376ms
+                       - agent a1 silent for 12s
+                       - agent a2 silent for 12s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.52  controller3  proposal 1: app1 from a to b, scenario region-failure on verdict failed

@@ -17,8 +17,8 @@
                        - holdfast status
   65.22  controller3  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s200ms
-                       - agent a2 silent for 5s200ms
+                       - agent a1 silent for 5.2s
+                       - agent a2 silent for 5.2s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   65.23  people       are paged: Customers may be without app1: active region a is failed
@@ -31,7 +31,7 @@
                        - holdfast agents
   70.00  WORLD        order declaration of app1 in b
   70.00  controller3  proposal 1700001065: app1 from a to b, declared by ada: writes are to go there
-  70.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 12s242ms from now)
+  70.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 13s from now)
   72.31  controller3  votes for proposal 1700001065 of app1
   72.32  controller3  epoch 1700001065: app1 is active in b, by the votes of controller3
   72.32  controller3  app1 activated under epoch 1700001065

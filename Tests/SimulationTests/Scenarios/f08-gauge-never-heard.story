@@ -15,8 +15,8 @@
   40.00  a2           fences app1 in a
   45.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s965ms
-                       - agent a2 silent for 6s305ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   45.41  controller1  failover of app1 to b held: data-loss: the loss is unknown: check ready has not reported how far b is behind; just after a start, ask again in a moment (accept it with --override unknown-loss)
@@ -55,7 +55,7 @@
   65.47  people       are told: app1 runs in b (app1-1, succeeded)
   68.30  customers    69 acknowledged writes of 34s of app1 are not in b
   68.30  customers    write app1 in b again, after 28s500ms without
-  81.12  people       are paged: Customers can use app1: the loss of b would cost 42s983ms of writes now; the objective is 20s
+  81.12  people       are paged: Customers can use app1: the loss of b would cost 43s of writes now; the objective is 20s
                        - holdfast objectives app1
 
 held    expect app1 stays in a until 64s

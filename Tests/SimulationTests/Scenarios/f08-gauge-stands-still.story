@@ -7,8 +7,8 @@
   35.00  a2           fences app1 in a
   40.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s77ms
-                       - agent a2 silent for 6s275ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.41  controller1  failover of app1 to b held: data-loss: would lose 44s of writes (measured 36s ago); the objective is 20s (to accept it: --accept-loss 2m)

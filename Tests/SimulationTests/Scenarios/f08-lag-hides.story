@@ -8,8 +8,8 @@
   36.29  controller2  leads, term 2
   40.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s85ms
-                       - agent a2 silent for 6s279ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.42  controller2  failover of app1 to b held: data-loss: would lose 43s of writes (measured 2s ago); the objective is 20s (to accept it: --accept-loss 2m)
@@ -49,7 +49,7 @@
   65.80  customers    write app1 in b again, after 31s without
   80.42  people       are paged: Customers can use app1: losing one more controller fences b
                        - holdfast agents
-  81.02  people       are paged: Customers can use app1: the loss of b would cost 46s887ms of writes now; the objective is 20s
+  81.02  people       are paged: Customers can use app1: the loss of b would cost 47s of writes now; the objective is 20s
                        - holdfast objectives app1
 
 held    expect app1 stays in a until 64s

@@ -5,8 +5,8 @@
    5.00  a2           fences app1 in a
   10.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s76ms
-                       - agent a2 silent for 6s274ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
@@ -43,12 +43,12 @@
   25.00  WORLD        over: power off a for 20s
   25.41  controller1  a is unreachable for app1
                        - 1 of 2 agents report
-                       - agent a2 silent for 21s274ms
+                       - agent a2 silent for 22s
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
   25.42  controller1  a is unknown for app1
                        - 1 of 2 agents report
-                       - agent a2 silent for 21s274ms
+                       - agent a2 silent for 22s
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
   35.71  controller1  a is healthy for app1
@@ -63,8 +63,8 @@
   45.00  b2           fences app1 in b
   50.32  controller1  b is failed for app1
                        - 0 of 2 agents report
-                       - agent b1 silent for 5s673ms
-                       - agent b2 silent for 5s936ms
+                       - agent b1 silent for 5.7s
+                       - agent b2 silent for 6s
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.32  controller1  failover of app1 to a held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.636Z; the next may begin at 2023-11-14T23:00:14.636Z; to fail over sooner: holdfast failover app1 --reason …

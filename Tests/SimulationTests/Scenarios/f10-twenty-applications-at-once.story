@@ -43,20 +43,20 @@
    5.00  a2           fences app20 in a
   10.21  controller1  a is failed for app12
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s718ms
-                       - agent a2 silent for 6s18ms
+                       - agent a1 silent for 5.8s
+                       - agent a2 silent for 6.1s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.21  controller1  a is failed for app4
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s718ms
-                       - agent a2 silent for 6s18ms
+                       - agent a1 silent for 5.8s
+                       - agent a2 silent for 6.1s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.21  controller1  a is failed for app8
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s718ms
-                       - agent a2 silent for 6s18ms
+                       - agent a1 silent for 5.8s
+                       - agent a2 silent for 6.1s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.21  controller1  proposal 1: app4 from a to b, scenario region-failure on verdict failed
@@ -64,58 +64,58 @@
   10.21  controller1  failover of app12 to b held: simultaneous-failovers: 1 applications are being moved, places are reserved for app1, app2, app3, app5, app6; at most 5 may be at once
   10.32  controller1  a is failed for app10
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s818ms
-                       - agent a2 silent for 6s118ms
+                       - agent a1 silent for 5.9s
+                       - agent a2 silent for 6.2s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.32  controller1  a is failed for app15
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s818ms
-                       - agent a2 silent for 6s118ms
+                       - agent a1 silent for 5.9s
+                       - agent a2 silent for 6.2s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.32  controller1  failover of app10 to b held: simultaneous-failovers: 1 applications are being moved, places are reserved for app1, app2, app3, app5, app6; at most 5 may be at once
   10.32  controller1  failover of app15 to b held: simultaneous-failovers: 1 applications are being moved, places are reserved for app1, app2, app3, app5, app6; at most 5 may be at once
   10.41  controller1  a is failed for app11
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  a is failed for app14
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  a is failed for app16
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  a is failed for app17
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  a is failed for app18
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  a is failed for app2
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  a is failed for app7
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s918ms
-                       - agent a2 silent for 6s218ms
+                       - agent a1 silent for 6s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app2 from a to b, scenario region-failure on verdict failed
@@ -127,26 +127,26 @@
   10.41  controller1  failover of app18 to b held: simultaneous-failovers: 2 applications are being moved, places are reserved for app1, app3, app5, app6, app7; at most 5 may be at once
   10.51  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s18ms
-                       - agent a2 silent for 6s318ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.51  controller1  a is failed for app13
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s18ms
-                       - agent a2 silent for 6s318ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.51  controller1  a is failed for app19
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s18ms
-                       - agent a2 silent for 6s318ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.51  controller1  a is failed for app6
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s18ms
-                       - agent a2 silent for 6s318ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.51  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
@@ -155,29 +155,29 @@
   10.51  controller1  failover of app19 to b held: simultaneous-failovers: 3 applications are being moved, places are reserved for app3, app5, app6, app7, app8; at most 5 may be at once
   10.61  controller1  a is failed for app5
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s118ms
-                       - agent a2 silent for 6s418ms
+                       - agent a1 silent for 6.2s
+                       - agent a2 silent for 6.5s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.61  controller1  a is failed for app9
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s118ms
-                       - agent a2 silent for 6s418ms
+                       - agent a1 silent for 6.2s
+                       - agent a2 silent for 6.5s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.61  controller1  proposal 1: app5 from a to b, scenario region-failure on verdict failed
   10.61  controller1  failover of app9 to b held: simultaneous-failovers: 4 applications are being moved, places are reserved for app3, app6, app7, app8; at most 5 may be at once
   10.71  controller1  a is failed for app3
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s218ms
-                       - agent a2 silent for 6s518ms
+                       - agent a1 silent for 6.3s
+                       - agent a2 silent for 6.6s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.71  controller1  proposal 1: app3 from a to b, scenario region-failure on verdict failed
   10.81  controller1  a is failed for app20
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s318ms
-                       - agent a2 silent for 6s618ms
+                       - agent a1 silent for 6.4s
+                       - agent a2 silent for 6.7s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.81  controller1  failover of app20 to b held: simultaneous-failovers: 5 applications are being moved; at most 5 may be at once

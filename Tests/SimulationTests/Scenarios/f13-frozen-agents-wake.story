@@ -9,8 +9,8 @@
    9.82  a1           fences app1 in a
   11.52  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 7s184ms
-                       - agent a2 silent for 7s380ms
+                       - agent a1 silent for 7.2s
+                       - agent a2 silent for 7.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   11.52  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
@@ -49,8 +49,8 @@
                        - holdfast status
   35.11  controller2  a is unreachable for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 30s784ms
-                       - agent a2 silent for 30s980ms
+                       - agent a1 silent for 31s
+                       - agent a2 silent for 31s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   36.42  people       are told: resolved: losing one more controller fences b

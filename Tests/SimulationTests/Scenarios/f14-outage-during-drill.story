@@ -8,8 +8,8 @@
    6.81  b1           runs rehearse for app1-1
   12.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s74ms
-                       - agent a2 silent for 6s277ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.41  controller1  app1-1 aborted: scenario region-failure on verdict failed takes over

@@ -14,8 +14,8 @@
    5.34  b2           is gone
   11.22  controller1  b is failed for app1
                        - 0 of 2 agents report
-                       - agent b1 silent for 6s239ms
-                       - agent b2 silent for 6s504ms
+                       - agent b1 silent for 6.3s
+                       - agent b2 silent for 6.6s
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   11.22  controller1  app1-1 aborted: scenario region-failure on verdict failed takes over

@@ -29,8 +29,8 @@
   17.80  people       are told: Drill: app1 runs in b (app1-1, succeeded)
   23.22  controller1  b is failed for app1
                        - 0 of 2 agents report
-                       - agent b1 silent for 5s837ms
-                       - agent b2 silent for 5s497ms
+                       - agent b1 silent for 5.9s
+                       - agent b2 silent for 5.5s
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   23.22  controller1  proposal 2: app1 from b to a, scenario region-failure on verdict failed

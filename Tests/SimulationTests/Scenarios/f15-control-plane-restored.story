@@ -46,7 +46,7 @@
                        - to see what the databases of each region are now:
                        - holdfast agents
   46.00  controller3  proposal 1700001045: app1 from a to b, declared by ada: writes go there
-  46.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 12s242ms from now)
+  46.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 13s from now)
   52.00  ada          is told: that has been declared already: see holdfast status
   52.31  controller2  votes for proposal 1700001045 of app1
   52.31  controller1  votes for proposal 1700001045 of app1

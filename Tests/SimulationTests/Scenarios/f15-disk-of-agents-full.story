@@ -9,8 +9,8 @@
    6.45  controller2  leads, term 2
   10.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s85ms
-                       - agent a2 silent for 6s277ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
@@ -54,8 +54,8 @@
                        - holdfast executions retry app1-1 deploy --reason INC-1
   16.02  controller2  a is unknown for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 11s685ms
-                       - agent a2 silent for 11s877ms
+                       - agent a1 silent for 12s
+                       - agent a2 silent for 12s
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
   16.36  b2           starts
@@ -79,8 +79,8 @@
   30.00  b1           runs deploy for app1-1
   31.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 27s85ms
-                       - agent a2 silent for 27s277ms
+                       - agent a1 silent for 28s
+                       - agent a2 silent for 28s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   32.00  b1           has done deploy for app1-1

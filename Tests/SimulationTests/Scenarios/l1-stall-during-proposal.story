@@ -7,8 +7,8 @@
    6.45  controller2  leads, term 2
   10.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s85ms
-                       - agent a2 silent for 6s277ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed

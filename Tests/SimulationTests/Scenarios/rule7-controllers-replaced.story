@@ -13,8 +13,8 @@
   30.00  a2           fences app1 in a
   35.62  controller4  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s541ms
-                       - agent a2 silent for 5s872ms
+                       - agent a1 silent for 6.6s
+                       - agent a2 silent for 5.9s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   35.62  controller4  proposal 1: app1 from a to b, scenario region-failure on verdict failed

@@ -18,8 +18,8 @@
   73.21  controller3  leads, term 4
   77.47  controller3  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s255ms
-                       - agent a2 silent for 6s69ms
+                       - agent a1 silent for 6.3s
+                       - agent a2 silent for 6.1s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   77.47  controller3  proposal 1: app1 from a to b, scenario region-failure on verdict failed

@@ -10,8 +10,8 @@
   50.35  controller2  starts
   55.37  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 7s976ms
-                       - agent a2 silent for 8s177ms
+                       - agent a1 silent for 8s
+                       - agent a2 silent for 8.2s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   55.37  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed

@@ -5,8 +5,8 @@
    7.39  controller1  leads, term 2
   12.58  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 5s200ms
-                       - agent a2 silent for 5s200ms
+                       - agent a1 silent for 5.2s
+                       - agent a2 silent for 5.2s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.58  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed

@@ -5,8 +5,8 @@
    5.00  a2           fences app1 in a
   10.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 6s76ms
-                       - agent a2 silent for 6s274ms
+                       - agent a1 silent for 6.1s
+                       - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
