@@ -180,7 +180,8 @@ struct ConsolePageTests {
         var status = PendingApproval.asking(loss: nil)
         var (briefing, incident) = (try #require(status.applications[0].briefing), Samples.incident)
         (briefing.headline, briefing.wrong, briefing.waitsFor) = (text, [text, text], text)
-        (briefing.choices[0], briefing.did) = (.init(text, cost: text), [.init(at: Samples.now, text)])
+        briefing.choices[0] = .init(text, cost: text, command: briefing.choices[0].command)
+        briefing.did = [.init(at: Samples.now, text)]
         (incident.title, incident.timeline) = (text, [.init(at: Samples.now, by: OperatorName(text), text: text)])
         status.applications[0].briefing = briefing
         status.applications[0].onCall = text

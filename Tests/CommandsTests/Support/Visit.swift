@@ -113,7 +113,13 @@ final class PendingApproval: Sendable {
         ]
         var status = Samples.briefed([briefing])
         status.questions = [
-            QuestionView(id: "Q-7", application: "printapp", text: "may it move?", askedAt: Samples.now)
+            QuestionView(
+                id: "Q-7",
+                application: "printapp",
+                text: "may it move?",
+                title: "may it move?",
+                askedAt: Samples.now
+            )
         ]
         return status
     }

@@ -217,7 +217,7 @@ import Testing
         let summary = payload["summary"]?.scalarText ?? ""
         #expect(summary.count == 1024 && summary.hasPrefix("Drill: "))
         #expect(receiver.deliveries[1].body.count < 512 << 10)
-        #expect(shown["reasons"]?.scalarText?.hasSuffix(" more: holdfast incidents") == true)
+        #expect(shown["reasons"]?.scalarText?.contains(" more: holdfast incidents\n") == true)
     }
 
     @Test func pageThatIsTooLongKeepsItsCommand() {

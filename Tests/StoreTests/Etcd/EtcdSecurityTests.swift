@@ -253,7 +253,7 @@ import Testing
                 await problem(of: try settings(restored, files, password: "sesam")) == nil
             }
             var prober = MemberProber(client, reading: Data(key.utf8), time: SystemTime())
-            await prober.probe()
+            for _ in 0..<5 where prober.answers.isEmpty { await prober.probe() }
             #expect(prober.members.map(\.state) == [.healthy], "\(prober.members)")
             #expect(prober.answers.map { $0.kvs?.count ?? 0 } == [0])
         }

@@ -326,12 +326,12 @@ extension EtcdClient {
     /// The token is not used again, unless there is a newer one already.
     func forget(_ ended: String?) { state.withLock { if $0.token == ended { $0.token = nil } } }
 
-    /// Asks a member that left a request unanswered for a new token. A token contains the Raft index at which it was issued, and
-    /// etcd holds a request until it has reached that index: after a restore from a snapshot, perhaps for days. A member that is
-    /// really down issues none, so the old token stays in use with the others.
-    func replaceIfStale(_ stale: String?, at endpoint: String) async {
+    /// Asks a member that left a request unanswered for a new token, without waiting for it. A token contains the Raft index at which
+    /// it was issued, and etcd holds a request until it has reached that index: after a restore from a snapshot, perhaps for days.
+    /// A member that is really down issues none, so the old token stays in use with the others.
+    func replaceIfStale(_ stale: String?, at endpoint: String) {
         guard let account = settings.account else { return }
-        _ = try? await token(of: account, at: endpoint, insteadOf: stale)
+        _ = tokenSource(of: account, at: endpoint, insteadOf: stale)
     }
 
     /// The cached token, unless it is the one that expired; otherwise a new one.
@@ -340,15 +340,21 @@ extension EtcdClient {
         at endpoint: String,
         insteadOf ended: String?
     ) async throws(EtcdFailure) -> String {
-        let source = state.withLock { state -> TokenSource in
+        switch tokenSource(of: account, at: endpoint, insteadOf: ended) {
+        case .known(let token): token
+        case .renewal(let renewal): try await renewal.value.get()
+        }
+    }
+
+    /// Starts a renewal if one is needed and none is in flight.
+    private func tokenSource(of account: EtcdSettings.Account, at endpoint: String, insteadOf ended: String?)
+        -> TokenSource
+    {
+        state.withLock { state -> TokenSource in
             if let token = state.token, token != ended { return .known(token) }
             let renewal = state.renewals[endpoint] ?? Task { await self.renewToken(of: account, at: endpoint) }
             state.renewals[endpoint] = renewal
             return .renewal(renewal)
-        }
-        return switch source {
-        case .known(let token): token
-        case .renewal(let renewal): try await renewal.value.get()
         }
     }
 

@@ -23,7 +23,7 @@ extension EtcdClient {
             do throws(EtcdFailure) {
                 response = try await self.send(request, to: endpoint, within: Self.probeTimeout)
             } catch {
-                if case .unanswered = error { await self.replaceIfStale(token, at: endpoint) }
+                if case .unanswered = error { self.replaceIfStale(token, at: endpoint) }
                 throw error
             }
             let clock = response.header("date").flatMap(HTTPDate.seconds).map { Timestamp(milliseconds: $0 * 1000) }

@@ -136,7 +136,7 @@ extension Alerting {
             application: application,
             subject: subject,
             text: cost.map { "\(title); \($0)" } ?? title,
-            title: cost == nil ? nil : title,
+            title: title,
             incident: cluster.openIncident(about: about)?.id
         )
         record(.question(.asked(question)))

@@ -84,7 +84,7 @@ package struct Question: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var subject: Subject
     package var text: String
-    /// The text without the loss at the time it was asked; `nil` if the text has none.
+    /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
     package var title: String?
     package var incident: IncidentID?
 

@@ -205,7 +205,7 @@ package struct QuestionView: Hashable, Codable, Sendable {
     package var id: QuestionID
     package var application: ApplicationID
     package var text: String
-    /// The text without the loss at the time it was asked; `nil` if the text has none.
+    /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
     package var title: String?
     package var askedAt: Timestamp
 

@@ -22,7 +22,7 @@ struct OverviewPage {
         }
         let groups = Dictionary(grouping: found, by: need)
         let sections: [(Briefing.Need, String, Mark)] = [
-            (.action, "Need you", .ask), (.patience, "Recovering automatically", .go),
+            (.action, "Need you", .ask), (.patience, "Waiting or in progress", .go),
             (.repair, "Serving, but in need of repair", .no),
         ]
         let main: HTML = """
