@@ -104,10 +104,10 @@ let platform: [Target] = [
     ),
     // The kernel's packet filter, over netlink.
     library("Platform/NFTables", ["CNFTables", "Domain"], small),
-    // Keeps the threads of a program at its own priority.
+    // Keeps the threads of a program at its own priority. Nothing imports it: it works by being linked.
     library("Platform/CPriority", []),
     // Logging, signals and start-up of the daemons.
-    library("Platform/Program", ["Domain", "Host", "Ports", "TLS", arguments, logging, signals], small),
+    library("Platform/Program", ["CPriority", "Domain", "Host", "Ports", "TLS", arguments, logging, signals], small),
 ]
 
 // Files that operators write, and data that Holdfast stores.
@@ -288,7 +288,8 @@ let programs: [Target] = [
     program(
         "holdfast",
         [
-            "CLI", "Client", "ConfigurationFile", "Domain", "HTTP", "Host", "JournalFormat", "LineTransport", "Ports",
+            "CLI", "CPriority", "Client", "ConfigurationFile", "Domain", "HTTP", "Host", "JournalFormat",
+            "LineTransport", "Ports",
             "StoreEtcd", "StoreSQLite", "TLS", nio, signals,
         ]
     ),
