@@ -39,7 +39,12 @@ struct NetworkWebProbeTests {
     ])
     func aBadAnswerFailsWithItsReason(path: String, reason: String) async throws {
         try await WebServer.with { port in
-            let observation = await ask(port, path) { if reason.contains("within") { $0.timeout = .seconds(3) } }
+            func probe() async -> Observation {
+                await ask(port, path) { if reason.contains("within") { $0.timeout = .seconds(3) } }
+            }
+            var observation = await probe()
+            // On a busy machine the short timeout can pass before there is a connection, which says nothing about the response.
+            for _ in 0..<5 where observation.summary.hasPrefix("no connection") { observation = await probe() }
             #expect(observation.outcome == .failed)
             #expect(observation.summary.lowercased().contains(reason.lowercased()), "\(observation.summary)")
         }
