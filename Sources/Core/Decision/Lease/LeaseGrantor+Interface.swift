@@ -164,3 +164,10 @@ extension AwaitedGrant {
         self.init(application: entry.application, agent: entry.guardian.agent, ttl: entry.terms.ttl)
     }
 }
+
+extension LedgerEntry {
+    /// Whether a grant of this process is valid and its holder has not fenced since.
+    func holdsGrant(at now: Instant) -> Bool {
+        grantedAt + terms.ttl > now && fencedSince <= report
+    }
+}

@@ -497,10 +497,3 @@ extension LeaseGrantor {
         }
     }
 }
-
-extension LedgerEntry {
-    /// Whether a grant of this process is valid and its holder has not fenced since.
-    fileprivate func holdsGrant(at now: Instant) -> Bool {
-        grantedAt + terms.ttl > now && fencedSince <= report
-    }
-}
