@@ -42,7 +42,7 @@ final class TestCluster {
         return identity
     }
 
-    /// Makes the revocation list anew; the names are those given to ``identity(_:from:to:)``.
+    /// Makes the revocation list again; the names are those given to ``identity(_:from:to:)``.
     @discardableResult
     func revoke(_ names: [String], from: Duration = .seconds(-60), to: Duration = .seconds(3600)) throws -> String {
         let revoked = names.compactMap { issued[$0] }.map { Revocation(serial: $0.serial, revokedAt: now) }

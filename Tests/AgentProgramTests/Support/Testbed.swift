@@ -142,7 +142,7 @@ final class Testbed: Sendable {
         return Supervisor(program: program, log: directory + "/service.log")
     }
 
-    /// Writes the agent's file anew, and lets the agent read it.
+    /// Writes the agent's file again, and lets the agent read it.
     func reload(_ supervisor: Supervisor, _ text: String) throws {
         try scratch.write("agent.yaml", text)
         supervisor.signalAgent(SIGHUP)

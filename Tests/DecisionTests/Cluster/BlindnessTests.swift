@@ -45,7 +45,7 @@ import Testing
         #expect(!isDoubted)
     }
 
-    /// Nothing was heard of anybody: that was the controller, and when it is over every region gets its time anew.
+    /// Nothing was heard of anybody: that was the controller, and when it is over every region gets its time again.
     @Test func silenceDuringItsOwnFaultCountsAgainstNoRegion() throws {
         let cluster = Cluster.healthy()
         for region in ["a", "b", "c"] as [RegionID] { cluster.deafen(to: region) }

@@ -6,7 +6,7 @@ import TestSupport
 @testable import Runbook
 
 /// Scenario files: `step` lines make the runbook, `>` lines are commands, `#` lines comments; everything else is what the
-/// machine said. `REWRITE=1` writes it anew; review the difference.
+/// machine said. `REWRITE=1` writes it again; review the difference.
 @Suite("Execution scenarios")
 struct ExecutionScenarioTests {
     @Test(arguments: try scenarios())

@@ -110,7 +110,7 @@ import TestSupport
             #expect(try await deaf.campaign(two) == nil)
             #expect(try await first.campaign(one) == 1)
             clock.advance(by: .milliseconds(1499))
-            #expect(try await deaf.campaign(two) == nil, "the silence is counted anew from the beat that was missed")
+            #expect(try await deaf.campaign(two) == nil, "the silence is counted again from the beat that was missed")
             await deaf.close()
         }
     }
@@ -159,7 +159,7 @@ import TestSupport
     }
 }
 
-/// A clock that the test moves. What sleeps by it sleeps as long as by any other: a watch that is begun anew between two moves
+/// A clock that the test moves. What sleeps by it sleeps as long as by any other: a watch that is begun again between two moves
 /// must not wait for the next.
 final class TestClock: TimeSource {
     private let instant = Mutex(Instant(sinceBoot: .seconds(1000)))

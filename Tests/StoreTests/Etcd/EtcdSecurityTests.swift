@@ -209,7 +209,7 @@ import Testing
             try await withEtcdStores(1, settings, cluster: "guarded", controllers: ["c1"]) { stores in
                 let scene = try await Scene(stores[0])
                 let before = try authentications(server, files)
-                // The password is set anew, to the same one: no token of this user is good any more.
+                // The password is set again, to the same one: no token of this user is good any more.
                 let again = "echo sesam | e --user root:geheim user passwd holdfast --interactive=false"
                 try etcdctl(server, files, again)
                 try await withThrowingTaskGroup(of: Void.self) { group in

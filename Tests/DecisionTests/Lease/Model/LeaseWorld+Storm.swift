@@ -103,7 +103,7 @@ extension LeaseWorld {
         }
     }
 
-    /// One lease holder of the active region is cut off while its controllers start anew: they know only the others, which fence.
+    /// One lease holder of the active region is cut off while its controllers start again: they know only the others, which fence.
     private func loseOneHost() {
         guard let active = store.application?.assignment.region else { return }
         let region = hosts.filter { $0.region == active }

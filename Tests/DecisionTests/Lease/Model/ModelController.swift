@@ -99,7 +99,7 @@ final class ModelController {
     }
 
     /// Sends a request to the store; the answer reaches this process only. A process that was replaced, if only by a late
-    /// registration of its own, starts anew.
+    /// registration of its own, starts again.
     func ask<Reply>(
         _ transaction: @escaping (inout CoordinationState) throws(StoreRefusal) -> Reply,
         answer: @escaping (ModelStore.Outcome<Reply>) -> Void
