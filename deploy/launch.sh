@@ -47,7 +47,7 @@ prepare() {
         # Only the discovery of tests needs the index.
         build=(env HOLDFAST_PROGRAMS_ONLY=1 "${build[@]}" --disable-index-store)
     fi
-    echo "building the three programs (the first time, that takes about five minutes on two processors)" >&2
+    echo "building the three programs (the first time, that takes about three minutes on two processors)" >&2
     "${build[@]}" >&2
     binaries=$("${build[@]}" --show-bin-path)
 }
