@@ -53,8 +53,11 @@ package struct BackupJudgement: Hashable, Sendable {
     /// Shown to operators if there are no complaints.
     package var summary: String
     package var figures: [String: Double]
+    /// The backups that can be restored.
+    package var points: [RecoveryPoint]
 
-    package init(problems: [String], summary: String, figures: [String: Double]) {
+    package init(problems: [String], summary: String, figures: [String: Double], points: [RecoveryPoint] = []) {
+        self.points = points
         self.problems = problems
         self.summary = summary
         self.figures = figures

@@ -43,7 +43,7 @@ package struct BuiltinActions: Sendable {
             test.inspect = nil
             // It first removes what it has restored.
             test.stopGrace = ConfiguredDuration(.seconds(120))
-            hooks[name.testHook] = test
+            hooks[BackupAction.test.hook(for: name)] = test
         }
         for name in parameters.keys { hooks[name.setHook] = hook("parameter", "set", name.rawValue) }
         for (name, service) in services {

@@ -123,7 +123,7 @@ extension AgentConfiguration {
             let backups = resources.backups ?? [:]
             for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
                 let key = "backups.\(name)"
-                try require([name.testHook], at: key)
+                try require([BackupAction.test.hook(for: name)], at: key)
                 try backup.validate(at: key)
             }
             return backups

@@ -9,7 +9,7 @@ import Testing
         owners: [AgentID] = ["a1", "a2", "b1", "b2"]
     ) -> Cluster {
         let plan = Plan.example().adding("backups", "backup", with: ["backup": "main"], measures: measures)
-        let hooks = owners.map { ($0, [BackupName("main").testHook]) }
+        let hooks = owners.map { ($0, [BackupAction.test.hook(for: "main")]) }
         let cluster = Cluster.healthy(plan, more: Dictionary(uniqueKeysWithValues: hooks))
         cluster.run(for: .seconds(20))
         return cluster

@@ -3,20 +3,22 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     case hook
     /// Code outside the catalogue matches on the action alone (``Action/databaseAction``), so that every engine meets the same gates.
     case database(DatabaseEngine, DatabaseAction)
-    case backupTest
+    case backup(BackupAction)
     case parameterSet
     case service(ServiceAction)
 
-    package static let allCases: [AgentStep] =
-        [.hook] + DatabaseEngine.allCases.flatMap { engine in DatabaseAction.allCases.map { .database(engine, $0) } }
-        + [.backupTest, .parameterSet]
-        + ServiceAction.allCases.map { .service($0) }
+    package static let allCases: [AgentStep] = {
+        var steps: [AgentStep] = [.hook]
+        for engine in DatabaseEngine.allCases { steps += DatabaseAction.allCases.map { .database(engine, $0) } }
+        steps += BackupAction.allCases.map(AgentStep.backup)
+        return steps + [.parameterSet] + ServiceAction.allCases.map(AgentStep.service)
+    }()
 
     package var name: String {
         switch self {
         case .hook: "hook"
         case .database(let engine, let action): engine.name(of: action)
-        case .backupTest: BackupName.test
+        case .backup(let action): action.name
         case .parameterSet: ParameterName.set
         case .service(let action): action.rawValue
         }
@@ -26,7 +28,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         switch self {
         case .hook: Self.hookEntry
         case .database(let engine, let action): action.entry(on: engine)
-        case .backupTest: Self.backupTestEntry
+        case .backup(let action): action.entry
         case .parameterSet: Self.parameterSetEntry
         case .service(let action): action.entry
         }
@@ -39,7 +41,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         switch self {
         case .hook: .hook
         case .database: .database
-        case .backupTest: .backup
+        case .backup: .backup
         case .parameterSet: .parameter
         case .service: .service
         }
@@ -49,7 +51,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     package func isForEachAgent(_ parameters: Parameters) -> Bool {
         switch self {
         case .hook, .service: parameters["everywhere"] == .flag(true)
-        case .database, .backupTest: false
+        case .database, .backup: false
         // Each host may have a file of its own.
         case .parameterSet: true
         }
@@ -61,7 +63,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         return switch self {
         case .hook: HookName(name)
         case .database(let engine, let action): engine.hook(action, for: DatabaseName(name))
-        case .backupTest: BackupName(name).testHook
+        case .backup(let action): action.hook(for: BackupName(name))
         case .parameterSet: ParameterName(name).setHook
         case .service(let action): action.hook(for: ServiceName(name))
         }
@@ -80,7 +82,10 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
             return own.mapValues { $0.scalarText ?? "" }.merging(
                 Self.numbered(ServiceAction.path, parameters[ServiceAction.paths])
             ) { $1 }
-        case .backupTest: return Self.numbered(BackupName.query, parameters["queries"])
+        case .backup:
+            let own = parameters.filter { !["region", "backup", "queries"].contains($0.key) }
+            return own.mapValues { $0.scalarText ?? "" }.merging(Self.numbered(BackupName.query, parameters["queries"]))
+            { $1 }
         case .parameterSet: return ["value": parameters["value"]?.scalarText ?? ""]
         }
     }
@@ -108,7 +113,7 @@ package enum AgentNoun: String, Hashable, Sendable {
             switch self {
             case .hook: [""]
             case .database: DatabaseAction.promote.hooks(for: "").map(\.rawValue)
-            case .backup: [BackupName("").testHook.rawValue]
+            case .backup: [BackupAction.test.hook(for: "").rawValue]
             case .parameter: [ParameterName("").setHook.rawValue]
             case .service: ServiceAction.allCases.map { $0.hook(for: "").rawValue }
             }
@@ -152,25 +157,6 @@ extension AgentStep {
         preparation: .inTarget,
         mayUseFencedPorts: true,
         summary: { "Runs the script \($0["hook"]) in \($0["region"])." }
-    )
-
-    private static let backupTestEntry = CatalogEntry(
-        meaning: "Restores the newest backup into a temporary server, runs the queries there, and removes it.",
-        parameters: [
-            .required("region", .region, "where the backup is"),
-            .required("backup", .agents(.backup), "its name in agent.yaml"),
-            .optional("queries", .list(.text), "the result of each must not be NULL, false, 0 or empty"),
-        ],
-        outputs: .namedByStep,
-        actsOutside: true,
-        isFenced: true,
-        // All data must be copied, and days of WAL may have to be replayed.
-        defaultTimeout: .seconds(6 * 3600),
-        // It only changes its own copy.
-        isSafeToRepeat: true,
-        preparation: .anywhere,
-        summary: { "Restores the backups \($0["backup"]) on a scratch server in \($0["region"]), and tests them." },
-        agentArguments: { ["backup", "test", $0["backup"]] + $0.option("--query", forEachOf: "queries") }
     )
 
     private static let parameterSetEntry = CatalogEntry(

@@ -72,7 +72,7 @@ package enum CheckKind: String, Kind {
     package var ownersStep: AgentStep? {
         switch traits.subject {
         case .database: .database(.postgres, .promote)
-        case .backup: .backupTest
+        case .backup: .backup(.test)
         case .service: .service(self == .cloudFormation ? .compare : .manifest)
         case .parameter: .parameterSet
         case .hook, nil: nil

@@ -90,12 +90,6 @@ package struct BackupName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 
-    /// The agent hook that tests whether the newest of these backups can be restored.
-    package var testHook: HookName { HookName("\(Self.test).\(self)") }
-
-    /// Its name in the steps of a runbook.
-    package static let test = "\(prefix)test"
-
     /// The prefix of the test's query parameters, which are numbered from 1.
     package static let query = "query_"
 

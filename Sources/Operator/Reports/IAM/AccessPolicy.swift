@@ -121,7 +121,8 @@ extension AccessPolicy {
             }
             guard backup.rds != nil else { continue }
             policy.allow("rds", ["DescribeDBInstanceAutomatedBackups"], on: "*")
-            guard steps.contains(where: { $0.agentStep == .backupTest && $0.with["backup"]?.scalarText == name }) else {
+            guard steps.contains(where: { $0.agentStep == .backup(.test) && $0.with["backup"]?.scalarText == name })
+            else {
                 continue
             }
             policy.allow("rds", ["DescribeDBInstances", "RestoreDBInstanceToPointInTime"], on: "*")

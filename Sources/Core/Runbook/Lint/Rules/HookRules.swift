@@ -108,7 +108,8 @@ struct HookRule: LintRule {
     /// missing here on purpose, or because its agents are offline. ``BackupRule`` covers backups.
     private func subjects(ofChecksIn context: LintContext, _ agents: [LintFacts.Agent]) -> [Finding] {
         context.plan.checks.flatMap { check -> [Finding] in
-            guard let step = check.uses.kind?.ownersStep, step != .backupTest, let hook = step.hook(check.with) else {
+            guard let step = check.uses.kind?.ownersStep, step != .backup(.test), let hook = step.hook(check.with)
+            else {
                 return []
             }
             let use = LintUse(check.uses, check.with, at: LintContext.checks[check.id], templates: .check)

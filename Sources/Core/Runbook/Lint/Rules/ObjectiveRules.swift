@@ -214,7 +214,9 @@ struct BackupRule: LintRule {
     /// An agent that can test a backup has it.
     private func absences(of check: CheckDefinition, at path: PlanPath, _ context: LintContext) -> [Finding] {
         guard let agents = context.facts.agents, let name = check.with.text("backup") else { return [] }
-        let owners = Set(agents.filter { $0.hooks.contains(BackupName(name).testHook) }.map(\.region))
+        let owners = Set(
+            agents.filter { $0.hooks.contains(BackupAction.test.hook(for: BackupName(name))) }.map(\.region)
+        )
         let path = path["with"]["backup"]
         guard !owners.isDisjoint(with: context.servingRegions.map(\.id)) else {
             let remedy = name.suggestion(among: AgentNoun.backup.names(in: agents.flatMap(\.hooks)))
@@ -243,10 +245,10 @@ struct BackupRule: LintRule {
 
     private func tests(of check: CheckDefinition, at path: PlanPath, _ context: LintContext) -> [Finding] {
         guard let name = check.with.text("backup") else { return [] }
-        let tests = context.runbooks.flatMap { $0.steps(.backupTest) }
+        let tests = context.runbooks.flatMap { $0.steps(.backup(.test)) }
         guard !tests.contains(where: { $0.step.action.with.text("backup") == name }) else { return [] }
         let message =
-            "no scenario tests whether the backups \(name) can be restored; add one with the step \(BackupName.test)"
+            "no scenario tests whether the backups \(name) can be restored; add one with the step \(BackupAction.test.name)"
         return [Finding(.warning, .backupNeverTested, at: path["with"]["backup"], message)]
     }
 }

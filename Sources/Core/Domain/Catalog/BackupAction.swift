@@ -1,0 +1,124 @@
+/// What an agent does with one set of backups, whichever tool has made them.
+package enum BackupAction: String, Hashable, Sendable, CaseIterable {
+    case test
+    case restore
+    case switchOver = "switch"
+    case undo
+    case discard
+
+    /// Its name after `uses:`.
+    package var name: String { BackupName.prefix + rawValue }
+
+    package func hook(for backup: BackupName) -> HookName { HookName("\(name).\(backup)") }
+
+    /// The parameter with the ``RecoveryTarget``.
+    package static let target: String = "to"
+    /// The parameter with the earliest acceptable recovery point. The controller sets it to the one that it has announced.
+    package static let notBefore: String = "not_before"
+    /// The parameter with the name of the restored copy.
+    package static let copy: String = "copy"
+
+    var entry: CatalogEntry {
+        switch self {
+        case .test: Self.testEntry
+        case .restore: Self.restoreEntry
+        case .switchOver: Self.switchEntry
+        case .undo: Self.undoEntry
+        case .discard: Self.discardEntry
+        }
+    }
+
+    private static let location: [ParameterDescription] = [
+        .required("region", .region, "where the backup is"),
+        .required("backup", .agents(.backup), "its name in agent.yaml"),
+    ]
+    private static let queries: ParameterDescription =
+        .optional("queries", .list(.text), "the result of each must not be NULL, false, 0 or empty")
+    private static let copyName: ParameterDescription =
+        .optional(copy, .text, "the name of the restored copy; default: the execution's ID")
+    /// All data must be copied, and days of WAL may have to be replayed.
+    private static let restoreTimeout: Duration = .seconds(6 * 3600)
+
+    private static let testEntry: CatalogEntry = CatalogEntry(
+        meaning: "Restores the newest backup into a temporary server, runs the queries there, and removes it.",
+        parameters: location + [queries],
+        outputs: .namedByStep,
+        actsOutside: true,
+        isFenced: true,
+        defaultTimeout: restoreTimeout,
+        // It only changes its own copy.
+        isSafeToRepeat: true,
+        preparation: .anywhere,
+        summary: { "Restores the backups \($0["backup"]) on a scratch server in \($0["region"]), and tests them." },
+        agentArguments: { ["backup", "test", $0["backup"]] + $0.option("--query", forEachOf: "queries") }
+    )
+
+    private static let restoreEntry: CatalogEntry = CatalogEntry(
+        meaning: "Restores a backup beside the original, and verifies the copy. Production does not change.",
+        parameters: location + [
+            .optional(target, .text, "a time, the name of a backup, or latest (the default)"), queries, copyName,
+        ],
+        outputs: .namedByStep,
+        actsOutside: true,
+        isFenced: true,
+        defaultTimeout: restoreTimeout,
+        // The agent records the phase of each copy, and resumes from there. That applies to the steps below too.
+        isSafeToRepeat: true,
+        summary: { "Restores \($0["backup"]) in \($0["region"]) beside the original, and verifies the copy." },
+        agentArguments: { step in
+            let options: [String] = step.options(target, copy) + step.option("--query", forEachOf: "queries")
+            return ["backup", "restore", step["backup"]] + options
+        }
+    )
+
+    private static let switchEntry: CatalogEntry = CatalogEntry(
+        meaning: "Replaces the original with the restored copy, and keeps the original.",
+        parameters: location + [copyName],
+        outputs: .namedByStep,
+        actsOutside: true,
+        isFenced: true,
+        defaultTimeout: .seconds(900),
+        needsFence: true,
+        isSafeToRepeat: true,
+        summary: {
+            "Puts the restored copy of \($0["backup"]) into production in \($0["region"]), and keeps the original."
+        },
+        agentArguments: { ["backup", "switch", $0["backup"]] + $0.options(copy) },
+        lastingChange: {
+            LastingChange(
+                what: "replaces production data with the restored copy of \($0["backup"])",
+                undoing: "to undo that: holdfast executions undo EXECUTION",
+                staysForCustomers: true
+            )
+        }
+    )
+
+    private static let undoEntry: CatalogEntry = CatalogEntry(
+        meaning: "Reverses backup.switch: puts the original back, and keeps the restored copy.",
+        parameters: location + [copyName],
+        outputs: .namedByStep,
+        actsOutside: true,
+        isFenced: true,
+        defaultTimeout: .seconds(900),
+        needsFence: true,
+        isSafeToRepeat: true,
+        summary: { "Puts the original of \($0["backup"]) back into production in \($0["region"])." },
+        agentArguments: { ["backup", "undo", $0["backup"]] + $0.options(copy) }
+    )
+
+    private static let discardEntry: CatalogEntry = CatalogEntry(
+        meaning: "Deletes a restored copy that has never been in production.",
+        parameters: location + [copyName],
+        actsOutside: true,
+        isFenced: true,
+        defaultTimeout: .seconds(900),
+        isSafeToRepeat: true,
+        summary: { "Deletes the restored copy of \($0["backup"]) in \($0["region"])." },
+        agentArguments: { ["backup", "discard", $0["backup"]] + $0.options(copy) }
+    )
+}
+
+extension Action {
+    /// What it does with a set of backups.
+    package var backupAction: BackupAction? { if case .backup(let action)? = agentStep { action } else { nil } }
+}

@@ -1,0 +1,86 @@
+/// One backup, and the range of times to which it can be restored.
+package struct RecoveryPoint: Hashable, Codable, Sendable {
+    /// Its name in the backup tool.
+    package var backup: String
+    /// The time of its data: restored by itself, it has every write before then.
+    package var time: Timestamp
+    /// The latest time to which archived WAL rolls it forward without a gap; `nil` if it cannot be rolled forward.
+    package var until: Timestamp?
+    package var bytes: UInt64?
+
+    package init(backup: String, time: Timestamp, until: Timestamp? = nil, bytes: UInt64? = nil) {
+        self.backup = backup
+        self.time = time
+        self.until = until
+        self.bytes = bytes
+    }
+
+    package var latest: Timestamp { max(until ?? time, time) }
+}
+
+/// What an operator chooses to restore.
+package enum RecoveryTarget: Hashable, Sendable, CustomStringConvertible {
+    case latest
+    case time(Timestamp)
+    /// That backup by itself, not rolled forward.
+    case backup(String)
+
+    /// Reads `latest`, a time with its zone, or else the name of a backup.
+    package init(_ text: String) {
+        self = text == "latest" ? .latest : Timestamp(written: text).map(Self.time) ?? .backup(text)
+    }
+
+    package var description: String {
+        switch self {
+        case .latest: "latest"
+        case .time(let time): time.description
+        case .backup(let name): name
+        }
+    }
+
+    /// The backup that a restore starts from, and the time that it reaches.
+    package struct Selection: Hashable, Sendable {
+        package var point: RecoveryPoint
+        package var reaches: Timestamp
+    }
+
+    /// Why no backup matches, and what to choose instead.
+    package struct Unavailable: Error, Hashable {
+        package var message: String
+    }
+
+    /// Chooses the backup. Controllers and agents both use this, so that the announced restore is the one that runs.
+    ///
+    /// A time selects the newest backup before it. If that has archived WAL, the WAL must reach the time.
+    package func select(from points: [RecoveryPoint]) throws(Unavailable) -> Selection {
+        let points = points.sorted { ($0.time, $0.backup) < ($1.time, $1.backup) }
+        guard let oldest = points.first, let newest = points.last else {
+            throw Unavailable(message: "there is no backup; check the backup job")
+        }
+        switch self {
+        case .latest:
+            let point = points.reduce(oldest) { $1.latest >= $0.latest ? $1 : $0 }
+            return Selection(point: point, reaches: point.latest)
+        case .backup(let name):
+            guard let point = points.last(where: { $0.backup == name }) else {
+                let choices = "latest, a backup such as \(newest.backup), or a time such as \(newest.latest)"
+                throw Unavailable(message: "there is no backup \(name); choose \(choices)")
+            }
+            return Selection(point: point, reaches: point.time)
+        case .time(let time):
+            if let point = points.last(where: { $0.time <= time && time <= $0.latest }) {
+                return Selection(point: point, reaches: time)
+            }
+            guard let point = points.last(where: { $0.time <= time }) else {
+                throw Unavailable(message: "\(time) is before the oldest backup; choose \(oldest.time) or later")
+            }
+            guard point.until == nil else {
+                throw Unavailable(
+                    message:
+                        "the WAL archived after \(point.backup) does not reach \(time); choose \(point.latest) or earlier"
+                )
+            }
+            return Selection(point: point, reaches: point.time)
+        }
+    }
+}

@@ -1,0 +1,18 @@
+import Domain
+
+/// How far one phase of a restore is, as a line of hook output.
+package struct RestoreProgress: CustomStringConvertible {
+    package let description: String
+
+    /// `done` and `total` have the same unit. The estimate assumes a constant rate.
+    package init(_ phase: String, done: UInt64, of total: UInt64, after elapsed: Duration) {
+        let fraction = total == 0 ? 0 : Double(done) / Double(total)
+        // Below that an estimate is noise; above it the total was underestimated.
+        guard (0.01..<1).contains(fraction) else {
+            description = "\(phase): running for \(elapsed.rough)"
+            return
+        }
+        let remaining = max(elapsed * ((1 - fraction) / fraction), .seconds(1))
+        description = "\(phase): \(Int(fraction * 100)) %, about \(remaining.rough) remaining"
+    }
+}

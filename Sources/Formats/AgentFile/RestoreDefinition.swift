@@ -1,0 +1,16 @@
+import ConfigurationFile
+
+/// Where, and as which user, a backup of PostgreSQL is restored to test it.
+package struct RestoreDefinition: Hashable, Sendable, Codable {
+    /// A directory with space for one restored copy.
+    package var scratch: ConfiguredPath
+    /// The directory of PostgreSQL's programs.
+    package var programs: ConfiguredPath
+    /// The user that reads the backups and runs the server. The superuser in the server has the same name.
+    var user: String?
+    /// The database in which the queries run.
+    var database: String?
+
+    package var owner: String { user ?? "postgres" }
+    package var queried: String { database ?? "postgres" }
+}
