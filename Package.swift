@@ -270,7 +270,8 @@ let programs: [Target] = [
     program(
         "holdfast-agent",
         [
-            "Agent", "AgentFile", "AgentState", "CLinux", "Checks", "ConfigurationFile", "Domain", "Driver",
+            "Agent", "AgentFile", "AgentProtocol", "AgentState", "CLinux", "Checks", "ConfigurationFile", "Domain",
+            "Driver",
             "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports", "PostgreSQL",
             "PostgresDriver", "Program", "ServiceDriver", "StatusEndpoint", "TLS", arguments, logging,
         ],

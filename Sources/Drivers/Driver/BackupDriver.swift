@@ -7,8 +7,11 @@ package protocol BackupDriver: Sendable {
     /// Compares the backups with the limits, or says why that is not possible. Always returns within `limit`.
     func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault>
 
-    /// Why a restore test could not log in to what it restores; `nil` if no reason is known.
+    /// Why a restore, or a test of one, would fail; `nil` if no reason is known. It may block on a disk.
     var restoreDefect: String? { get }
+
+    /// Why a restored copy could not replace the original; `nil` if no reason is known. It may block on a disk.
+    var switchDefect: String? { get }
 
     /// Restores the newest backup into a temporary server, runs the queries there, and removes the server.
     ///
@@ -22,6 +25,10 @@ package protocol BackupDriver: Sendable {
         noting directories: AgentDirectories,
         print: @escaping @Sendable (String) -> Void
     ) async throws(PortError)
+}
+
+extension BackupDriver {
+    package var switchDefect: String? { nil }
 }
 
 /// What a check of backups demands.
@@ -82,5 +89,15 @@ extension Duration {
         let seconds = wholeMilliseconds / 1000
         let unit: Int64 = seconds >= 2 * 86_400 ? 3600 : seconds >= 2 * 3600 ? 60 : 1
         return Duration.seconds(seconds / unit * unit).text
+    }
+}
+
+extension Int64 {
+    /// For display, in the unit with the fewest digits.
+    package var asSize: String {
+        let units = ["bytes", "kB", "MB", "GB", "TB"]
+        var (size, unit) = (self, 0)
+        while size >= 10_000, unit < units.count - 1 { (size, unit) = (size / 1000, unit + 1) }
+        return "\(size) \(units[unit])"
     }
 }

@@ -34,6 +34,16 @@ package protocol Restorer: Sendable {
     func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError)
 }
 
+extension Restorer {
+    /// What the target selects from the current recovery points.
+    func select(_ target: RecoveryTarget, of backup: BackupName) async throws(PortError) -> RecoveryTarget.Selection {
+        let points: [RecoveryPoint] = try await recoveryPoints()
+        do { return try target.select(from: points) } catch {
+            throw PortError(.rejected, "\(backup): \(error.message)")
+        }
+    }
+}
+
 /// What to restore, and how to verify it.
 package struct RestoreRequest: Hashable, Sendable {
     package var target: RecoveryTarget
@@ -69,6 +79,13 @@ package struct RestoreContext: Sendable {
         self.directories = directories
         self.origin = origin
         self.print = print
+    }
+
+    /// Prints outputs of the step, each on one line.
+    func report(_ outputs: [String: String]) {
+        for (name, value) in outputs.sorted(by: { $0.key < $1.key }) {
+            print("::output \(name)=\(value.split(whereSeparator: \.isNewline).joined(separator: " "))")
+        }
     }
 }
 

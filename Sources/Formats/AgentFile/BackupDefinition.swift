@@ -1,4 +1,5 @@
 import ConfigurationFile
+import Domain
 import Ports
 
 /// Backups of this region, as agent.yaml defines them. Plans use their name only.
@@ -19,6 +20,9 @@ package struct BackupDefinition: Sendable, Codable {
 }
 
 extension BackupDefinition {
+    /// The steps that these settings allow.
+    package var actions: [BackupAction] { rds != nil || restore != nil ? BackupAction.allCases : [.test] }
+
     /// Refuses settings that contradict each other, or that name no place.
     ///
     /// - Parameter key: where agent.yaml defines it.

@@ -8,9 +8,9 @@ import Ports
 ///
 /// Padding keeps its size constant, so it can be rewritten on a full disk, which must not stop a healthy region's
 /// writes.
-enum SealedFile {
+package enum SealedFile {
     /// - Throws: ``PortError/Code/unavailable`` when it could not be written; the old file then remains.
-    static func write(_ value: some Encodable, to path: String) throws(PortError) {
+    package static func write(_ value: some Encodable, to path: String) throws(PortError) {
         let json: [UInt8]
         do {
             let encoder = JSONEncoder()
@@ -32,7 +32,7 @@ enum SealedFile {
     /// - Returns: the value; `nil` if there is no such file.
     /// - Throws: ``PortError/Code/damaged`` when the digest is wrong, ``PortError/Code/unavailable`` when the file
     ///   cannot be read.
-    static func read<Value: Decodable>(_ type: Value.Type, from path: String) throws(PortError) -> Value? {
+    package static func read<Value: Decodable>(_ type: Value.Type, from path: String) throws(PortError) -> Value? {
         guard let text = TextFile.read(path) else {
             guard errno != ENOENT else { return nil }
             throw PortError(.unavailable, "\(path) cannot be read: \(errorText(errno))")

@@ -23,13 +23,16 @@ package struct BuiltinActions: Sendable {
         self.configuration = configuration
     }
 
-    /// One for each action on each database and service, one for each set of backups, to test it, and one for each
-    /// parameter, to set it.
+    /// One for each action on each database, service and set of backups, and one for each parameter, to set it.
+    ///
+    /// A set of backups gets no hooks for restores if their names would be too long, or if there would be more than
+    /// `limit` hooks: controllers would reject the agent, and it would lose its leases.
     package func definitions(
         databases: [DatabaseName: DatabaseDefinition],
         backups: [BackupName: BackupDefinition],
         parameters: [ParameterName: ParameterDefinition],
-        services: [ServiceName: ServiceDefinition]
+        services: [ServiceName: ServiceDefinition],
+        limit: Int
     ) -> [HookName: HookDefinition] {
         var hooks: [HookName: HookDefinition] = [:]
         for (name, database) in databases {
@@ -38,11 +41,9 @@ package struct BuiltinActions: Sendable {
             }
         }
         for name in backups.keys {
-            var test = hook("backup", "test", name.rawValue)
+            var test = hook(.test, of: name)
             // An interrupted test leaves no effect to inspect.
             test.inspect = nil
-            // It first removes what it has restored.
-            test.stopGrace = ConfiguredDuration(.seconds(120))
             hooks[BackupAction.test.hook(for: name)] = test
         }
         for name in parameters.keys { hooks[name.setHook] = hook("parameter", "set", name.rawValue) }
@@ -51,7 +52,21 @@ package struct BuiltinActions: Sendable {
                 hooks[action.hook(for: name)] = hook("service", action.verb, name.rawValue)
             }
         }
+        for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
+            let actions: [BackupAction] = backup.actions.filter { $0 != .test }
+            guard hooks.count + actions.count <= limit, actions.allSatisfy({ $0.hook(for: name).isWellFormed }) else {
+                continue
+            }
+            for action in actions { hooks[action.hook(for: name)] = hook(action, of: name) }
+        }
         return hooks
+    }
+
+    private func hook(_ action: BackupAction, of name: BackupName) -> HookDefinition {
+        var definition: HookDefinition = hook("backup", action.rawValue, name.rawValue)
+        // It first stops its servers, and removes temporary files.
+        definition.stopGrace = ConfiguredDuration(.seconds(120))
+        return definition
     }
 
     private func hook(_ words: String...) -> HookDefinition {
@@ -66,6 +81,7 @@ package struct BuiltinActions: Sendable {
     /// Why hooks would fail if they ran now, by hook name. It changes nothing, and omits what cannot be determined now.
     package static func defects(
         databases: [DatabaseName: DatabaseDefinition],
+        backups: [BackupName: BackupDefinition] = [:],
         parameters: [ParameterName: ParameterDefinition],
         services: [ServiceName: ServiceDefinition],
         in environment: [String: String]
@@ -75,6 +91,15 @@ package struct BuiltinActions: Sendable {
             for (action, defect) in await database.makeDriver(named: name, environment: environment).defects() {
                 defects[database.engine.hook(action, for: name)] = defect
             }
+        }
+        for (name, backup) in backups where backup.actions.contains(.restore) {
+            let web: WebClient = WebClient()
+            defer { web.close() }
+            let driver: any BackupDriver = backup.makeDriver(named: name, over: web)
+            let defect: String? = await DedicatedThread.run { driver.restoreDefect }
+            for action in [BackupAction.test, .restore] { defects[action.hook(for: name)] = defect }
+            guard backup.actions.contains(.switchOver) else { continue }
+            defects[BackupAction.switchOver.hook(for: name)] = await DedicatedThread.run { driver.switchDefect }
         }
         for (name, parameter) in parameters { defects[name.setHook] = await parameter.defectNow() }
         for (name, service) in services {

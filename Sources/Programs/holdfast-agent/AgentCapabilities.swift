@@ -4,6 +4,7 @@ import Fences
 import Checks
 import Hooks
 import AgentFile
+import AgentProtocol
 import Domain
 import FoundationEssentials
 import Logging
@@ -17,6 +18,7 @@ struct AgentCapabilities {
     let resourceMonitor: ResourceMonitor
     let environment = ProcessInfo.processInfo.environment
     let databases: [DatabaseName: DatabaseDefinition]
+    private let backups: [BackupName: BackupDefinition]
     private let parameters: [ParameterName: ParameterDefinition]
     private let services: [ServiceName: ServiceDefinition]
 
@@ -27,7 +29,8 @@ struct AgentCapabilities {
     init(_ file: AgentConfiguration, in path: String) throws(PortError) {
         databases = try file.databaseDefinitions
         parameters = try file.parameterDefinitions
-        let (backups, hooks) = (try file.backupDefinitions, try file.hookDefinitions)
+        backups = try file.backupDefinitions
+        let hooks = try file.hookDefinitions
         services = try file.serviceDefinitions
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
         let builtinActions = BuiltinActions(
@@ -39,7 +42,8 @@ struct AgentCapabilities {
                 databases: databases,
                 backups: backups,
                 parameters: parameters,
-                services: services
+                services: services,
+                limit: ProtocolLimits.maxNames - hooks.count
             )
         ) { first, _ in first }
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
@@ -57,10 +61,24 @@ struct AgentCapabilities {
     func findBuiltinActionDefects() async -> [HookName: String] {
         await BuiltinActions.defects(
             databases: databases,
+            backups: backups,
             parameters: parameters,
             services: services,
             in: environment
-        )
+        ).filter { hooks[$0.key] != nil }
+    }
+
+    /// A warning for each set of backups whose hooks for restores exceed a limit of the protocol.
+    private var omittedRestoreHooks: [String] {
+        backups.sorted { $0.key < $1.key }.compactMap { name, backup in
+            let hook: HookName = BackupAction.restore.hook(for: name)
+            guard backup.actions.contains(.restore), hooks[hook] == nil else { return nil }
+            let remedy: String =
+                hook.isWellFormed
+                ? "an agent has at most \(ProtocolLimits.maxNames) hooks, so move them to another agent"
+                : "shorten the name to 40 characters"
+            return "backups.\(name): runbooks cannot restore these backups; \(remedy)"
+        }
     }
 
     /// Hooks whose command cannot start now, as their files show.
@@ -98,6 +116,7 @@ struct AgentCapabilities {
                 logger.warning("\(defect)")
             }
         }
+        for warning in omittedRestoreHooks { logger.warning("\(warning)") }
         for (name, parameter) in parameters { parameter.reportDefect(of: name, to: logger) }
     }
 }

@@ -1,10 +1,13 @@
-import DriverFactory
-import Driver
+import AgentFile
+import AgentState
 import ArgumentParser
 import ConfigurationFile
 import Domain
+import Driver
+import DriverFactory
 import FoundationEssentials
 import Glibc
+import Host
 import Ports
 import Program
 
@@ -12,29 +15,136 @@ import Program
 struct BackupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
-        abstract: "Tests backups of this region, as steps of a runbook do.",
-        subcommands: [BackupTestCommand.self]
+        abstract: "Lists, tests and restores backups of this region, as steps of a runbook do.",
+        subcommands: [
+            BackupListCommand.self, BackupTestCommand.self, BackupRestoreCommand.self, BackupSwitchCommand.self,
+            BackupUndoCommand.self, BackupDiscardCommand.self,
+        ]
     )
+}
+
+struct BackupListCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Shows the restored copies on this host, and the recovery points."
+    )
+
+    @OptionGroup var options: BackupOptions
+
+    func run() async throws {
+        let (driver, directories) = try options.load()
+        // First, because they are known even if the backups cannot be read.
+        let copies: [[String]] = try RestoreLedger(of: options.backup, in: directories).records().map { record in
+            let place: String? = record.phase == .verified ? record.copy?.connection : record.outputs["kept"]
+            return [record.name, record.phase.rawValue, record.point.backup, "\(record.reaches)", place ?? "-"]
+        }
+        show(copies, under: ["COPY", "PHASE", "BACKUP", "REACHES", "KEPT AT"], ifEmpty: "no restored copies")
+        StepOutput.say("")
+        let points: [RecoveryPoint] = try await driver.restorer().recoveryPoints().sorted { $0.time < $1.time }
+        let rows: [[String]] = points.map {
+            [$0.backup, "\($0.time)", $0.until?.description ?? "-", $0.bytes.map { Int64(clamping: $0).asSize } ?? "-"]
+        }
+        show(rows, under: ["BACKUP", "TIME", "UNTIL", "SIZE"], ifEmpty: "no recovery points")
+    }
+
+    private func show(_ rows: [[String]], under header: [String], ifEmpty message: String) {
+        guard !rows.isEmpty else { return StepOutput.say(message) }
+        let table: [[String]] = [header] + rows
+        let widths: [Int] = header.indices.map { column in table.map { $0[column].count }.max() ?? 0 }
+        for row in table {
+            let cells: [String] = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }
+            StepOutput.say(cells.joined(separator: "  ").trimmed)
+        }
+    }
 }
 
 struct BackupTestCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "test",
-        abstract:
-            "Restores the newest backup into a temporary server or instance, runs the queries there, and removes it."
+        abstract: "Restores the newest backup into a temporary copy, runs the queries there, and removes it."
     )
 
+    @OptionGroup var options: BackupOptions
+    @OptionGroup var queries: QueryOptions
+
+    func run() async throws {
+        let (driver, directories) = try options.load()
+        let queries: [String] = queries.all
+        try await unlessStopped {
+            try await driver.testRestore(queries: queries, noting: directories, print: StepOutput.say)
+        }
+    }
+}
+
+struct BackupRestoreCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: BackupAction.restore.rawValue,
+        abstract: "Restores a backup beside the original, and verifies the copy. Production does not change."
+    )
+
+    @OptionGroup var options: CopyOptions
+    @OptionGroup var queries: QueryOptions
+
+    @Option(help: "A time such as 2026-11-23T08:15:00Z, the name of a backup, or latest (the default).")
+    var to: String?
+
+    func run() async throws {
+        let target: RecoveryTarget = (to ?? stepParameter(BackupAction.target)).map { RecoveryTarget($0) } ?? .latest
+        let announced: String? = stepParameter(BackupAction.notBefore)
+        let notBefore: Timestamp? = announced.flatMap { Timestamp(written: $0) }
+        if let announced, notBefore == nil {
+            throw PortError(.rejected, "HOLDFAST_NOT_BEFORE: \(announced) is not a time, such as 2026-11-23T08:15:00Z")
+        }
+        try await options.run(.restore(target, notBefore: notBefore, queries: queries.all))
+    }
+}
+
+struct BackupSwitchCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: BackupAction.switchOver.rawValue,
+        abstract: "Puts a verified copy into production, and keeps the original. Stop the application first."
+    )
+
+    @OptionGroup var options: CopyOptions
+
+    func run() async throws { try await options.run(.switchOver) }
+}
+
+struct BackupUndoCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: BackupAction.undo.rawValue,
+        abstract: "Reverses the newest switch, and keeps the restored copy. Stop the application first."
+    )
+
+    @OptionGroup var options: CopyOptions
+
+    func run() async throws { try await options.run(.undo) }
+}
+
+struct BackupDiscardCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: BackupAction.discard.rawValue,
+        abstract: "Deletes a restored copy that has never been in production."
+    )
+
+    @OptionGroup var options: CopyOptions
+
+    @Flag(help: "Delete data that has been in production: the original after a switch, or the copy after an undo.")
+    var deleteKept: Bool = false
+
+    func run() async throws { try await options.run(.discard(deletesKeptData: deleteKept)) }
+}
+
+/// The options that all backup commands share.
+struct BackupOptions: ParsableArguments {
     @Argument(help: "The name of the backups in the configuration file.")
     var backup: BackupName
 
     @Option(help: "The configuration file.")
-    var config = AgentConfiguration.defaultPath
+    var config: String = AgentConfiguration.defaultPath
 
-    @Option(help: "A query that must not answer NULL, false, 0 or nothing; may be repeated.")
-    var query: [String] = []
-
-    func run() async throws {
-        // It removes the restored files even when its output is no longer read.
+    func load() throws(PortError) -> (driver: any BackupDriver, directories: AgentDirectories) {
+        // The command finishes, and cleans up, even when its output is no longer read.
         signal(SIGPIPE, SIG_IGN)
         let (definitions, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
             (try file.backupDefinitions, file.fencing.directories)
@@ -42,18 +152,61 @@ struct BackupTestCommand: AsyncParsableCommand {
         guard let definition = definitions[backup] else {
             throw PortError(.rejected, "\(config) defines no backups \(backup)")
         }
-        let queries = query + stepQueries
-        let driver = definition.makeDriver(named: backup)
-        try await unlessStopped {
-            try await driver.testRestore(queries: queries, noting: directories, print: StepOutput.say)
-        }
+        return (definition.makeDriver(named: backup), directories)
+    }
+}
+
+/// The options of commands that work on one restored copy.
+struct CopyOptions: ParsableArguments {
+    @OptionGroup var options: BackupOptions
+
+    @Option(help: "The name of the copy; default: a new name for a restore, otherwise the only copy that fits.")
+    var copy: String?
+
+    @OptionGroup var question: InspectOption
+
+    func run(_ operation: RestoreOperation) async throws {
+        if question.inspect { try await question.end { try makeWorkflow(for: operation).reportIfDone(operation) } }
+        let workflow: RestoreWorkflow = try makeWorkflow(for: operation)
+        try await unlessStopped { try await workflow.run(operation) }
     }
 
-    /// The queries of the step, where it runs for one.
-    private var stepQueries: [String] {
-        let environment = ProcessInfo.processInfo.environment
-        let names = (1...).lazy.map { "HOLDFAST_\(BackupName.query.uppercased())\($0)" }
-        return names.map { environment[$0] }.prefix { $0 != nil }.compactMap { $0 }
+    private func makeWorkflow(for operation: RestoreOperation) throws -> RestoreWorkflow {
+        let (driver, directories) = try options.load()
+        let origin: HookOrigin? = HookOrigin(ProcessInfo.processInfo.environment)
+        let ledger: RestoreLedger = RestoreLedger(of: options.backup, in: directories)
+        let named: String? = copy ?? stepParameter(BackupAction.copy) ?? origin?.execution.rawValue
+        let name: String = try named ?? operation.defaultCopy(among: ledger.records(), at: SystemTime().wall)
+        return try RestoreWorkflow(
+            of: options.backup,
+            driver: driver.restorer(),
+            context: RestoreContext(copy: name, directories: directories, origin: origin, print: StepOutput.say)
+        )
+    }
+}
+
+struct QueryOptions: ParsableArguments {
+    @Option(help: "A query that must not return NULL, false, 0 or nothing; for files, a path. May be repeated.")
+    var query: [String] = []
+
+    /// Those of the command line, and those of the step.
+    var all: [String] {
+        let numbered = (1...).lazy.map { stepParameter("\(BackupName.query)\($0)") }
+        return query + Array(numbered.prefix { $0 != nil }.compactMap { $0 })
+    }
+}
+
+/// A parameter of the runbook step that this process runs for.
+private func stepParameter(_ name: String) -> String? {
+    ProcessInfo.processInfo.environment["HOLDFAST_\(name.uppercased())"]
+}
+
+extension BackupDriver {
+    fileprivate func restorer() throws(PortError) -> any Restorer {
+        guard let restorer = self as? any Restorer else {
+            throw PortError(.rejected, "these backups cannot be restored")
+        }
+        return restorer
     }
 }
 

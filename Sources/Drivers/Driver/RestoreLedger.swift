@@ -1,0 +1,118 @@
+import AgentState
+import Domain
+import Host
+import Ports
+
+/// One restored copy, as the agent records it.
+package struct RestoreRecord: Hashable, Codable, Sendable {
+    /// A phase that ends in -ing is stored before its work begins. Repeating the command finishes it.
+    package enum Phase: String, Codable, Sendable {
+        /// Incomplete. Next: `verified` or `discarding`.
+        case restoring
+        /// Complete, beside the original. Next: `switching` or `discarding`.
+        case verified
+        /// Either the copy or the original may be in production. Next: `switched` or `undoing`.
+        case switching
+        /// It has replaced the original, which is kept. Next: `undoing` or `finalizing`.
+        case switched
+        /// Either may be in production. Next: `undone`.
+        case undoing
+        /// The original is back, and the copy is kept. Next: `discarding`.
+        case undone
+        /// The copy is being deleted. Then the record is removed.
+        case discarding
+        /// The original is being deleted. Next: `finalized`.
+        case finalizing
+        /// The original is gone, so neither this switch nor an earlier one can be undone.
+        case finalized
+
+        /// Whether the copy has, or may have, replaced its original.
+        var displacesOriginal: Bool {
+            switch self {
+            case .switching, .switched, .undoing, .finalizing, .finalized: true
+            case .restoring, .verified, .undone, .discarding: false
+            }
+        }
+    }
+
+    package var name: String
+    package var phase: Phase
+    /// The ``RecoveryTarget`` that was requested.
+    var target: String
+    /// A fingerprint of the queries that verify it.
+    var queries: UInt64
+    package var point: RecoveryPoint
+    package var reaches: Timestamp
+    /// `nil` until it is verified.
+    package var copy: RestoredCopy?
+    var took: String?
+    /// Orders the switches; `nil` if it has never been in production.
+    var switchNumber: Int?
+    /// The outputs of its last finished switch or undo.
+    package var outputs: [String: String] = [:]
+}
+
+/// The restored copies of one set of backups, on the agent's disk. Only the holder of the lock may change it.
+package struct RestoreLedger: Sendable {
+    private let backup: BackupName
+    private let directory: String
+
+    package init(of backup: BackupName, in directories: AgentDirectories) {
+        self.backup = backup
+        directory = "\(directories.state)/restores"
+    }
+
+    /// All copies, the oldest first.
+    package func records() throws(PortError) -> [RestoreRecord] {
+        try SealedFile.read([RestoreRecord].self, from: path) ?? []
+    }
+
+    func record(named name: String) throws(PortError) -> RestoreRecord? { try records().first { $0.name == name } }
+
+    func lock() async throws(PortError) -> FileLock {
+        try DurableFile.createDirectory(directory)
+        // A process that has just been killed may hold it for a moment.
+        let lock: FileLock? = try await DedicatedThread.run { () throws(PortError) in
+            try FileLock.take("\(directory)/\(backup).lock", .exclusive, within: .seconds(2))
+        }
+        guard let lock else {
+            throw PortError(.unavailable, "another process is working on a copy of \(backup); wait until it has ended")
+        }
+        return lock
+    }
+
+    func store(_ record: RestoreRecord) throws(PortError) {
+        var records: [RestoreRecord] = try records()
+        if let index = records.firstIndex(where: { $0.name == record.name }) {
+            records[index] = record
+        } else {
+            if records.count >= Self.maxRecords {
+                // The newest is enough to refuse the undo of earlier switches.
+                let newest: RestoreRecord? = records.filter { $0.phase == .finalized }.lastSwitched
+                records.removeAll { $0.phase == .finalized && $0 != newest }
+            }
+            guard records.count < Self.maxRecords else {
+                let remedy: String = "discard some; see holdfast-agent backup list \(backup)"
+                throw PortError(.rejected, "\(backup) has \(records.count) restored copies: \(remedy)")
+            }
+            records.append(record)
+        }
+        try SealedFile.write(records, to: path)
+    }
+
+    func remove(_ name: String) throws(PortError) {
+        try SealedFile.write(try records().filter { $0.name != name }, to: path)
+    }
+
+    private var path: String { "\(directory)/\(backup).json" }
+
+    /// Keeps the file well below the 1 MiB that is read of it.
+    private static let maxRecords: Int = 64
+}
+
+extension [RestoreRecord] {
+    /// The one whose switch began last.
+    var lastSwitched: RestoreRecord? {
+        filter { $0.switchNumber != nil }.max { ($0.switchNumber ?? 0) < ($1.switchNumber ?? 0) }
+    }
+}

@@ -1,0 +1,250 @@
+import AgentState
+import Domain
+import Host
+import Ports
+
+/// What can be done with a restored copy.
+package enum RestoreOperation: Hashable, Sendable {
+    /// It is refused if the selected backup does not reach `notBefore`.
+    case restore(RecoveryTarget, notBefore: Timestamp?, queries: [String])
+    case switchOver
+    case undo
+    case discard(deletesKeptData: Bool)
+}
+
+/// The part of a restore that is the same for every store: it moves one copy through the phases of
+/// ``RestoreRecord/Phase``, and records each before the driver acts (rule S4).
+package struct RestoreWorkflow: Sendable {
+    private let backup: BackupName
+    private let driver: any Restorer
+    private let context: RestoreContext
+    private let ledger: RestoreLedger
+
+    /// - Throws: ``PortError/Code/rejected`` if the name of the copy is invalid.
+    package init(of backup: BackupName, driver: any Restorer, context: RestoreContext) throws(PortError) {
+        // Long enough for any execution ID.
+        guard context.copy.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,83}/) != nil else {
+            let rule: String = "use at most 84 letters, digits, '-', '_' or '.', beginning with a letter or digit"
+            throw PortError(.rejected, "\(ShellText.word(context.copy)) is not a valid name for a copy; \(rule)")
+        }
+        self.backup = backup
+        self.driver = driver
+        self.context = context
+        ledger = RestoreLedger(of: backup, in: context.directories)
+    }
+
+    /// Does what remains of the operation, and prints its outputs.
+    package func run(_ operation: RestoreOperation) async throws(PortError) {
+        let lock: FileLock = try await ledger.lock()
+        defer { lock.release() }
+        if operation == .switchOver || operation == .undo {
+            try context.origin?.requireCurrentEpoch(in: context.directories)
+        }
+        if try reportIfDone(operation) { return }
+        switch operation {
+        case .restore(let target, let notBefore, let queries): try await restore(target, notBefore, queries)
+        case .switchOver: try await switchOver()
+        case .undo: try await undo()
+        case .discard(let deletesKeptData): try await discard(deletesKeptData: deletesKeptData)
+        }
+        _ = try reportIfDone(operation)
+    }
+
+    /// Whether the operation has nothing left to do; if so, it prints the outputs. It changes nothing.
+    package func reportIfDone(_ operation: RestoreOperation) throws(PortError) -> Bool {
+        guard let outputs = try outputs(of: operation) else { return false }
+        context.report(outputs.merging(["copy": context.copy]) { $1 })
+        return true
+    }
+
+    /// `nil` if the operation is not done.
+    private func outputs(of operation: RestoreOperation) throws(PortError) -> [String: String]? {
+        let record: RestoreRecord? = try ledger.record(named: context.copy)
+        switch operation {
+        case .restore(let target, let notBefore, let queries):
+            guard let record, let copy = record.copy, [.verified, .switching, .switched].contains(record.phase),
+                record.target == target.description, record.queries == queries.fingerprint,
+                record.reaches >= notBefore ?? record.reaches
+            else { return nil }
+            return [
+                "backup": record.point.backup, "reaches": record.reaches.description, "connection": copy.connection,
+                "took": record.took ?? "", "bytes": String(record.point.bytes ?? 0),
+                "summary": "restored \(backup) to \(record.reaches): \(copy.connection)",
+            ]
+        case .switchOver:
+            guard let record, [.switched, .finalizing, .finalized].contains(record.phase), try newestSwitch() == record
+            else { return nil }
+            return record.outputs.summarized(as: "\(subject) is in production")
+        case .undo:
+            // A rollback may undo a step that never ran. On the command line, an unknown name is a typing error.
+            guard record != nil || context.origin != nil else { return nil }
+            guard let record, record.switchNumber != nil else {
+                return ["summary": "\(subject) was never switched to on this host; nothing to undo"]
+            }
+            guard !record.phase.displacesOriginal else { return nil }
+            return record.outputs.summarized(as: "the switch to \(subject) is undone")
+        case .discard(let deletesKeptData):
+            guard let record else { return ["summary": "nothing remains of \(subject)"] }
+            guard record.phase == .finalized, deletesKeptData else { return nil }
+            return ["summary": "the data that \(subject) replaced is deleted"]
+        }
+    }
+
+    private func restore(_ target: RecoveryTarget, _ notBefore: Timestamp?, _ queries: [String]) async throws(PortError)
+    {
+        if let old = try ledger.record(named: context.copy), old.phase != .restoring {
+            let state: String = "\(old.phase), restored to \(old.reaches)"
+            throw PortError(.rejected, "\(subject) exists already (\(state)); choose another name, or discard it")
+        }
+        let selection: RecoveryTarget.Selection = try await driver.select(target, of: backup)
+        if let notBefore, selection.reaches < notBefore {
+            let problem: String =
+                "\(backup) can be restored only to \(selection.reaches), but \(notBefore) was announced"
+            throw PortError(.rejected, "\(problem); check the backups, and start the restore again")
+        }
+        var record: RestoreRecord = RestoreRecord(
+            name: context.copy,
+            phase: .restoring,
+            target: target.description,
+            queries: queries.fingerprint,
+            point: selection.point,
+            reaches: selection.reaches
+        )
+        try ledger.store(record)
+        context.print("restoring \(selection.point.backup) to \(selection.reaches), as \(subject)")
+        let start: Instant = SystemTime().instant
+        do throws(PortError) {
+            let request: RestoreRequest = RestoreRequest(target: target, selection: selection, queries: queries)
+            record.copy = try await driver.restore(request, context)
+        } catch {
+            // After any other error the driver may be able to resume.
+            if error.code == .rejected, !Task.isCancelled { await removeFailedCopy() }
+            throw error
+        }
+        record.took = (SystemTime().instant - start).text
+        try advance(&record, to: .verified)
+    }
+
+    private func removeFailedCopy() async {
+        do throws(PortError) {
+            try await driver.discard(nil, context)
+            try ledger.remove(context.copy)
+        } catch {
+            context.print("a partial copy may remain; to remove it: \(command(.discard))")
+        }
+    }
+
+    private func switchOver() async throws(PortError) {
+        var record: RestoreRecord = try existingRecord()
+        guard let copy = record.copy, record.phase == .verified || record.phase == .switching else {
+            let rule: String = "only a verified copy can be put into production: restore again"
+            throw PortError(.rejected, "\(subject) is in the phase \(record.phase); \(rule)")
+        }
+        if record.phase == .verified {
+            try requireNoInterruptedSwitch()
+            record.switchNumber = (try ledger.records().lastSwitched?.switchNumber ?? 0) + 1
+            try advance(&record, to: .switching)
+        }
+        record.outputs = try await driver.switchOver(to: copy, context)
+        try advance(&record, to: .switched)
+    }
+
+    private func undo() async throws(PortError) {
+        var record: RestoreRecord = try existingRecord()
+        let newest: RestoreRecord = try newestSwitch() ?? record
+        guard let copy = record.copy,
+            ![record, newest].contains(where: { [.finalizing, .finalized].contains($0.phase) })
+        else {
+            let problem: String = "the switch to \(subject) cannot be undone, because kept data has been deleted"
+            throw PortError(.rejected, "\(problem); restore a backup instead")
+        }
+        guard newest == record else {
+            let remedy: String = "undo that switch first: \(command(.undo, copy: newest.name))"
+            throw PortError(.rejected, "\(subject) has been replaced by \(newest.name); \(remedy)")
+        }
+        try advance(&record, to: .undoing)
+        record.outputs = try await driver.undoSwitch(to: copy, context)
+        try advance(&record, to: .undone)
+    }
+
+    private func discard(deletesKeptData: Bool) async throws(PortError) {
+        var record: RestoreRecord = try existingRecord()
+        if record.switchNumber != nil {
+            try requireNoInterruptedSwitch()
+            guard deletesKeptData else {
+                let kept: String = record.phase.displacesOriginal ? "the data that it replaced" : "it"
+                let remedy: String = "to delete \(kept) permanently: \(command(.discard)) --delete-kept"
+                throw PortError(.rejected, "\(subject) has been in production; \(remedy)")
+            }
+        }
+        let deletesOriginal: Bool = record.phase.displacesOriginal
+        try advance(&record, to: deletesOriginal ? .finalizing : .discarding)
+        try await driver.discard(record.copy, context)
+        guard deletesOriginal else { return try ledger.remove(record.name) }
+        record.outputs["kept"] = nil
+        try advance(&record, to: .finalized)
+    }
+
+    /// Until it is finished, it is unknown which data is in production.
+    private func requireNoInterruptedSwitch() throws(PortError) {
+        guard let open = try newestSwitch(), open.phase == .switching || open.phase == .undoing else { return }
+        let action: BackupAction = open.phase == .switching ? .switchOver : .undo
+        let remedy: String = "finish it first: \(command(action, copy: open.name))"
+        throw PortError(.rejected, "the \(action.rawValue) of copy \(open.name) of \(backup) is incomplete; \(remedy)")
+    }
+
+    private func newestSwitch() throws(PortError) -> RestoreRecord? {
+        try ledger.records().filter(\.phase.displacesOriginal).lastSwitched
+    }
+
+    private func existingRecord() throws(PortError) -> RestoreRecord {
+        if let record = try ledger.record(named: context.copy) { return record }
+        throw PortError(.rejected, "there is no \(subject) on this host; see holdfast-agent backup list \(backup)")
+    }
+
+    private func advance(_ record: inout RestoreRecord, to phase: RestoreRecord.Phase) throws(PortError) {
+        record.phase = phase
+        try ledger.store(record)
+    }
+
+    private var subject: String { "copy \(context.copy) of \(backup)" }
+
+    private func command(_ action: BackupAction, copy: String? = nil) -> String {
+        "holdfast-agent backup \(action.rawValue) \(backup) --copy \(copy ?? context.copy)"
+    }
+}
+
+extension RestoreOperation {
+    /// The copy that an operator means who names none.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` unless exactly one fits.
+    package func defaultCopy(among records: [RestoreRecord], at now: Timestamp) throws(PortError) -> String {
+        let candidates: [RestoreRecord]
+        switch self {
+        case .restore:
+            let interrupted: RestoreRecord? = records.last { $0.phase == .restoring && $0.name.hasPrefix("manual-") }
+            return interrupted?.name ?? "manual-\(now.description.filter(\.isNumber).prefix(14))"
+        case .switchOver:
+            let interrupted: [RestoreRecord] = records.filter { $0.phase == .switching }
+            candidates = interrupted.isEmpty ? records.filter { $0.phase == .verified } : interrupted
+        // Even if it is undone already: repeating the command must not undo a second switch.
+        case .undo: candidates = records.lastSwitched.map { [$0] } ?? []
+        case .discard: candidates = records.filter { $0.phase != .finalized }
+        }
+        if let only = candidates.first, candidates.count == 1 { return only.name }
+        guard !records.isEmpty else { throw PortError(.rejected, "there is no restored copy on this host") }
+        let choices: String = records.map { "\($0.name) (\($0.phase))" }.joined(separator: ", ")
+        throw PortError(.rejected, "name the copy with --copy: \(choices)")
+    }
+}
+
+extension [String] {
+    fileprivate var fingerprint: UInt64 { joined(separator: "\0").fingerprint }
+}
+
+extension [String: String] {
+    fileprivate func summarized(as result: String) -> [String: String] {
+        let kept: String = self["kept"].flatMap { $0.isEmpty ? nil : "; kept: \($0)" } ?? ""
+        return merging(["summary": result + kept]) { own, _ in own }
+    }
+}
