@@ -233,9 +233,9 @@ struct InstanceRejoinTests {
 
     @Test func namesOfKeptInstancesAreWithinTheLimits() throws {
         let time = try #require(Timestamp("2026-12-21T23:17:11.250Z"))
-        #expect(RDSRejoin.keptName(of: "printapp-db", at: time) == "printapp-db-replaced-20261221231711")
+        #expect(RDSNames.kept("printapp-db", at: time) == "printapp-db-replaced-20261221231711")
         let longest = String(repeating: "a", count: 38) + "-b" + String(repeating: "c", count: 23)
-        let name = RDSRejoin.keptName(of: longest, at: time)
+        let name = RDSNames.kept(longest, at: time)
         #expect(name.count <= 63 && !name.contains("--"))
     }
 }

@@ -2,7 +2,6 @@ import ConfigurationFile
 import Domain
 import Foundation
 import Ports
-import Synchronization
 import TestSupport
 import Testing
 
@@ -12,67 +11,29 @@ import Testing
 @testable import RDSDriver
 @testable import PostgresDriver
 
-/// Automated backups of Amazon RDS. A real server plays the instances, original and restored.
+/// Checks and restore tests of backups on Amazon RDS.
 @Suite(aFewAtOnce) struct InstanceBackupTests {
-    private static let aws = Result { try LocalAWS() }
+    private let rds: TestedInstance
+    private var instance: String { rds.name }
 
-    private let aws: LocalAWS
-    private let server: PostgresServer
-    private let scratch: Scratch
-    private let instance = "printapp-\(UUID().uuidString.prefix(8).lowercased())"
-    private let printed = Printed()
-
-    private final class Printed: Sendable {
-        private let all = Mutex<[String]>([])
-        var lines: [String] { all.withLock { $0 } }
-        func add(_ line: String) { all.withLock { $0.append(line) } }
-    }
-
-    /// With backups that are copied to us-west-2.
-    init() throws {
-        (aws, server, scratch) = (try Self.aws.get(), try PostgresServer(), try Scratch())
-        try server.execute("CREATE TABLE orders (number int)", "INSERT INTO orders SELECT generate_series(1, 100)")
-        let keys = "aws_access_key_id = \(aws.accessKey)\naws_secret_access_key = \(aws.secretKey)\n"
-        try scratch.write("credentials", "[default]\n\(keys)")
-        try scratch.write("main.dsn", "host=printapp.invalid port=1 user=postgres dbname=postgres\n")
-        try make(instance, tags: #"{"Key": "copied-to", "Value": "us-west-2"}"#)
-    }
-
-    private func make(_ name: String, tags: String = "") throws {
-        let kind =
-            #""DBInstanceClass": "db.t3.micro", "Engine": "postgres", "AllocatedStorage": 20, "Port": \#(server.port)"#
-        let owner = #""MasterUsername": "owner", "MasterUserPassword": "not-a-secret", "Tags": [\#(tags)]"#
-        try aws.call("rds", "create_db_instance", #"{"DBInstanceIdentifier": "\#(name)", \#(kind), \#(owner)}"#)
-    }
+    init() throws { rds = try TestedInstance() }
 
     private func definition(in region: String = "us-east-1") -> BackupDefinition {
-        let service = AWSServiceDefinition(
-            region: region,
-            endpoint: aws.endpoint,
-            credentialsFile: ConfiguredPath(scratch.file("credentials"))
-        )
-        let isCopied = region == "us-west-2"
-        let backups = RDSBackupDefinition(
-            instance: isCopied ? "\(instance)-replica" : instance,
-            copiesOf: isCopied ? instance : nil,
-            dsnFile: ConfiguredPath(scratch.file("main.dsn"))
-        )
-        return BackupDefinition(rds: SideBySide(backups, service))
+        BackupDefinition(rds: rds.backups(in: region))
     }
 
-    private func test(_ queries: String..., in region: String = "us-east-1") throws -> RDSBackupTest {
-        let directories = AgentDirectories(state: scratch.path, runtime: scratch.path)
-        return RDSBackupTest(
-            of: try #require(definition(in: region).rds),
+    private func test(_ queries: String..., in region: String = "us-east-1") -> RDSBackupTest {
+        RDSBackupTest(
+            of: rds.backups(in: region),
             named: "main",
             queries: queries,
-            noting: directories,
-            print: printed.add
+            noting: rds.directories,
+            print: rds.print
         )
     }
 
     private func isThere(_ name: String) throws -> Bool {
-        try aws.call("rds", "describe_db_instances", "{}").contains(#""DBInstanceIdentifier": "\#(name)""#)
+        try rds.aws.call("rds", "describe_db_instances", "{}").contains(#""DBInstanceIdentifier": "\#(name)""#)
     }
 
     private var copy: String { "holdfast-test-\(instance)" }
@@ -96,17 +57,25 @@ import Testing
         let missing = await probe(definition(in: "eu-west-1"))
         #expect(missing.outcome == .failed && missing.summary.contains("no backup of \(instance) in eu-west-1"))
         var silent = definition()
-        silent.rds?.shared.credentialsFile = ConfiguredPath(scratch.file("none"))
+        silent.rds?.shared.credentialsFile = ConfiguredPath(rds.scratch.file("none"))
         #expect(await probe(silent).outcome == .notRun)
     }
 
     @Test(arguments: ["us-east-1", "us-west-2"])
     func latestMomentIsRestoredAskedAndDeleted(region: String) async throws {
         try await test("SELECT count(*) = 100 FROM orders", in: region).run()
-        let outputs = printed.lines.filter { $0.hasPrefix("::output") }.joined(separator: "\n")
+        let outputs = rds.printed
         #expect(outputs.contains("backup=\(instance)") && outputs.contains("bytes=21474836480"), "\(outputs)")
         #expect(outputs.contains("took=") && outputs.contains("reaches=2"), "\(outputs)")
         #expect(try !isThere(copy))
+    }
+
+    @Test func copiedSnapshotAloneIsCheckedAndTested() async throws {
+        try rds.copySnapshot(to: "eu-west-1")
+        #expect(await probe(definition(in: "eu-west-1"), ["age_above": "1h"]).outcome == .passed)
+        #expect(await probe(definition(in: "eu-west-1"), ["keep": "1d"]).outcome == .failed)
+        try await test("SELECT count(*) = 100 FROM orders", in: "eu-west-1").run()
+        #expect(rds.printed.contains("::output reaches=2"))
     }
 
     @Test func badDataFailTheTestAndNothingIsLeft() async throws {
@@ -119,9 +88,9 @@ import Testing
 
     /// A signal cancels it.
     @Test func aStoppedTestDeletesItsInstance() async throws {
-        let test = try test("SELECT pg_sleep(600) IS NULL")
+        let test = test("SELECT pg_sleep(600) IS NULL")
         let work = Task { try await test.run() }
-        let isAsked = await eventually { printed.lines.contains { $0.hasPrefix("::output took=") } }
+        let isAsked = await eventually { rds.printed.contains("::output took=") }
         work.cancel()
         #expect(isAsked)
         #expect(await work.result.isFailure)
@@ -129,12 +98,12 @@ import Testing
     }
 
     @Test func onlyWhatATestHasLeftIsDeleted() async throws {
-        try make(copy, tags: #"{"Key": "holdfast-restore-test", "Value": "\#(instance)"}"#)
+        try rds.make(copy, tags: ["holdfast-restore-test": instance])
         try await test("SELECT 1").run()
         #expect(try !isThere(copy))
-        try make(copy)
+        try rds.make(copy)
         let refusal = await #expect(throws: PortError.self) { try await test("SELECT 1").run() }
-        #expect(refusal?.message.contains("which no test has made") == true)
+        #expect(refusal?.message.contains("which Holdfast has not created") == true)
         #expect(try isThere(copy))
     }
 }

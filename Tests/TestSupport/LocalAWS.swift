@@ -136,6 +136,11 @@ package final class LocalAWS: Sendable {
         try control("STATE", instance, "us-east-1", state)
     }
 
+    /// What an RDS instance was restored from: a snapshot's name, or the source's region and a time or `latest`.
+    package func origin(of instance: String, in region: String) throws -> String {
+        try ask(["RESTORED", instance, region])
+    }
+
     /// Has a version of a Lambda function in `us-east-1` be in a state such as `Inactive`.
     package func put(version: Int, of function: String, into state: String) throws {
         try control("VERSION", function, "\(version)", state)

@@ -12,7 +12,8 @@ POLICY ADDRESS JSON gives those who ask from there the rights of this policy onl
 its rights (aws_strict.py). ANSWERS ZONE tells the sets that its name servers answer with.
 CALL SERVICE OPERATION JSON does as boto3 does, as a user who may do everything, and tells the answer as JSON. SERVICE@REGION is the one of
 another region. STATE INSTANCE REGION WORD lets a database on RDS be in that state; SOURCES tells whose replica each is.
-VERSION FUNCTION NUMBER WORD does the same for Lambda.
+VERSION FUNCTION NUMBER WORD does the same for Lambda. RESTORED INSTANCE REGION tells from which backup it was restored, and
+SERVER REGION ADDRESS gives all instances there that address.
 The words of a line are separated by tabs. PLACE is BUCKET/KEY. Each answer is one line, 0 where there is nothing to tell, or `failed:`
 and why. A list comes in pages of 20 keys.
 """
@@ -44,6 +45,7 @@ from werkzeug.serving import make_server
 
 import aws_front
 import aws_rds
+import aws_rds_backups
 import aws_s3
 import aws_strict
 
@@ -220,6 +222,8 @@ def main():
             "UPLOADS": lambda: aws_s3.uploads(store, *words),
             "CALL": lambda: call(master, *words),
             "SOURCES": lambda: json.dumps(aws_rds.sources()),
+            "RESTORED": lambda: aws_rds_backups.restored_from(*words),
+            "SERVER": lambda: aws_rds.SERVERS.update([words]),
             "VERSION": lambda: put_version_in_state(*words),
             "STATE": lambda: aws_rds.put_in_state(*words),
             "POLICY": lambda: strict.policies.update({words[0]: json.loads(words[1])}),

@@ -10,6 +10,7 @@ from urllib.parse import parse_qs
 
 import aws_edge
 import aws_rds
+import aws_rds_backups
 import aws_s3
 import flask
 from moto.cloudfront.models import cloudfront_backends
@@ -254,6 +255,7 @@ def install() -> None:
     ):
         setattr(owner, name, value)
     aws_rds.install()
+    aws_rds_backups.install()
     aws_s3.install()
 
 

@@ -4,8 +4,8 @@ Tests call one region only. An instance whose AvailabilityZone belongs to anothe
 of this host.
 """
 import copy
-import datetime
 import threading
+import uuid
 from typing import Any, ClassVar
 from urllib.parse import parse_qs, urlsplit
 from weakref import WeakKeyDictionary
@@ -21,7 +21,10 @@ from moto.rds.responses import RDSResponse
 RIGHTS = [f"rds:{name}" for name in (
     "DescribeDBInstances", "PromoteReadReplica", "ModifyDBInstance", "AddTagsToResource", "StopDBInstance",
     "CreateDBInstanceReadReplica", "RebootDBInstance", "DescribeDBInstanceAutomatedBackups",
-    "RestoreDBInstanceToPointInTime", "DeleteDBInstance")]
+    "RestoreDBInstanceToPointInTime", "RestoreDBInstanceFromDBSnapshot", "DescribeDBSnapshots", "StartDBInstance",
+    "DeleteDBInstance")]
+#: By region: the address of the server behind its instances, if a test has one.
+SERVERS: dict[str, str] = {}
 
 
 class Work:
@@ -57,6 +60,15 @@ def elsewhere(backend: RDSBackend, settings: dict[str, Any]) -> RDSBackend:
     return rds_backends[backend.account_id][str(zone)[:-1]]
 
 
+def register(instance: DBInstance) -> DBInstance:
+    """With moto all instances have one resource ID. The tag `copied-to` replicates a new instance's backups to that region."""
+    instance.dbi_resource_id = f"db-{uuid.uuid4().hex[:26].upper()}"
+    instance.instance_create_time = instance.created = utcnow()
+    instance.backup_regions = [tag["Value"] for tag in instance.tags if tag["Key"] == "copied-to"]
+    instance.restored_from = None
+    return instance
+
+
 class Rules:
     """Each stands in front of what moto does."""
 
@@ -65,7 +77,7 @@ class Rules:
     promote = RDSBackend.promote_read_replica
     modify = RDSBackend.modify_db_instance
     stop = RDSBackend.stop_db_instance
-    restore = RDSBackend.restore_db_instance_to_point_in_time
+    start = RDSBackend.start_db_instance
     describe = RDSResponse.describe_db_instances
     address = DBInstance.address.fget
     act = RDSResponse.call_action
@@ -79,7 +91,7 @@ class Rules:
 
     @staticmethod
     def create_db_instance(backend: RDSBackend, settings: dict[str, Any]) -> DBInstance:
-        return Rules.create(elsewhere(backend, settings), settings)
+        return register(Rules.create(elsewhere(backend, settings), settings))
 
     @staticmethod
     def create_db_instance_read_replica(backend: RDSBackend, settings: dict[str, Any]) -> DBInstance:
@@ -101,7 +113,7 @@ class Rules:
         replica = Rules.replicate(backend, settings)
         replica.tags = settings.get("tags") or []
         replica.backup_retention_period = 0
-        replica.instance_create_time = utcnow()
+        register(replica)
         if source.region != backend.region_name:
             replica.db_parameter_group_name = None
         Work.add(replica, "creating", "storage-initialization", "available")
@@ -129,12 +141,25 @@ class Rules:
         require_available(instance)
         settings = copy.copy(settings)
         if "new_db_instance_identifier" in settings:
+            backend._validate_db_identifier(settings["new_db_instance_identifier"])
+            if settings["new_db_instance_identifier"] in backend.databases:
+                raise DBInstanceAlreadyExists
+            if Work.queues.get(instance):
+                raise InvalidDBInstanceStateError(name, "stop")
             # For a moment it still has its old name.
             instance.pending_modified_values = {"DBInstanceIdentifier": settings["new_db_instance_identifier"]}
 
             def rename() -> None:
                 instance.pending_modified_values = {}
+                old_arn = instance.db_instance_arn
                 Rules.modify(backend, name, settings)
+                # Replicas stay with their source.
+                for other in rds_backends[backend.account_id].values():
+                    names = {old_arn: instance.db_instance_arn} | ({name: instance.db_instance_identifier} if other is backend else {})
+                    for each in other.databases.values():
+                        source = each.source_db_instance_identifier
+                        each.source_db_instance_identifier = names.get(source, source)
+                        each.replicas = [names.get(replica, replica) for replica in each.replicas]
 
             Work.add(instance, "available", rename, "renaming", "available")
             return instance
@@ -160,45 +185,15 @@ class Rules:
         return instance
 
     @staticmethod
-    def restore_db_instance_to_point_in_time(
-        backend: RDSBackend, source: str | None, name: str, settings: dict[str, Any],
-    ) -> DBInstance:
-        """With moto only an instance of the same region can be restored."""
-        if source is None:
-            region, source = str(settings.pop("source_db_instance_automated_backups_arn")).split(":")[-1].split("/")
-            original = rds_backends[backend.account_id][region].describe_db_instances(source)[0]
-            kind = {"engine": original.engine, "db_instance_class": original.db_instance_class, "port": original.port,
-                    "allocated_storage": original.allocated_storage, "master_username": original.master_username}
-            instance = Rules.create(backend, kind | {"db_instance_identifier": name, "tags": settings["tags"]})
-        else:
-            instance = Rules.restore(backend, source, name, settings)
-            instance.source_db_instance_identifier = None
-        Work.add(instance, "creating", "available")
+    def start_db_instance(backend: RDSBackend, db_instance_identifier: str) -> DBInstance:
+        instance = Rules.start(backend, db_instance_identifier)
+        Work.add(instance, "starting", "available")
         return instance
 
     @staticmethod
     def describe_db_instances(response: RDSResponse) -> ActionResult:
         Work.advance(response.backend)
         return Rules.describe(response)
-
-    @staticmethod
-    def describe_db_instance_automated_backups(response: RDSResponse) -> ActionResult:
-        """Those of the region's instances, and copies of those that are tagged with `copied-to` and the region."""
-        now, region = utcnow(), response.backend.region_name
-        found = []
-        for home, backend in rds_backends[response.current_account].items():
-            for instance in backend.databases.values():
-                is_copied = {"Key": "copied-to", "Value": region} in instance.tags
-                if (home == region or is_copied) and instance.backup_retention_period:
-                    found.append({
-                        "DBInstanceIdentifier": instance.db_instance_identifier, "Region": home, "Status": "active",
-                        "DBInstanceArn": instance.db_instance_arn,
-                        "AllocatedStorage": instance.allocated_storage,
-                        "RestoreWindow": {"EarliestTime": now - datetime.timedelta(days=3), "LatestTime": now - datetime.timedelta(minutes=4)},
-                        "DBInstanceAutomatedBackupsArn":
-                            f"arn:aws:rds:{region}:{instance.account_id}:auto-backup:{home}/{instance.db_instance_identifier}",
-                    })
-        return ActionResult({"DBInstanceAutomatedBackups": found})
 
 
 def put_in_state(name: str, region: str, state: str) -> None:
@@ -213,6 +208,8 @@ def sources() -> dict[str, str | None]:
 
 
 def address(instance: DBInstance) -> str:
+    if instance.region in SERVERS:
+        return SERVERS[instance.region]
     return str(Rules.address(instance)) if instance.port == DBInstance.default_port(instance.engine) else "127.0.0.1"
 
 
@@ -225,8 +222,8 @@ def parameter_groups(instance: DBInstance) -> list[dict[str, str]]:
 def install() -> None:
     for owner, names in (
         (RDSBackend, ("create_db_instance", "create_db_instance_read_replica", "promote_read_replica", "modify_db_instance",
-                      "reboot_db_instance", "stop_db_instance", "restore_db_instance_to_point_in_time")),
-        (RDSResponse, ("call_action", "describe_db_instances", "describe_db_instance_automated_backups")),
+                      "reboot_db_instance", "stop_db_instance", "start_db_instance")),
+        (RDSResponse, ("call_action", "describe_db_instances")),
     ):
         for name in names:
             setattr(owner, name, getattr(Rules, name))

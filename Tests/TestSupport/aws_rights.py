@@ -79,9 +79,11 @@ def of_s3(operation: str, given: dict[str, Any]) -> list[tuple[str, str]]:
 
 
 def of_rds(action: str, given: dict[str, Any], here: str) -> list[tuple[str, str]]:
-    keys = ("DBInstanceIdentifier", "SourceDBInstanceIdentifier", "TargetDBInstanceIdentifier", "ResourceName")
+    keys = ("DBInstanceIdentifier", "SourceDBInstanceIdentifier", "TargetDBInstanceIdentifier", "NewDBInstanceIdentifier",
+            "SourceDBInstanceAutomatedBackupsArn", "ResourceName")
     places = [given[key] if given[key].startswith("arn:") else f"{here}:db:{given[key]}" for key in keys if key in given]
-    groups = [f"{here}:{kind}:{given[key]}" for key, kind in (("DBParameterGroupName", "pg"), ("DBSubnetGroupName", "subgrp")) if key in given]
+    kinds = {"DBParameterGroupName": "pg", "DBSubnetGroupName": "subgrp", "DBSnapshotIdentifier": "snapshot"}
+    groups = [f"{here}:{kind}:{given[key]}" for key, kind in kinds.items() if key in given]
     made = given.get("TargetDBInstanceIdentifier") or given.get("DBInstanceIdentifier")
     tags = [("AddTagsToResource", f"{here}:db:{made}")] if "Tags" in given and made else []
     return [(action, place) for place in places + groups or ["*"]] + tags

@@ -29,6 +29,7 @@ EMPTY_PAGES = {
     "FilterLogEvents": ("nextToken", '{"events": [], "nextToken": "NEXT"}'),
     "ListVersionsByFunction": ("Marker", '{"Versions": [], "NextMarker": "NEXT"}'),
     "DescribeDBInstances": ("Marker", "<R><DescribeDBInstancesResult><DBInstances/><Marker>NEXT</Marker></DescribeDBInstancesResult></R>"),
+    "DescribeDBSnapshots": ("Marker", "<R><DescribeDBSnapshotsResult><DBSnapshots/><Marker>NEXT</Marker></DescribeDBSnapshotsResult></R>"),
 }
 
 

@@ -11,7 +11,7 @@ import Host
 import Ports
 import PostgreSQL
 
-/// The automated backups of an Amazon RDS instance.
+/// The automated backups and snapshots of an Amazon RDS instance.
 package struct RDSBackups: BackupDriver {
     private let rds: BackupDefinition.RDS
     private let name: BackupName
@@ -24,7 +24,12 @@ package struct RDSBackups: BackupDriver {
     }
 
     package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
-        await RDSBackupClient(rds, over: web, within: limit).judge(by: limits, on: SystemTime())
+        let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: limit)
+        do throws(AWSFailure) {
+            return .success(try await RDSCatalog(of: rds.own, asking: client).judge(by: limits, at: SystemTime().wall))
+        } catch {
+            return .failure(BackupFault(message: "RDS cannot be queried: \(error.message)", isOurs: true))
+        }
     }
 
     package var restoreDefect: String? {
@@ -41,84 +46,68 @@ package struct RDSBackups: BackupDriver {
     }
 }
 
-/// Lists the automated backups of an instance. They are not files, so `BackupStore` does not fit them.
-struct RDSBackupClient: Sendable {
-    let definition: RDSBackupDefinition
-    private let client: RDSClient
-
-    init(
-        _ definition: BackupDefinition.RDS,
-        over web: WebClient,
-        within limit: Duration = .seconds(60)
-    ) {
-        self.definition = definition.own
-        client = RDSClient(definition.own.instance, at: definition.shared, over: web, within: limit)
-    }
-
-    /// Those that reach the latest moment. A name may also have belonged to several instances.
-    ///
-    /// - Throws: why that is unknown.
-    func newest() async throws(AWSFailure) -> RDSBackup? {
-        let all = try await client.pages(client.instance.readingBackups, client.instance.backups)
-        return all.filter { definition.names.contains($0.instance) }.max {
-            ($0.latest?.milliseconds ?? 0) < ($1.latest?.milliseconds ?? 0)
+extension RDSBackups: Restorer {
+    package func recoveryPoints() async throws(PortError) -> [RecoveryPoint] {
+        let client = RDSClient(rds.own.instance, at: rds.shared, over: web)
+        do throws(AWSFailure) { return try await RDSCatalog(of: rds.own, asking: client).points } catch {
+            throw PortError(error.isPassing ? .unavailable : .rejected, "RDS cannot be queried: \(error.message)")
         }
     }
 
-    /// How they are, or why that is unknown.
-    func judge(by limits: BackupLimits, on clock: SystemTime) async -> Result<BackupJudgement, BackupFault> {
-        do throws(AWSFailure) {
-            guard let backup = try await newest() else {
-                let remedy = "turn on its automated backups, or copy them here"
-                return .success(
-                    BackupJudgement(
-                        "there is no backup of \(definition.names.joined(separator: " or ")) in \(client.instance.region): \(remedy)"
-                    )
-                )
-            }
-            guard let earliest = backup.earliest, let latest = backup.latest else {
-                return .success(BackupJudgement("the first backup is not complete"))
-            }
-            return .success(BackupJudgement(from: earliest, to: latest, by: limits, at: clock.wall))
-        } catch {
-            return .failure(BackupFault(message: "RDS cannot be queried: \(error.message)", isOurs: true))
+    package func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy {
+        let login: ConnectionString? = try rds.own.login(of: name, for: request.queries)
+        return try await withCopy(context) { copy async throws(AWSFailure) in try await copy.restore(request, as: login)
         }
     }
-}
 
-extension BackupJudgement {
-    /// There is nothing to restore.
-    fileprivate init(_ problem: String) { self.init(problems: [problem], summary: problem, figures: [:]) }
+    package func switchOver(to record: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> [String:
+        String]
+    {
+        let login: ConnectionString? = try rds.own.login(of: name)
+        return try await withCopy(context) { copy async throws(AWSFailure) in
+            try await copy.switchOver(to: record, as: login)
+        }
+    }
 
-    /// Of backups from which a restore can reach any moment between two times.
-    init(from earliest: Timestamp, to latest: Timestamp, by limits: BackupLimits, at now: Timestamp) {
-        let (loss, depth) = (max(now - latest, .zero), now - earliest)
-        var problems: [String] = []
-        if let limit = limits.age, loss > limit {
-            problems.append("a restore would lose \(loss.rough), the limit is \(limit.text)")
+    package func undoSwitch(to record: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> [String:
+        String]
+    {
+        let login: ConnectionString? = try rds.own.login(of: name)
+        return try await withCopy(context) { copy async throws(AWSFailure) in
+            try await copy.undoSwitch(to: record, as: login)
         }
-        if let limit = limits.depth, depth < limit {
-            problems.append("restores reach back only \(depth.rough), not \(limit.text)")
+    }
+
+    package func discard(_ record: RestoredCopy?, _ context: RestoreContext) async throws(PortError) {
+        try await withCopy(context) { copy async throws(AWSFailure) in try await copy.discard(record) }
+    }
+
+    private func withCopy<Value>(
+        _ context: RestoreContext,
+        _ work: (RDSCopy) async throws(AWSFailure) -> Value
+    ) async throws(PortError) -> Value {
+        do throws(AWSFailure) { return try await work(RDSCopy(of: rds, context, over: web)) } catch {
+            throw PortError(error, about: rds.own.name)
         }
-        self.init(
-            problems: problems,
-            summary: "a restore would lose \(loss.rough), restores reach back \(depth.rough)",
-            figures: ["depth_seconds": depth / .seconds(1), ReplicationFigure.restorable.rawValue: loss / .seconds(1)]
-        )
     }
 }
 
 extension RDSBackupDefinition {
     /// As RDS stores it.
     var name: String { instance.lowercased() }
-    fileprivate var names: [String] { [name] + (copiesOf.map { [$0.lowercased()] } ?? []) }
 
-    /// - Parameter backup: their name in agent.yaml.
-    /// - Returns: how a test logs in to what it restores; `nil` if it asks nothing.
-    /// - Throws: ``PortError/Code/rejected`` for a file that cannot be used.
-    func login(of backup: BackupName) throws(PortError) -> ConnectionString? {
-        guard let file = dsnFile else { return nil }
+    /// - Parameters:
+    ///   - backup: their name in agent.yaml.
+    ///   - queries: what is to be run there.
+    /// - Returns: how to log in to a restored instance; `nil` if that is neither configured nor needed.
+    /// - Throws: ``PortError/Code/rejected`` for a file that is missing or cannot be used.
+    func login(of backup: BackupName, for queries: [String] = []) throws(PortError) -> ConnectionString? {
         let key = "backups.\(backup).rds.dsn_file"
+        guard let file = dsnFile else {
+            if queries.isEmpty { return nil }
+            let remedy = "name a file with the connection string of a user who can read the data"
+            throw PortError(.rejected, "\(key) is missing: \(remedy)")
+        }
         guard let text = TextFile.value(file.path) else {
             throw PortError(.rejected, "\(key): \(file) cannot be read: \(errorText(errno))")
         }

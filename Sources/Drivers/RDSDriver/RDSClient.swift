@@ -1,7 +1,9 @@
 import Driver
 import AWS
 import AgentFile
+import Domain
 import HTTP
+import Host
 
 extension DatabaseDefinition.RDS {
     /// Asks about the instance that takes the place of this one after a move; `nil` if agent.yaml names none.
@@ -15,20 +17,21 @@ extension DatabaseDefinition.RDS {
 struct RDSClient: Sendable {
     let instance: RDSInstance
     private let client: AWSClient
-    private let limit: Duration
+    /// When all requests together must have ended; `nil` if each has a minute.
+    private let deadline: Instant?
 
     /// - Parameters:
     ///   - name: the instance.
     ///   - service: how to reach RDS.
     ///   - web: the client for its requests.
-    ///   - limit: how long a question may take; a step has time.
+    ///   - limit: how long all requests together may take; a step has time.
     init(
         _ name: String,
         at service: AWSServiceDefinition,
         over web: WebClient,
-        within limit: Duration = .seconds(60)
+        within limit: Duration? = nil
     ) {
-        self.limit = limit
+        deadline = limit.map { SystemTime().instant + $0 }
         instance = RDSInstance(name, in: service.regionCode, endpoint: service.origin)
         client = service.makeClient(of: "rds", over: web)
     }
@@ -63,14 +66,70 @@ struct RDSClient: Sendable {
     }
 
     func ask(_ request: AWSRequest, within limit: Duration? = nil) async throws(AWSFailure) -> [UInt8] {
-        try await client.ask(request, within: limit ?? self.limit) { instance.refusal(status: $0.status ?? 0, $0.body) }
+        let limit: Duration = limit ?? deadline.map { $0 - SystemTime().instant } ?? .seconds(60)
+        guard limit > .zero else { throw AWSFailure("the request timed out", isPassing: true) }
+        return try await client.ask(request, within: limit) { instance.refusal(status: $0.status ?? 0, $0.body) }
     }
 
     /// The URL by which RDS can make the request in another region.
     func presign(_ request: AWSRequest) async throws(AWSFailure) -> String { try await client.presign(request) }
 
-    /// AWS allows 40 instances in a region, and some hundreds on request.
-    private static let maxPages = 40
+    /// AWS allows some hundreds of instances in a region, each with up to 35 automated snapshots.
+    private static let maxPages = 200
+}
+
+// Changes to any instance of its region.
+extension RDSClient {
+    func tag(_ state: RDSInstance.State, _ tags: [String: String]) async throws(AWSFailure) {
+        _ = try await ask(instance.tagging(state, tags))
+    }
+
+    /// Starts a rename, and returns a line that says so.
+    func rename(_ state: RDSInstance.State, to name: String, like old: RDSInstance.State? = nil)
+        async throws(AWSFailure) -> String
+    {
+        try await vacate(state.name, by: instance.neighbour(state.name).renaming(to: name, like: old))
+        return "renaming \(state.name) to \(name)"
+    }
+
+    /// Starts a deletion.
+    func delete(_ state: RDSInstance.State, keepsBackups: Bool) async throws(AWSFailure) {
+        guard state.status != "deleting" else { return }
+        if let replica = state.replicas.first {
+            throw AWSFailure("deleting \(state.name) would promote its replica \(replica): delete that first")
+        }
+        guard !state.hasDeletionProtection else {
+            let place: String = "--db-instance-identifier \(state.name) --region \(instance.region)"
+            throw AWSFailure(
+                "\(state.name) has deletion protection: aws rds modify-db-instance \(place) --no-deletion-protection"
+            )
+        }
+        try await vacate(state.name, by: instance.neighbour(state.name).deleting(keepsBackups: keepsBackups))
+    }
+
+    /// Tries to stop an instance that is kept. Nothing waits for that: RDS may refuse it for a while.
+    func stop(_ kept: RDSInstance.State, print: (String) -> Void) async {
+        guard kept.isAvailable else { return }
+        do throws(AWSFailure) {
+            _ = try await ask(instance.neighbour(kept.name).stopping)
+            print("stopping \(kept.name)")
+        } catch {
+            print("\(kept.name) still runs: \(error.message)")
+        }
+    }
+
+    /// Sends a request after which no instance has that name.
+    private func vacate(_ name: String, by request: AWSRequest) async throws(AWSFailure) {
+        do throws(AWSFailure) { _ = try await ask(request) } catch {
+            // The answer to the first try may have been lost.
+            guard try await states().named(name) == nil else { throw error }
+        }
+    }
+}
+
+extension [RDSInstance.State] {
+    func named(_ name: String) -> RDSInstance.State? { first { $0.name == name } }
+    func withResource(_ resource: String?) -> RDSInstance.State? { first { $0.resource == resource } }
 }
 
 /// Waits for Amazon RDS, which takes seconds for some changes and hours for others. It polls less often while nothing changes.
@@ -87,6 +146,29 @@ struct RDSWait {
         last = status
         print(status)
         try? await Task.sleep(for: pause)
+    }
+
+    enum Progress<Value> {
+        case done(Value)
+        /// With what is waited for.
+        case pending(String)
+    }
+
+    /// Repeats a step until it is done, also after transient failures.
+    func until<Value>(_ step: () async throws(AWSFailure) -> Progress<Value>) async throws(AWSFailure) -> Value {
+        var wait: RDSWait = self
+        while !Task.isCancelled {
+            do throws(AWSFailure) {
+                switch try await step() {
+                case .done(let value): return value
+                case .pending(let status): await wait.pause(status)
+                }
+            } catch {
+                guard error.isPassing else { throw error }
+                await wait.pause(error.message)
+            }
+        }
+        throw AWSFailure("the step was stopped", isPassing: true)
     }
 
     private static let minPollInterval = Duration.milliseconds(500)

@@ -151,7 +151,7 @@ struct RDSPromotion: DatabaseWork {
                 if !isMarked { await mark(state) }
                 isMarked = true
                 do throws(AWSFailure) {
-                    let days = definition.backupDays ?? Self.defaultBackupDays
+                    let days = definition.backupDays ?? RDSDefinition.defaultBackupDays
                     _ = try await client.ask(client.instance.promoting(keepingBackupsFor: days))
                     isAccepted = true
                 } catch {
@@ -199,7 +199,6 @@ struct RDSPromotion: DatabaseWork {
         print("\(name) takes writes")
     }
 
-    private static let defaultBackupDays = 7
     private static let maxWaitForZone = Duration.seconds(60)
 }
 

@@ -47,15 +47,13 @@ struct RDSRejoin: DatabaseWork {
     func run() async throws(PortError) {
         // An instance that must not be replaced need not wait for the other one.
         do throws(AWSFailure) { try requireInactive() } catch { throw PortError(error, about: name) }
-        var (wait, wasThere) = (RDSWait(print: print), false)
-        while true {
-            do throws(AWSFailure) {
-                guard let status = try await advance(&wasThere) else { return }
-                await wait.pause(status)
-            } catch {
-                guard error.isPassing else { throw PortError(error, about: name) }
-                await wait.pause(error.message)
+        var wasThere = false
+        do throws(AWSFailure) {
+            try await RDSWait(print: print).until { () async throws(AWSFailure) -> RDSWait.Progress<Void> in
+                try await advance(&wasThere).map { .pending($0) } ?? .done(())
             }
+        } catch {
+            throw PortError(error, about: name)
         }
     }
 
@@ -136,12 +134,9 @@ struct RDSRejoin: DatabaseWork {
         guard instances.primary.isAvailable else {
             return "waiting for \(instances.primary.name): \(instances.primary.status)"
         }
-        let kept = Self.keptName(of: name, at: SystemTime().wall)
-        _ = try await client.ask(client.instance.tagging(own, [Self.keptTag: name]))
-        do throws(AWSFailure) { _ = try await client.ask(client.instance.renaming(to: kept)) } catch {
-            // The answer to the first try may have been lost.
-            guard try await currentInstances().own == nil else { throw error }
-        }
+        let kept = RDSNames.kept(name, at: SystemTime().wall)
+        try await client.tag(own, [Self.keptTag: name])
+        _ = try await client.rename(own, to: kept)
         return "the old instance becomes \(kept), and keeps what was written only there"
     }
 
@@ -155,7 +150,7 @@ struct RDSRejoin: DatabaseWork {
         guard kept.isAvailable || ["stopping", "stopped"].contains(kept.status) else {
             return "waiting for \(kept.name): \(kept.status)"
         }
-        await stop(kept)
+        await client.stop(kept, print: print)
         var permission: String?
         if let request = source.instance.permitting(replica: client.instance, of: instances.primary, like: kept) {
             permission = try await source.presign(request)
@@ -164,24 +159,13 @@ struct RDSRejoin: DatabaseWork {
         return "making a replica of \(instances.primary.name)"
     }
 
-    /// The new replica does not wait for that: RDS may refuse it for a while.
-    private func stop(_ kept: RDSInstance.State) async {
-        guard kept.isAvailable else { return }
-        do throws(AWSFailure) {
-            _ = try await client.ask(client.instance.neighbour(kept.name).stopping)
-            print("stopping \(kept.name)")
-        } catch {
-            print("\(kept.name) still runs: \(error.message)")
-        }
-    }
-
     /// Waits for the new replica, and gives it the old one's parameter group.
     private func finish(_ own: RDSInstance.State, _ instances: Instances) async throws(AWSFailure) -> String? {
         guard !own.hasFailed else {
             throw AWSFailure("the new replica cannot be used (\(own.status)): delete it, and run this again")
         }
         guard own.isAvailable else {
-            if let kept = instances.kept { await stop(kept) }
+            if let kept = instances.kept { await client.stop(kept, print: print) }
             return "copying everything from \(instances.primary.name): \(own.status)"
         }
         if let group = instances.lacking {
@@ -239,13 +223,6 @@ struct RDSRejoin: DatabaseWork {
 
     /// The tag of an instance that is kept, with the name that it had.
     private static let keptTag = RDSInstance.ownTags + "replaced"
-
-    /// At most 63 characters, without two hyphens in a row.
-    static func keptName(of name: String, at time: Timestamp) -> String {
-        let digits = time.description.filter(\.isNumber).prefix(14)
-        let beginning = String(name.prefix(39)).replacing(/-+$/, with: "")
-        return "\(beginning)-replaced-\(digits)"
-    }
 }
 
 extension RDSInstance.State {
@@ -256,7 +233,8 @@ extension RDSInstance.State {
 
     /// Why it cannot be replaced by a replica of that instance, which accepts writes too.
     fileprivate func objection(to primary: RDSInstance.State, in region: String) -> String? {
-        if let source {
+        // After a restore, replicas still follow the instance that was taken out of production.
+        if let source, !RDSNames.isPredecessor(source, of: primary.name) {
             return "it is a replica of \(source), not of \(primary.name): delete it, or correct source in agent.yaml"
         }
         let others = replicas.filter { $0 != primary.reference(in: region) }
@@ -265,7 +243,8 @@ extension RDSInstance.State {
                 "\(others.joined(separator: ", ")) still replicates from it: delete that, and create it again from \(primary.name)"
         }
         // Nothing else shows which of the two has the newer data.
-        guard let time = primary.promotion, promotion.map({ $0 < time }) ?? true else {
+        let isOlder: Bool = primary.promotion.map { time in promotion.map { $0 < time } ?? true } ?? false
+        guard source != nil || isOlder else {
             return """
                 \(primary.name) was not promoted after it, so it may be the one that serves. Only if you have promoted \(primary.name) by other \
                 means, give that the tag \(Self.promotionTag) with the time, such as \(SystemTime().wall)

@@ -31,9 +31,7 @@ package struct RDSDefinition: Sendable, Codable {
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     func validate(at place: String, _ service: AWSServiceDefinition) throws(PortError) {
         try Self.validate(instance, at: place)
-        guard backupDays.map({ (0...35).contains($0) }) ?? true else {
-            throw PortError(.rejected, "\(place).backup_days: write a number from 0 to 35")
-        }
+        try Self.validate(backupDays: backupDays, at: place)
         guard service.region != nil else {
             throw PortError(.rejected, "\(place).region: write where it is, such as eu-west-1")
         }
@@ -44,6 +42,13 @@ package struct RDSDefinition: Sendable, Codable {
         guard source.instance.lowercased() != instance.lowercased() || source.region != service.region else {
             throw PortError(.rejected, "\(place).source: name the other instance, which takes the place of this one")
         }
+    }
+
+    package static let defaultBackupDays: Int = 7
+
+    static func validate(backupDays: Int?, at place: String) throws(PortError) {
+        guard let backupDays, !(0...35).contains(backupDays) else { return }
+        throw PortError(.rejected, "\(place).backup_days: write a number from 0 to 35")
     }
 
     static func validate(_ instance: String, at place: String, _ key: String = "instance") throws(PortError) {
@@ -61,7 +66,7 @@ extension AWSServiceDefinition {
     }
 }
 
-/// Automated backups of Amazon RDS, as agent.yaml defines them. How to reach the service stands beside it.
+/// Automated backups and snapshots of Amazon RDS, as agent.yaml defines them. How to reach the service stands beside it.
 package struct RDSBackupDefinition: Sendable, Codable {
     /// The instance that is backed up.
     package var instance: String
@@ -70,11 +75,15 @@ package struct RDSBackupDefinition: Sendable, Codable {
     package var copiesOf: String?
     /// The connection string of a user who can read its data; `nil` if tests ask nothing. The host in it does not count.
     package var dsnFile: ConfiguredPath?
-    /// The class of the instance that a test makes, where it is not the original's.
+    /// The class of a test's instance, and of a restored copy in a region without an original.
     package var instanceClass: String?
     /// Where that instance is put, if not where the first one is.
     package var subnetGroup: String?
     package var securityGroups: [String]?
+    package var parameterGroup: String?
+    /// The backup retention of a restored copy, and whether it has a standby in another zone; default: as the original.
+    package var backupDays: Int?
+    package var isMultiAZ: Bool?
 
     private enum CodingKeys: String, CodingKey {
         case instance
@@ -83,11 +92,15 @@ package struct RDSBackupDefinition: Sendable, Codable {
         case instanceClass = "class"
         case subnetGroup = "subnet_group"
         case securityGroups = "security_groups"
+        case parameterGroup = "parameter_group"
+        case backupDays = "backup_days"
+        case isMultiAZ = "multi_az"
     }
 
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     func validate(at place: String, _ service: AWSServiceDefinition) throws(PortError) {
         try RDSDefinition.validate(instance, at: place)
+        try RDSDefinition.validate(backupDays: backupDays, at: place)
         if let copiesOf { try RDSDefinition.validate(copiesOf, at: place, "copies_of") }
         guard service.region != nil else {
             throw PortError(.rejected, "\(place).region: write where the backups are, such as eu-west-1")

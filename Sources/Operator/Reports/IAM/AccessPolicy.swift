@@ -119,14 +119,8 @@ extension AccessPolicy {
                 policy.allow("s3", ["ListBucket"], on: "arn:aws:s3:::\(bucket)")
                 policy.allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*")
             }
-            guard backup.rds != nil else { continue }
-            policy.allow("rds", ["DescribeDBInstanceAutomatedBackups"], on: "*")
-            guard steps.contains(where: { $0.agentStep == .backup(.test) && $0.with["backup"]?.scalarText == name })
-            else {
-                continue
-            }
-            policy.allow("rds", ["DescribeDBInstances", "RestoreDBInstanceToPointInTime"], on: "*")
-            policy.allow("rds", ["AddTagsToResource", "DeleteDBInstance"], on: "arn:aws:rds:*:*:db:holdfast-test-*")
+            guard let rds = backup.rds else { continue }
+            policy.allow(steps.filter { $0.with["backup"]?.scalarText == name }.compactMap(\.backupAction), on: rds)
         }
         return policy.inPartition(of: plan)
     }
@@ -151,6 +145,30 @@ extension AccessPolicy {
             }
         }
         return policy
+    }
+
+    private mutating func allow(_ actions: [BackupAction], on rds: BackupDefinition.RDS) {
+        allow("rds", ["DescribeDBInstanceAutomatedBackups", "DescribeDBInstances", "DescribeDBSnapshots"], on: "*")
+        let region: String = "arn:aws:rds:\(rds.shared.region ?? "*"):*"
+        let copies: String = "\(region):db:holdfast-restore-*"
+        if actions.contains(.test) || actions.contains(.restore) {
+            // These calls also reference backups, subnet groups, parameter groups and option groups.
+            allow("rds", ["RestoreDBInstanceFromDBSnapshot", "RestoreDBInstanceToPointInTime"], on: "*")
+        }
+        if actions.contains(.test) {
+            allow("rds", ["AddTagsToResource", "DeleteDBInstance"], on: "arn:aws:rds:*:*:db:holdfast-test-*")
+        }
+        if actions.contains(.restore) || actions.contains(.discard) {
+            allow("rds", ["AddTagsToResource", "DeleteDBInstance"], on: copies)
+        }
+        guard actions.contains(.switchOver) || actions.contains(.undo) else { return }
+        let name: String = rds.own.instance.lowercased()
+        // A long name is truncated before the suffix is appended.
+        let kept: String = "\(region):db:\(name.count > 39 ? "\(name.prefix(38))*" : name)-replaced-*"
+        let places: [String] = ["\(region):db:\(name)", kept, copies]
+        allow("rds", ["AddTagsToResource", "ModifyDBInstance", "StartDBInstance"], on: places)
+        // An operator may undo any switch, or discard its original.
+        for place in [kept, copies] { allow("rds", ["DeleteDBInstance", "StopDBInstance"], on: place) }
     }
 
     private mutating func allow(_ steps: [AgentStep], on rds: DatabaseDefinition.RDS) {

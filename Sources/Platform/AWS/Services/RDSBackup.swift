@@ -1,111 +1,154 @@
 import Domain
 
-/// The automated backups of an instance of Amazon RDS in one region. A restore can reach any moment between two times.
+/// What Amazon RDS can restore in one region: the automated backups of an instance, or one snapshot.
 package struct RDSBackup: Hashable, Sendable {
     /// The identifier of the instance.
-    package let instance: String
-    /// The region of the instance. For a copy it is another one than that of the backups.
-    package let home: String?
-    /// `nil` before the first backup is complete.
-    package let earliest: Timestamp?
-    package let latest: Timestamp?
+    package var instance: String
+    /// The resource ID of the instance, which a rename does not change.
+    package let resource: String
+    package let instanceCreated: Timestamp?
+    /// The identifier of a snapshot; `nil` for automated backups.
+    package let snapshot: String?
+    /// The times to which it can be restored: a single one for a snapshot, `nil` until it is complete.
+    package let window: ClosedRange<Timestamp>?
+    /// Whether these are the automated backups of a deleted instance.
+    package let isRetained: Bool
     /// The size of the instance's storage.
-    package let gibibytes: Int
-    private let arn: String?
+    package let bytes: UInt64
+    /// The parameter that names it in a restore request.
+    fileprivate let source: AWSRequest.Pair
 
-    fileprivate init?(_ found: XMLNode) {
+    fileprivate init?(_ found: XMLNode, in region: String) {
         guard let instance = found["DBInstanceIdentifier"] else { return nil }
         self.instance = instance
-        home = found["DBInstanceArn"]?.split(separator: ":").dropFirst(3).first.map(String.init)
-        let window = found.all("RestoreWindow").first
-        earliest = window?["EarliestTime"].flatMap { Timestamp(ofAWS: $0) }
-        latest = window?["LatestTime"].flatMap { Timestamp(ofAWS: $0) }
-        gibibytes = found["AllocatedStorage"].flatMap { Int($0) } ?? 0
-        arn = found["DBInstanceAutomatedBackupsArn"]
-    }
-
-    /// What is restored: the instance, or the backups themselves.
-    fileprivate func source(isCopy: Bool) -> (String, String) {
-        if isCopy, let arn { return ("SourceDBInstanceAutomatedBackupsArn", arn) }
-        return ("SourceDBInstanceIdentifier", instance)
+        resource = found["DbiResourceId"] ?? ""
+        instanceCreated = found.time("InstanceCreateTime")
+        snapshot = found["DBSnapshotIdentifier"]
+        isRetained = found["Status"] == "retained"
+        bytes = (found["AllocatedStorage"].flatMap { UInt64($0) } ?? 0) << 30
+        if let snapshot {
+            // A replica's data is older than its snapshot, and copying a snapshot resets `SnapshotCreateTime`.
+            let times: [String] = ["SnapshotDatabaseTime", "OriginalSnapshotCreateTime", "SnapshotCreateTime"]
+            window = found["Status"] == "available" ? times.compactMap(found.time).first.map { $0...$0 } : nil
+            source = AWSRequest.Pair("DBSnapshotIdentifier", snapshot)
+            return
+        }
+        let range: XMLNode? = found.all("RestoreWindow").first
+        if let earliest = range?.time("EarliestTime"), let latest = range?.time("LatestTime"), earliest <= latest {
+            window = earliest...latest
+        } else {
+            window = nil
+        }
+        let isReplicated: Bool = found["DBInstanceArn"].flatMap(RDSInstance.region(ofARN:)) != region
+        if isReplicated, let arn = found["DBInstanceAutomatedBackupsArn"] {
+            source = AWSRequest.Pair("SourceDBInstanceAutomatedBackupsArn", arn)
+        } else {
+            source = AWSRequest.Pair("SourceDbiResourceId", resource)
+        }
     }
 }
 
+extension XMLNode {
+    fileprivate func time(_ name: String) -> Timestamp? { self[name].flatMap { Timestamp(ofAWS: $0) } }
+}
+
 extension RDSInstance {
-    /// Where a restored instance is put, and its instance class. Unset values are taken from the model instance.
-    package struct Place: Hashable, Sendable {
+    /// The settings of a restored instance. Unset values are taken from the model instance.
+    package struct RestoreSettings: Hashable, Sendable {
         package var instanceClass: String?
         package var subnetGroup: String?
-        package var securityGroups: [String]
+        package var securityGroups: [String] = []
+        package var parameterGroup: String?
+        package var isMultiAZ: Bool?
+        package var backupDays: Int?
+        package var tags: [String: String] = [:]
+        private let model: State?
+        private let isReplacement: Bool
 
-        package init(instanceClass: String?, subnetGroup: String?, securityGroups: [String]) {
-            self.instanceClass = instanceClass
-            self.subnetGroup = subnetGroup
-            self.securityGroups = securityGroups
+        /// - Parameters:
+        ///   - model: an instance of the same region; `nil` for the region's defaults.
+        ///   - isReplacement: whether it gets all settings and tags of the model, or only those for connecting.
+        package init(like model: State?, isReplacement: Bool) {
+            self.model = model
+            self.isReplacement = isReplacement
         }
 
         fileprivate var parameters: [(String, String)] {
-            let single = [("DBInstanceClass", instanceClass), ("DBSubnetGroupName", subnetGroup)]
-            return single.compactMap { name, value in value.map { (name, $0) } }
-                + securityGroups.enumerated().map { ("VpcSecurityGroupIds.VpcSecurityGroupId.\($0 + 1)", $1) }
+            let single: [(String, String?)] = [
+                ("DBInstanceClass", instanceClass), ("DBSubnetGroupName", subnetGroup),
+                ("DBParameterGroupName", parameterGroup ?? model?.parameterGroup),
+                ("MultiAZ", isMultiAZ?.description), ("BackupRetentionPeriod", backupDays?.description),
+                ("DeletionProtection", "false"),
+                // The default VPC would give it a public address.
+                ("PubliclyAccessible", model == nil && isReplacement ? "false" : nil),
+            ]
+            var own: [(String, String)] = single.compactMap { name, value in value.map { (name, $0) } }
+            own += securityGroups.enumerated().map { ("VpcSecurityGroupIds.VpcSecurityGroupId.\($0 + 1)", $1) }
+            let given: Set<Substring> = Set(own.map { $0.0.prefix { $0 != "." } })
+            for setting in model?.settings ?? [] {
+                let name: Substring = setting.name.prefix { $0 != "." }
+                guard !given.contains(name), isReplacement || Self.reach.contains(name) else { continue }
+                own.append((setting.name, setting.value))
+            }
+            let inherited: [String: String] = isReplacement ? model?.userTags ?? [:] : [:]
+            return own + RDSInstance.list(inherited.merging(tags) { $1 })
         }
+
+        /// The settings that control network access to an instance.
+        private static let reach: Set<Substring> = [
+            "DBSubnetGroupName", "VpcSecurityGroupIds", "PubliclyAccessible", "EnableIAMDatabaseAuthentication",
+        ]
     }
 
-    /// Requests the backups of all instances that its region has, also copies from other regions. Each answer has one
-    /// page.
+    /// Requests one page of the automated backups in its region, including those replicated from other regions.
     ///
     /// - Parameter marker: where the page begins, from the previous page; `nil` for the first.
     /// - Returns: the request, to be signed.
-    package func readingBackups(after marker: String?) -> AWSRequest {
-        request("DescribeDBInstanceAutomatedBackups", [("MaxRecords", "100")] + (marker.map { [("Marker", $0)] } ?? []))
+    package func readingBackups(after marker: String?) -> AWSRequest { listing("DBInstanceAutomatedBackup", marker) }
+
+    /// The same for snapshots. RDS filters them only by the name of an instance that exists in the region.
+    package func readingSnapshots(after marker: String?) -> AWSRequest { listing("DBSnapshot", marker) }
+
+    private func listing(_ kind: String, _ marker: String?) -> AWSRequest {
+        request("Describe\(kind)s", [("MaxRecords", "100")] + (marker.map { [("Marker", $0)] } ?? []))
     }
 
-    /// Reads a response to ``readingBackups(after:)``.
+    /// Reads a response to ``readingBackups(after:)`` or ``readingSnapshots(after:)``.
     ///
     /// - Returns: the backups, and where the next page begins; `nil` after the last one.
     /// - Throws: if it has no list of backups.
     package func backups(in response: [UInt8]) throws(AWSFailure) -> ([RDSBackup], next: String?) {
-        guard let page = XMLNode(response)?.first("DescribeDBInstanceAutomatedBackupsResult") else { throw .notOfRDS }
-        let found = page.all("DBInstanceAutomatedBackups").flatMap { $0.all("DBInstanceAutomatedBackup") }
-        let next = page["Marker"]
-        return (found.compactMap(RDSBackup.init), next?.isEmpty == true ? nil : next)
+        let document: XMLNode? = XMLNode(response)
+        for kind in ["DBInstanceAutomatedBackup", "DBSnapshot"] {
+            guard let page = document?.first("Describe\(kind)sResult") else { continue }
+            let found: [XMLNode] = page.all("\(kind)s").flatMap { $0.all(kind) }
+            let next: String? = page["Marker"]
+            return (found.compactMap { RDSBackup($0, in: region) }, next?.isEmpty == true ? nil : next)
+        }
+        throw .notOfRDS
     }
 
-    /// Makes it from a backup, with everything up to the latest possible moment.
+    /// Creates it from a backup of its region.
     ///
     /// - Parameters:
     ///   - backup: the backup.
-    ///   - isCopy: whether the instance that it is of is in another region, or gone.
-    ///   - model: an instance of this region, whose network and parameter group it gets; `nil` for the region's usual ones.
-    ///   - place: what is to be different.
-    ///   - tags: its only ones.
+    ///   - time: for automated backups, a time before the end of their window; `nil` for the latest possible one.
+    ///   - settings: those of the new instance.
     /// - Returns: the request, to be signed.
-    package func restoring(
-        _ backup: RDSBackup,
-        isCopy: Bool,
-        like model: State?,
-        in place: Place,
-        tags: [String: String]
-    ) -> AWSRequest {
-        var parameters = [
-            backup.source(isCopy: isCopy), ("TargetDBInstanceIdentifier", name), ("UseLatestRestorableTime", "true"),
-            ("MultiAZ", "false"), ("DeletionProtection", "false"),
-        ]
-        parameters += place.parameters + Self.list(tags)
-        let given = Set(place.parameters.map { $0.0.prefix { $0 != "." } })
-        parameters += (model?.settings ?? []).filter { setting in
-            let name = setting.name.prefix { $0 != "." }
-            return Self.reach.contains(name) && !given.contains(name)
-        }.map { ($0.name, $0.value) }
-        if let group = model?.parameterGroup { parameters.append(("DBParameterGroupName", group)) }
-        return request("RestoreDBInstanceToPointInTime", parameters)
+    package func restoring(_ backup: RDSBackup, to time: Timestamp?, with settings: RestoreSettings) -> AWSRequest {
+        let shared: [(String, String)] = [(backup.source.name, backup.source.value)] + settings.parameters
+        guard backup.snapshot == nil else {
+            return request("RestoreDBInstanceFromDBSnapshot", [("DBInstanceIdentifier", name)] + shared)
+        }
+        let point: (String, String) = time.map { ("RestoreTime", "\($0)") } ?? ("UseLatestRestorableTime", "true")
+        return request("RestoreDBInstanceToPointInTime", [("TargetDBInstanceIdentifier", name), point] + shared)
     }
 
-    /// Deletes it with its backups, and without a final snapshot.
-    package var deleting: AWSRequest { request("DeleteDBInstance", ("SkipFinalSnapshot", "true")) }
-
-    /// The settings that control network access to an instance.
-    private static let reach: Set<Substring> = [
-        "DBSubnetGroupName", "VpcSecurityGroupIds", "PubliclyAccessible", "EnableIAMDatabaseAuthentication",
-    ]
+    /// Deletes it without a final snapshot.
+    ///
+    /// - Parameter keepsBackups: whether its automated backups stay until they expire.
+    /// - Returns: the request, to be signed.
+    package func deleting(keepsBackups: Bool) -> AWSRequest {
+        request("DeleteDBInstance", ("SkipFinalSnapshot", "true"), ("DeleteAutomatedBackups", "\(!keepsBackups)"))
+    }
 }

@@ -18,6 +18,8 @@ package struct RDSInstance: Hashable, Sendable {
     /// Another instance of its region.
     package func neighbour(_ name: String) -> RDSInstance { RDSInstance(name, in: region, endpoint: origin) }
 
+    static func region(ofARN arn: String) -> String? { arn.split(separator: ":").dropFirst(3).first.map(String.init) }
+
     /// Requests its state.
     package var reading: AWSRequest { request("DescribeDBInstances") }
 
@@ -99,6 +101,8 @@ package struct RDSInstance: Hashable, Sendable {
         package let name: String
         /// Its name for other regions.
         package let arn: String
+        /// Its resource ID, which a rename does not change.
+        package let resource: String
         /// Such as `available`.
         package let status: String
         /// The instance whose replica it is; `nil` for one that takes writes itself.
@@ -111,6 +115,9 @@ package struct RDSInstance: Hashable, Sendable {
         package let isMultiAZ: Bool
         /// How many days its automatic backups are kept; 0 if there are none.
         package let backupDays: Int
+        /// The regions to which its automated backups are replicated.
+        package let backupRegions: [String]
+        package let hasDeletionProtection: Bool
         package let tags: [String: String]
         package let parameterGroup: String?
         /// Whether it uses ``parameterGroup`` only after it was restarted.
@@ -156,7 +163,12 @@ extension RDSInstance.State {
 
     /// How instances in a region refer to it: by its ARN from other regions.
     package func reference(in region: String) -> String {
-        arn.split(separator: ":").dropFirst(3).first.map { $0 == region } == true ? name : arn
+        RDSInstance.region(ofARN: arn) == region ? name : arn
+    }
+
+    /// The tags that an instance in its place inherits.
+    var userTags: [String: String] {
+        tags.filter { !$0.key.hasPrefix("aws:") && !$0.key.hasPrefix(RDSInstance.ownTags) }
     }
 
     init?(_ found: XMLNode) {
@@ -164,6 +176,11 @@ extension RDSInstance.State {
         self.name = name
         self.status = status
         arn = found["DBInstanceArn"] ?? ""
+        resource = found["DbiResourceId"] ?? arn
+        hasDeletionProtection = found.flag("DeletionProtection")
+        backupRegions = found.all("DBInstanceAutomatedBackupsReplications").flatMap(\.children).compactMap {
+            $0["DBInstanceAutomatedBackupsArn"].flatMap(RDSInstance.region(ofARN:))
+        }
         source = found["ReadReplicaSourceDBInstanceIdentifier"].flatMap { $0.isEmpty ? nil : $0 }
         replicas = found.all("ReadReplicaDBInstanceIdentifiers").flatMap { $0.texts("ReadReplicaDBInstanceIdentifier") }
         let endpoint = found.all("Endpoint").first
@@ -227,9 +244,21 @@ extension RDSInstance {
     }
 
     /// Renames it, which changes its address. It restarts.
-    package func renaming(to name: String) -> AWSRequest {
-        request("ModifyDBInstance", ("NewDBInstanceIdentifier", name), ("ApplyImmediately", "true"))
+    ///
+    /// - Parameters:
+    ///   - name: its new identifier.
+    ///   - old: the instance whose deletion protection and storage autoscaling it gets.
+    /// - Returns: the request, to be signed.
+    package func renaming(to name: String, like old: State?) -> AWSRequest {
+        var parameters: [(String, String)] = [
+            ("DBInstanceIdentifier", self.name), ("NewDBInstanceIdentifier", name), ("ApplyImmediately", "true"),
+        ]
+        if old?.hasDeletionProtection == true { parameters.append(("DeletionProtection", "true")) }
+        if let size = old?.mostStorage { parameters.append(("MaxAllocatedStorage", size)) }
+        return request("ModifyDBInstance", parameters)
     }
+
+    package var starting: AWSRequest { request("StartDBInstance") }
 
     /// Stops it for seven days at most.
     package var stopping: AWSRequest { request("StopDBInstance") }
@@ -249,7 +278,6 @@ extension RDSInstance {
     ///   - permission: the URL of ``permitting(replica:of:like:)``, where that is needed.
     /// - Returns: the request, to be signed.
     package func replicating(_ source: State, like old: State, by permission: String?) -> AWSRequest {
-        let tags = old.tags.filter { !$0.key.hasPrefix("aws:") && !$0.key.hasPrefix(Self.ownTags) }
         var parameters = [
             ("DBInstanceIdentifier", name), ("SourceDBInstanceIdentifier", source.reference(in: region)),
         ]
@@ -259,7 +287,7 @@ extension RDSInstance {
         // In the region of its source it is in the same network.
         let isNear = source.reference(in: region) == source.name
         parameters += old.settings.filter { !isNear || $0.name != "DBSubnetGroupName" }.map { ($0.name, $0.value) }
-        return request("CreateDBInstanceReadReplica", parameters + Self.list(tags))
+        return request("CreateDBInstanceReadReplica", parameters + Self.list(old.userTags))
     }
 
     /// The request to the region of an encrypted source when its replica is made in another one. RDS sends it there

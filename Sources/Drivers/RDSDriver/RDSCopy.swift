@@ -1,0 +1,241 @@
+import AWS
+import AgentFile
+import Domain
+import Driver
+import HTTP
+import Host
+import Ports
+import PostgreSQL
+
+/// A restored copy of an RDS instance, from its restore to its deletion.
+///
+/// The instance that has the name from agent.yaml is in production. A switch renames both instances, so the endpoint
+/// stays. All state is in their names and tags: each operation reads it and takes the next step, so it resumes after a
+/// kill.
+struct RDSCopy: Sendable {
+    private typealias State = RDSInstance.State
+
+    private let instance: RDSRestore
+    private let context: RestoreContext
+
+    init(of rds: BackupDefinition.RDS, _ context: RestoreContext, over web: WebClient) {
+        instance = RDSRestore(
+            definition: rds.own,
+            client: RDSClient(RDSNames.copy(context.copy, of: rds.own.name), at: rds.shared, over: web),
+            tag: (RDSNames.copyTag, "\(rds.own.name)/\(context.copy)"),
+            directories: context.directories,
+            print: context.print
+        )
+        self.context = context
+    }
+
+    private var client: RDSClient { instance.client }
+    private var production: String { instance.definition.name }
+    private var wait: RDSWait { RDSWait(print: context.print) }
+
+    // MARK: Restore
+
+    func restore(_ request: RestoreRequest, as login: ConnectionString?) async throws(AWSFailure) -> RestoredCopy {
+        let catalog: RDSCatalog = try await outlasting(context.print) { () async throws(AWSFailure) in
+            try await RDSCatalog(of: instance.definition, asking: client)
+        }
+        let source: RDSCatalog.Source = try catalog.source(for: request.target, request.selection)
+        let point: String = "\(source.backup.resource) \(request.selection.reaches)"
+        if let left = try await outlasting(context.print, instance.found) {
+            try requireUnused(left)
+            let isUsable: Bool = left.status == "creating" || !left.isDown
+            if left.tags[RDSNames.pointTag] != point || !isUsable { try await instance.delete(waits: true) }
+        }
+        var settings: RDSInstance.RestoreSettings = try await instance.settings(for: source.backup, isReplacement: true)
+        settings.tags[RDSNames.pointTag] = point
+        context.print("the copy is the instance \(client.instance.name), which costs money until it is discarded")
+        let restored: State = try await instance.create(from: source, with: settings)
+        let place: ConnectionString? = try await instance.connect(to: restored, as: login)
+        if let place { try await instance.verify(request.queries, at: place) }
+        let address: String = restored.address ?? ""
+        return RestoredCopy(
+            connection: place?.withoutPassword ?? "host=\(address)\(restored.port.map { " port=\($0)" } ?? "")",
+            details: [Self.resourceKey: restored.resource, Self.sourceKey: source.backup.resource]
+        )
+    }
+
+    private func requireUnused(_ copy: State) throws(AWSFailure) {
+        guard copy.promotion != nil else { return }
+        throw AWSFailure("\(copy.name) has been in production: choose another name for the copy")
+    }
+
+    // MARK: Switch and undo
+
+    func switchOver(to record: RestoredCopy, as login: ConnectionString?) async throws(AWSFailure) -> [String: String] {
+        let (copy, original): (State, State?) = try await advance(record) {
+            (copy, original, holder) async throws(AWSFailure) in
+            if let pending = try await start(copy) { return pending }
+            if copy.name == production { return nil }
+            guard copy.name == client.instance.name else {
+                throw AWSFailure("the copy has since been replaced, and is now \(copy.name): undo the later switch")
+            }
+            guard let holder else {
+                // `postgres.rejoin` needs it to tell which of two instances has the newer data.
+                try await client.tag(copy, [State.promotionTag: "\(SystemTime().wall)"])
+                return try await client.rename(copy, to: production, like: original)
+            }
+            try requireCurrentData(in: record, replacing: holder)
+            if let pending = try await start(holder) { return pending }
+            try await client.tag(holder, [RDSNames.replacedByTag: copy.resource])
+            try await client.tag(copy, [RDSNames.replacesTag: holder.resource])
+            return try await client.rename(holder, to: RDSNames.kept(production, at: SystemTime().wall))
+        }
+        return try await finish(serving: copy, kept: original, as: login)
+    }
+
+    func undoSwitch(to record: RestoredCopy, as login: ConnectionString?) async throws(AWSFailure) -> [String: String] {
+        let (copy, original): (State, State?) = try await advance(record) {
+            (copy, original, holder) async throws(AWSFailure) in
+            guard original != nil || copy.tags[RDSNames.replacesTag] == nil else {
+                throw AWSFailure("the original has been deleted; restore one of its backups instead")
+            }
+            if let holder, holder != copy, holder != original, original != nil || copy.name != client.instance.name {
+                throw AWSFailure("another instance has been put into production since: undo the later switch first")
+            }
+            // The copy serves until the original is able to.
+            if let original, let pending = try await start(original) { return pending }
+            if copy.name == production {
+                if let pending = try await start(copy) { return pending }
+                return try await client.rename(copy, to: client.instance.name)
+            }
+            guard let original, original.name != production else { return nil }
+            return try await client.rename(original, to: production)
+        }
+        return try await finish(serving: original, kept: copy, as: login)
+    }
+
+    /// Repeats a step until it has nothing to wait for.
+    ///
+    /// - Parameters:
+    ///   - record: identifies the copy.
+    ///   - step: gets the copy, its original and the instance in production while none is being renamed, and returns
+    ///     what it waits for.
+    /// - Returns: the copy and its original.
+    /// - Throws: a failure that does not pass.
+    private func advance(
+        _ record: RestoredCopy,
+        by step: (State, State?, State?) async throws(AWSFailure) -> String?
+    ) async throws(AWSFailure) -> (State, State?) {
+        var (seen, absences): (Set<String>, Int) = ([], 0)
+        return try await wait.until { () async throws(AWSFailure) -> RDSWait.Progress<(State, State?)> in
+            let all: [State] = try await client.states()
+            try requireCurrentEpoch()
+            let copy: State? = all.withResource(record.details[Self.resourceKey])
+            let wanted: [String] = [record.details[Self.resourceKey], copy?.tags[RDSNames.replacesTag]].compactMap {
+                $0
+            }
+            seen.formUnion(all.map(\.resource))
+            // During a rename, RDS may list an instance under neither name.
+            if let missing = wanted.first(where: { all.withResource($0) == nil }),
+                absences < (seen.contains(missing) ? Self.pollsForRename : Self.pollsForUnseen)
+            {
+                absences += 1
+                return .pending("waiting for RDS to list \(missing)")
+            }
+            guard let copy else { throw AWSFailure("the copy \(context.copy) no longer exists: restore it again") }
+            let (original, holder) = (all.withResource(copy.tags[RDSNames.replacesTag]), all.named(production))
+            if let busy = [copy, original, holder].compactMap({ $0 }).first(where: \.isChangingName) {
+                return .pending("waiting for the rename of \(busy.name)")
+            }
+            guard let pending = try await step(copy, original, holder) else { return .done((copy, original)) }
+            return .pending(pending)
+        }
+    }
+
+    /// RDS renames only running instances.
+    ///
+    /// - Returns: what to wait for; `nil` if it is available.
+    /// - Throws: if it will not become available by itself.
+    private func start(_ state: State) async throws(AWSFailure) -> String? {
+        guard !state.hasFailed, state.status != "storage-full" else {
+            let remedy: String = "repair it, or delete it and retain its automated backups; then retry"
+            throw AWSFailure("RDS cannot rename \(state.name) while its status is \(state.status): \(remedy)")
+        }
+        if state.status == "stopped" { _ = try await client.ask(client.instance.neighbour(state.name).starting) }
+        return state.isAvailable ? nil : "waiting for \(state.name): \(state.status)"
+    }
+
+    /// On a failback, the old primary's own backups are recent, but lack all that was written in the other region.
+    private func requireCurrentData(in record: RestoredCopy, replacing holder: State) throws(AWSFailure) {
+        guard let origin = context.origin, !origin.isInPlace, !origin.isRollback, holder.source == nil,
+            record.details[Self.sourceKey] == holder.resource
+        else { return }
+        let remedy: String = "replicate the active region's backups to \(client.instance.region), and restore those"
+        throw AWSFailure("the copy is of this region's old primary, and lacks the active region's writes: \(remedy)")
+    }
+
+    private func requireCurrentEpoch() throws(AWSFailure) {
+        do throws(PortError) { try context.origin?.requireCurrentEpoch(in: context.directories) } catch {
+            throw AWSFailure(error.message)
+        }
+    }
+
+    /// Stops the kept instance, which clients with a cached address could still reach, and waits for the endpoint.
+    private func finish(
+        serving: State?,
+        kept: State?,
+        as login: ConnectionString?
+    ) async throws(AWSFailure) -> [String: String] {
+        if let kept {
+            await client.stop(kept, print: context.print)
+            for replica in kept.replicas {
+                context.print("\(replica) still replicates from \(kept.name): replace it with postgres.rejoin")
+            }
+        }
+        if let serving {
+            _ = try await instance.connect(to: serving, as: login)
+            for region in kept?.backupRegions ?? [] where !serving.backupRegions.contains(region) {
+                let command: String = "aws rds start-db-instance-automated-backups-replication --region \(region)"
+                context.print(
+                    "its backups do not reach \(region) yet: \(command) --source-db-instance-arn \(serving.arn)"
+                )
+            }
+        }
+        return ["address": serving?.address, "kept": kept?.name].compactMapValues { $0 }
+    }
+
+    // MARK: Discard
+
+    func discard(_ record: RestoredCopy?) async throws(AWSFailure) {
+        try await wait.until { () async throws(AWSFailure) -> RDSWait.Progress<Void> in
+            let all: [State] = try await client.states()
+            try requireCurrentEpoch()
+            let resource: String? = record?.details[Self.resourceKey]
+            guard let copy = resource == nil ? all.named(client.instance.name) : all.withResource(resource) else {
+                return .done(())
+            }
+            // The cleanup after a refused restore must not delete an earlier copy with the same name.
+            if record == nil { try requireUnused(copy) }
+            let original: State? = all.withResource(copy.tags[RDSNames.replacesTag])
+            let isSwitched: Bool = copy.name != client.instance.name
+            guard let unused = isSwitched ? original : copy else { return .done(()) }
+            guard unused.name != production, !copy.isChangingName, original?.isChangingName != true,
+                original == nil || all.named(production) != nil
+            else { throw AWSFailure("the switch to \(context.copy) is incomplete: finish or undo it first") }
+            let tag: (key: String, value: String) = isSwitched ? (RDSNames.replacedByTag, copy.resource) : instance.tag
+            guard unused.tags[tag.key] == tag.value else {
+                throw AWSFailure("\(unused.name) lacks the tag \(tag.key)=\(tag.value), so Holdfast does not delete it")
+            }
+            try await client.delete(unused, keepsBackups: isSwitched || copy.promotion != nil)
+            context.print("RDS is deleting \(unused.name)")
+            return .done(())
+        }
+    }
+
+    /// The keys of ``RestoredCopy/details``: the resource IDs of the copy, and of the instance that was backed up.
+    private static let resourceKey: String = "resource"
+    private static let sourceKey: String = "source"
+    /// About five minutes.
+    private static let pollsForRename: Int = 15
+    /// An instance that this process has never seen was probably deleted.
+    private static let pollsForUnseen: Int = 2
+}
+
+extension RDSInstance.State {
+    fileprivate var isChangingName: Bool { isBeingRenamed || status == "renaming" }
+}
