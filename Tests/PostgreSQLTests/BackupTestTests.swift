@@ -73,7 +73,7 @@ import Testing
             log: ConfiguredPath(place("archive")),
             restore: RestoreDefinition(scratch: ConfiguredPath(place("scratch")), programs: ConfiguredPath(bin))
         )
-        return BackupTest(of: definition, named: "main", queries: queries, print: printed.add)
+        return BackupTest(backups: definition.postgres(), queries: queries, print: printed.add)
     }
 
     private func expectFailure(_ message: String, of test: BackupTest) async throws {

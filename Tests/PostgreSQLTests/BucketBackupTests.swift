@@ -223,7 +223,7 @@ import Testing
         let definition = definition(log: "log", restore: restore)
         #expect(await probe(definition, ["age_above": "3m"]).outcome == .passed)
         let printed = Mutex("")
-        let test = BackupTest(of: definition, named: "main", queries: ["SELECT count(*) = 150 FROM orders"]) { line in
+        let test = BackupTest(backups: definition.postgres(), queries: ["SELECT count(*) = 150 FROM orders"]) { line in
             printed.withLock { $0 += line + "\n" }
         }
         try await test.run()
@@ -233,6 +233,17 @@ import Testing
         #expect(try FileManager.default.contentsOfDirectory(atPath: place) == ["holdfast-restore-main.lock"])
     }
 
+    @Test func dumpInABucketIsRecognisedAndRestored() async throws {
+        let site = try RestoreSite()
+        try site.backUp("pg_dump | zstd >one")
+        try store.upload(site.path("backups/one"), to: "\(bucket)/main/one", minutesAgo: 5)
+        let backups = definition(restore: site.restoreDefinition()).postgres()
+        let copy = try await site.restore(backups)
+        #expect(try site.query("SELECT count(*) FROM orders", at: copy.connection) == "100")
+        try await backups.discard(copy, site.context())
+        #expect(try FileManager.default.contentsOfDirectory(atPath: site.path("scratch")).isEmpty)
+    }
+
     @Test func filesAreComparedWithTheirSums() async throws {
         let restore = RestoreDefinition(
             scratch: ConfiguredPath(scratch.path),
@@ -240,7 +251,7 @@ import Testing
             user: "root"
         )
         func test() async throws {
-            try await BackupTest(of: definition(restore: restore), named: "main", queries: []) { _ in }.run()
+            try await BackupTest(backups: definition(restore: restore).postgres(), queries: []) { _ in }.run()
         }
         try upload("main/one/sub/part", minutesAgo: 5)
         let sum = try Program("sha256sum", scratch.file("object")).output.prefix(64)

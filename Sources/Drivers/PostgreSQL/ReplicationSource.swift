@@ -128,6 +128,35 @@ package struct ReplicationSource: Sendable {
         return try connection.simpleQuery("SELECT encode(\(read), 'hex') AS log").first?.text("log")
     }
 
+    /// Whether its WAL certainly cannot continue that of a standby on the same timeline.
+    ///
+    /// A record must begin where the standby's last one has ended, and point back to it (PostgreSQL 15, `xlogrecord.h`, `xl_prev`).
+    ///
+    /// - Parameters:
+    ///   - replayed: the end of the standby's last record.
+    ///   - earliest: a position at or before the beginning of that record.
+    ///   - segmentBytes: the size of a segment.
+    ///   - limit: how long the query may take.
+    /// - Returns: false also if that part of the WAL is gone, or not written yet.
+    /// - Throws: why the source could not be asked.
+    package func contradicts(
+        replayed: LogPosition,
+        after earliest: LogPosition,
+        segmentBytes: UInt64,
+        within limit: Duration
+    ) throws(PostgresFailure) -> Bool {
+        func skippingPageHeader(_ bytes: UInt64) -> UInt64 {
+            bytes + (bytes.isMultiple(of: segmentBytes) ? 40 : bytes.isMultiple(of: 8192) ? 24 : 0)
+        }
+        let link = LogPosition(bytes: skippingPageHeader(skippingPageHeader(replayed.bytes) + 8))
+        let segment = link.segment(of: segmentBytes, on: timeline)
+        guard earliest < replayed, link.bytes + 8 <= end.bytes,
+            let text = try log(in: segment, at: link.bytes % segmentBytes, bytes: 8, within: limit),
+            let previous = UInt64(text, radix: 16)?.bigEndian
+        else { return false }
+        return !(earliest.bytes..<replayed.bytes).contains(previous)
+    }
+
     /// The history of its timeline.
     package func history(within limit: Duration) throws(PostgresFailure) -> TimelineHistory {
         // The first timeline has none.

@@ -1,6 +1,6 @@
 import Domain
 
-/// A server that was restored for a test, on a socket of its own.
+/// A server that was restored from a backup, on a socket of its own.
 package struct RestoredServer: Sendable {
     /// What was restored from its WAL.
     package struct Replay: Hashable, Sendable {
@@ -17,9 +17,16 @@ package struct RestoredServer: Sendable {
     ///   - database: the database for the queries.
     ///   - superuser: the superuser's name.
     package init(in directory: String, database: String, superuser: String) {
-        place = "host=\(ConnectionString.quoted(directory)) dbname=\(ConnectionString.quoted(database))"
+        place =
+            "host=\(ConnectionString.quoted(directory)) port=\(Self.port) dbname=\(ConnectionString.quoted(database))"
         self.superuser = superuser
     }
+
+    /// It only names the socket.
+    package static let port: Int = 5432
+
+    /// For the superuser, who needs no password.
+    package var connectionString: String { "\(place) user=\(ConnectionString.quoted(superuser))" }
 
     package func replay() throws(PostgresFailure) -> Replay {
         let row = try connect(as: superuser, within: Self.timeLimit).ask(
@@ -42,6 +49,17 @@ package struct RestoredServer: Sendable {
             DO $$ BEGIN EXECUTE format('GRANT CONNECT ON DATABASE %I TO \(Self.reader)', current_database()); END $$
             """
         )
+    }
+
+    /// Removes that role again, so that it never reaches production.
+    package func dropReader() throws(PostgresFailure) {
+        let connection = try connect(as: superuser, within: Self.timeLimit)
+        _ = try connection.ask("DROP OWNED BY \(Self.reader); DROP ROLE \(Self.reader)")
+    }
+
+    /// Writes out all buffers, so that the shutdown is quick.
+    package func checkpoint() throws(PostgresFailure) {
+        _ = try connect(as: superuser, within: Self.timeLimit).ask("CHECKPOINT")
     }
 
     /// Whether the first value of the query's answer is not NULL, false, 0 or nothing.

@@ -104,7 +104,7 @@ package final class ActivityProbe: Sendable {
             CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END AS flushed;
         SELECT d.datname AS fenced, substr(c, length('\(TableFenceScript.marker)=') + 1) AS application
         FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) c
-        WHERE s.setrole = 0 AND starts_with(c, '\(TableFenceScript.marker)=');
+        WHERE s.setrole = 0 AND d.datallowconn AND starts_with(c, '\(TableFenceScript.marker)=');
         SELECT a.pid || '/' || extract(epoch FROM a.backend_start) AS session, a.usename AS role, a.datname AS database,
             a.application_name AS program, host(a.client_addr) AS address, a.client_port AS port, r.rolsuper AS superuser,
             extract(epoch FROM clock_timestamp() - coalesce(a.query_start, a.backend_start)) AS idle, a.backend_xid AS transaction,

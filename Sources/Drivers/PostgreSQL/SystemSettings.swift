@@ -67,6 +67,13 @@ package struct SystemSettings: Hashable, Sendable {
         "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid",
     ]
 
+    /// Removes the source of a standby, and the target of an earlier recovery.
+    package mutating func endRecovery() {
+        let names: [String] =
+            Self.recoveryTargets + [Self.source, "recovery_target_timeline", "recovery_target_action"]
+        lines.removeAll { names.contains(String(Self.name(of: $0))) }
+    }
+
     /// Gives a setting one value, whether it had any or not.
     package mutating func set(_ name: String, to value: String) {
         lines.removeAll { Self.name(of: $0) == name }

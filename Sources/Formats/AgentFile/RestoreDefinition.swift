@@ -1,6 +1,7 @@
 import ConfigurationFile
+import Domain
 
-/// Where, and as which user, a backup of PostgreSQL is restored to test it.
+/// Where, and as which user, a backup of PostgreSQL is restored.
 package struct RestoreDefinition: Hashable, Sendable, Codable {
     /// A directory with space for one restored copy.
     package var scratch: ConfiguredPath
@@ -8,8 +9,10 @@ package struct RestoreDefinition: Hashable, Sendable, Codable {
     package var programs: ConfiguredPath
     /// The user that reads the backups and runs the server. The superuser in the server has the same name.
     var user: String?
-    /// The database in which the queries run.
-    var database: String?
+    /// The database in which the queries run, and into which a dump that names none is loaded.
+    package var database: String?
+    /// The entry under `databases` that a switch replaces. Copies are then restored beside its data directory.
+    package var replaces: DatabaseName?
 
     package var owner: String { user ?? "postgres" }
     package var queried: String { database ?? "postgres" }

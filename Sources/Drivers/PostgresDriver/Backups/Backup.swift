@@ -8,6 +8,8 @@ struct Backup: Hashable, Sendable {
     struct Log: Hashable, Sendable {
         var timeline: Int
         var start: LogPosition
+        /// Where the backup becomes consistent, if that is known.
+        var end: LogPosition?
     }
 
     enum Kind: Hashable, Sendable {
@@ -28,6 +30,14 @@ struct Backup: Hashable, Sendable {
     /// Whether it has a file ``sums``.
     var hasSums = false
     var kind = Kind.full
+    var isDirectory: Bool = false
+    /// The major version of PostgreSQL that has made it, if that is known without unpacking it.
+    var version: Int?
+    /// `nil` if it is no dump, or has not been inspected.
+    var dump: Dump?
+
+    /// The time of its data. A dump may be older than its file.
+    var time: Timestamp { min(begin, dump?.created ?? begin) }
 
     /// The file with the checksums of the others, as `sha256sum` writes it.
     static let sums = "SHA256SUMS"
@@ -103,7 +113,8 @@ struct BackupManifest: Hashable {
             guard let timeline = value(of: "Timeline", in: line).flatMap({ Int($0) }),
                 let start = value(of: "Start-LSN", in: line).flatMap({ LogPosition($0) })
             else { return nil }
-            return Backup.Log(timeline: timeline, start: start)
+            let end = value(of: "End-LSN", in: line).flatMap { LogPosition($0) }
+            return Backup.Log(timeline: timeline, start: start, end: end)
         }.min { $0.start < $1.start }
     }
 

@@ -5,7 +5,7 @@ import Domain
 struct BackupInventory: Hashable, Sendable {
     /// What a server's archived WAL adds to its backups.
     struct Log: Hashable, Sendable {
-        /// When the last segment that continues the newest backup was archived; `nil` if there is none yet.
+        /// When the last segment that continues a backup was archived; `nil` if there is none yet.
         var reaches: Timestamp?
         /// The oldest backup from which the WAL is complete to its end.
         var oldest: Backup?
@@ -13,6 +13,10 @@ struct BackupInventory: Hashable, Sendable {
         var gap: String?
         /// `nil` while no WAL is archived.
         var archive: WALArchive?
+        /// When the last segment that continues each backup was archived, by the backup's name.
+        var ends: [String: Timestamp] = [:]
+        /// From when to when each timeline was archived.
+        var periods: [Int: ClosedRange<Timestamp>] = [:]
     }
 
     /// The complete ones, the oldest first.
@@ -21,6 +25,18 @@ struct BackupInventory: Hashable, Sendable {
     var unfinished: [String]
     /// `nil` if no WAL is archived.
     var log: Log?
+    /// Why backups that are newer than all in ``whole`` cannot be restored.
+    var defects: [String] = []
+
+    /// The backups that a restore can start from. `delay` is how long a segment takes to reach the archive.
+    func points(archivedWithin delay: Duration) -> [RecoveryPoint] {
+        whole.filter { $0.dump != nil || $0.log != nil && $0.kind == .full }.map { backup in
+            let time = backup.time
+            let end = log?.ends[backup.name].map { $0 + (.zero - delay) }
+            let until: Timestamp? = log == nil || backup.log == nil ? nil : max(time, end ?? time)
+            return RecoveryPoint(backup: backup.name, time: time, until: until, bytes: UInt64(clamping: backup.bytes))
+        }
+    }
 
     /// An incremental backup counts only with its whole chain of predecessors. Where its label cannot be read, at least
     /// one older backup must exist.
@@ -28,7 +44,10 @@ struct BackupInventory: Hashable, Sendable {
         var complete: [Backup] = []
         for backup in whole {
             if case .incremental(let since) = backup.kind {
-                let isThere = since.map { start in complete.contains { $0.log == start } } ?? !complete.isEmpty
+                let isThere =
+                    since.map { start in
+                        complete.contains { $0.log?.start == start.start && $0.log?.timeline == start.timeline }
+                    } ?? !complete.isEmpty
                 guard isThere else {
                     unfinished.append("\(backup.name), an incremental backup without its predecessor,")
                     continue
@@ -73,9 +92,10 @@ struct BackupInventory: Hashable, Sendable {
     func problems(by limits: BackupLimits, at now: Timestamp) -> [String] {
         guard let newest = whole.last else {
             let begun = unfinished.last.map { "; \($0) is incomplete" } ?? ""
-            return ["there is no backup\(begun)"]
+            return defects + ["there is no backup\(begun)"]
         }
-        return [problem(about: newest, limits.size), lossProblem(limits, at: now), depthProblem(limits, at: now)]
+        return defects
+            + [problem(about: newest, limits.size), lossProblem(limits, at: now), depthProblem(limits, at: now)]
             .compactMap { $0 }
     }
 
@@ -137,7 +157,15 @@ extension BackupInventory.Log {
         self.archive = archive
         guard let archive else { return }
         let runs = backups.compactMap { backup in backup.log.map { (backup, archive.run(from: $0)) } }
-        reaches = runs.last?.1.last.flatMap { time(archive, $0) }
+        for (backup, run) in runs { ends[backup.name] = run.last.flatMap { time(archive, $0) } }
+        // After a switch, the newest backup may be on an abandoned timeline.
+        reaches = ends.values.filter { $0 >= runs.last?.0.begin ?? $0 }.max()
+        periods = archive.extents.compactMapValues { extent in
+            guard let begin = time(archive, extent.lowerBound), let end = time(archive, extent.upperBound) else {
+                return nil
+            }
+            return min(begin, end)...end
+        }
         oldest = runs.first { $0.1.missing == nil && $0.1.last != nil }?.0
         gap = runs.last { $0.1.missing != nil }?.1.missing.map(archive.name)
     }

@@ -22,6 +22,7 @@ final class LocalBackups: BackupStore {
     init(_ directory: BackupDirectory) { self.directory = directory }
 
     var description: String { directory.directory }
+    var archivingDelay: Duration { .milliseconds(250) }
 
     /// It returns in time even where the disk does not answer.
     func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
@@ -56,6 +57,37 @@ final class LocalBackups: BackupStore {
     }
 
     func path(of backup: Backup) -> String? { directory.path(of: backup.name) }
+
+    func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: Int64] {
+        let path = directory.path(of: backup.name)
+        return try await reading(until: deadline) { () throws(BackupFault) in
+            try BackupDirectory.names(in: path).reduce(into: [String: Int64]()) {
+                $0[$1] = FileTree(at: "\(path)/\($1)", isWhole: false)?.bytes
+            }
+        }
+    }
+
+    func read(_ name: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
+        let path = directory.path(of: name)
+        return try await reading(until: deadline) { () throws(BackupFault) in
+            guard let file = OpenFile(at: path), let bytes = file.bytes(at: Int(range.lowerBound), atMost: range.count)
+            else {
+                throw BackupFault(message: "\(path) cannot be read: \(errorText(errno))", isOurs: errno == EACCES)
+            }
+            return bytes
+        }
+    }
+
+    private func reading<Value: Sendable>(
+        until deadline: Instant,
+        _ work: @escaping @Sendable () throws(BackupFault) -> Value
+    ) async throws(BackupFault) -> Value {
+        let answer = OneShot<Result<Value, BackupFault>>()
+        DedicatedThread.start { answer.fulfil(Result(catching: work)) }
+        let silence = BackupFault(message: "\(description) does not answer", isOurs: false)
+        async let _ = Self.giveUp(answer, silence, after: deadline - SystemTime().instant)
+        return try await answer.value.get()
+    }
 
     func fetch(
         _ backup: Backup,
@@ -117,10 +149,17 @@ struct BackupDirectory: Sendable {
     /// `nil` for an incomplete backup.
     private func backup(_ name: String, _ tree: FileTree, at now: Timestamp) -> Backup? {
         guard now - tree.end >= Backup.settled else { return nil }
-        var backup = Backup(name: name, begin: tree.begin, end: tree.end, bytes: tree.bytes)
+        var backup = Backup(
+            name: name,
+            begin: tree.begin,
+            end: tree.end,
+            bytes: tree.bytes,
+            isDirectory: tree.isDirectory
+        )
         guard tree.isDirectory, let files = try? Self.names(in: path(of: name)) else { return backup }
         if let manifest = BackupManifest(at: "\(path(of: name))/\(BackupManifest.name)") {
             (backup.begin, backup.log) = (manifest.begin, manifest.log)
+            backup.version = TextFile.value("\(path(of: name))/PG_VERSION").flatMap { Int($0) }
             if manifest.isIncremental {
                 let labels = Backup.Log.labels.lazy.compactMap { TextFile.read("\(path(of: name))/\($0)") }
                 backup.kind = .incremental(since: labels.first.flatMap { Backup.Log(before: $0) })
@@ -156,7 +195,7 @@ struct BackupDirectory: Sendable {
         }
     }
 
-    private static func names(in directory: String) throws(BackupFault) -> [String] {
+    fileprivate static func names(in directory: String) throws(BackupFault) -> [String] {
         guard access(directory, R_OK | X_OK) == 0 else {
             let isMissing = errno == ENOENT || errno == ENOTDIR
             let hint = isMissing ? " (is it mounted?)" : ""

@@ -1,4 +1,3 @@
-import AgentFile
 import Host
 import Ports
 import Synchronization
@@ -33,30 +32,6 @@ struct ScratchServer: Sendable {
         _ = await end
         return try result.get()
     }
-
-    /// Its settings: little memory, only its own processes, and no retention of its own WAL.
-    static let settings = """
-        listen_addresses = ''
-        unix_socket_directories = '..'
-        archive_mode = off
-        restore_command = 'test -f ../log/%f && cp ../log/%f %p'
-        hot_standby = off
-        max_wal_senders = 0
-        max_logical_replication_workers = 0
-        autovacuum = off
-        shared_buffers = 64MB
-        dynamic_shared_memory_type = mmap
-        max_connections = 10
-        # As many as any server has: those that were prepared come back.
-        max_prepared_transactions = 1000
-        max_wal_size = 256MB
-        fsync = off
-        full_page_writes = off
-        # Copied as directories, they lead nowhere else.
-        allow_in_place_tablespaces = on
-        log_line_prefix = ''
-        lc_messages = 'C'
-        """
 }
 
 /// What a server logs while it starts.
@@ -79,58 +54,6 @@ private final class ServerLog: Sendable {
     }
 }
 
-/// The files of a server, made from a base backup and ready to be started.
-struct RestoredCopy: Sendable {
-    let programs: ScratchPrograms
-    let definition: RestoreDefinition
-    let print: @Sendable (String) -> Void
-
-    /// - Parameter backup: a directory that `pg_basebackup` has made, of files or of archives.
-    /// - Throws: what is wrong with the backup.
-    func make(of backup: ReadableBackup) async throws(PortError) {
-        try await programs.run(["sh", "-c", Self.unpack, "sh", backup.path])
-        print("comparing it with its manifest")
-        // The WAL is read later, when it is applied.
-        try await programs.run(["\(definition.programs)/pg_verifybackup", "--no-parse-wal", "--quiet", "data"])
-        try await programs.run(["sh", "-c", Self.prepare, "sh", ScratchServer.settings, backup.log ?? ""])
-    }
-
-    /// Tablespaces become directories of the copy, wherever they were.
-    private static let unpack = #"""
-        set -eu
-        if [ -e "$1/PG_VERSION" ]; then
-            cp -RL --preserve=mode,timestamps "$1" data
-            exit
-        fi
-        mkdir data
-        for archive in "$1"/*.tar*; do
-            name=${archive##*/}
-            case ${name%%.*} in
-                base) part=. ;;
-                pg_wal) part=pg_wal ;;
-                *) part=pg_tblspc/${name%%.*} ;;
-            esac
-            mkdir -p "data/$part"
-            tar -xf "$archive" -C "data/$part"
-        done
-        cp "$1/backup_manifest" data/
-        """#
-
-    /// The other server's configuration is not kept: it says where to archive, which server to follow and what to load.
-    private static let prepare = #"""
-        set -eu
-        chmod 700 data
-        rm -f data/postgresql.auto.conf data/standby.signal data/recovery.signal data/tablespace_map data/postmaster.*
-        printf '%s\n' "$1" >data/postgresql.conf
-        echo 'local all all trust' >data/pg_hba.conf
-        : >data/pg_ident.conf
-        # A server needs these, and a bucket keeps no empty directories.
-        (cd data && mkdir -p pg_commit_ts pg_dynshmem pg_logical/mappings pg_logical/snapshots pg_notify pg_replslot pg_serial \
-            pg_snapshots pg_stat pg_stat_tmp pg_subtrans pg_tblspc pg_twophase pg_wal/archive_status)
-        [ -z "$2" ] || { ln -s "$2" log && : >data/recovery.signal; }
-        """#
-}
-
 /// Runs programs that can write to one directory only and have no network.
 ///
 /// A restored server must not change anything of its original, which may run on the same host. The WAL contains the
@@ -139,6 +62,10 @@ struct RestoredCopy: Sendable {
 struct ScratchPrograms: Sendable {
     let directory: String
     let user: String
+    /// Whether production waits for them.
+    var isUrgent: Bool = false
+    /// For a backup tool that reads from another host.
+    var hasNetwork: Bool = false
 
     /// The command that runs a program in this way, in the directory; it ends with this process.
     ///
@@ -148,7 +75,9 @@ struct ScratchPrograms: Sendable {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
         let environment = account.environment.merging(Command.plainLocale) { $1 }
-        let enclosed = Command.withoutSecrets + Self.modest + Self.enclosed + [directory]
+        let namespaces: [String] = ["unshare", "--mount"] + (hasNetwork ? [] : ["--net"])
+        let priority: [String] = isUrgent ? Self.ordinary : Self.modest
+        let enclosed: [String] = Command.withoutSecrets + priority + namespaces + Self.enclosed + [directory]
         return Command(enclosed + account.setpriv + Command.endingWithThis + arguments, environment: environment)
     }
 
@@ -179,7 +108,7 @@ struct ScratchPrograms: Sendable {
     )
 
     private static let enclosed = [
-        "unshare", "--mount", "--net", "--propagation", "private", "--", "sh", "-c", enclosure, "sh",
+        "--propagation", "private", "--", "sh", "-c", enclosure, "sh",
     ]
     /// In /proc/self/mountinfo a blank is written as \040 (proc(5)).
     private static let enclosure = #"""
@@ -196,4 +125,6 @@ struct ScratchPrograms: Sendable {
         """#
     /// The agent has priority over everything else on its host; these programs have the lowest.
     private static let modest = ["choom", "-n", "1000", "--", "nice", "-n", "19", "ionice", "-c", "3"]
+    /// They must not inherit the agent's protection from the OOM killer.
+    static let ordinary: [String] = ["choom", "-n", "500", "--"]
 }

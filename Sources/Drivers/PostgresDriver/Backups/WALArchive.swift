@@ -49,8 +49,8 @@ struct WALArchive: Hashable, Sendable {
 
     /// From there on it uses the WAL of one timeline after the other, up to the newest that descends from this one. The
     /// server does the same when it recovers as far as it can (26.3.5, `recovery_target_timeline = 'latest'`).
-    func run(from log: Backup.Log) -> Run {
-        let path = path(from: log.timeline)
+    func run(from log: Backup.Log, to timeline: Int? = nil) -> Run {
+        let path = path(from: log.timeline, to: timeline ?? timelines(after: log).last ?? log.timeline)
         func segment(_ number: UInt64) -> Segment {
             // The segment in which a timeline ends belongs to the next timeline, which has a copy of its beginning.
             let timeline = path.first { number < $0.end }?.timeline ?? log.timeline
@@ -67,20 +67,41 @@ struct WALArchive: Hashable, Sendable {
         return run
     }
 
-    /// The timelines from one on, and the segment before which each ends.
-    private func path(from first: Int) -> [(timeline: Int, end: UInt64)] {
-        let newest = histories.filter { $0.value.end(of: first) != nil }.max { $0.key < $1.key }
-        guard let newest else { return [(first, .max)] }
-        let left = (first..<newest.key).compactMap { timeline in
-            newest.value.end(of: timeline).map { (timeline: timeline, end: $0.bytes / segmentBytes) }
+    /// The timelines that a backup can be rolled forward to, in ascending order. One that forked before the backup
+    /// ended, as after a restore, is not among them.
+    func timelines(after log: Backup.Log) -> [Int] {
+        let end = log.end ?? log.start
+        let later = histories.filter { timeline, history in
+            timeline > log.timeline && history.end(of: log.timeline).map { $0 >= end } ?? false
         }
-        return left + [(newest.key, .max)]
+        return [log.timeline] + later.keys.sorted()
+    }
+
+    /// The first and the last segment of each timeline.
+    var extents: [Int: ClosedRange<Segment>] {
+        segments.reduce(into: [:]) { extents, segment in
+            let known = extents[segment.timeline] ?? segment...segment
+            extents[segment.timeline] = min(known.lowerBound, segment)...max(known.upperBound, segment)
+        }
+    }
+
+    /// The highest timeline that any file belongs to.
+    var newestTimeline: Int { max(histories.keys.max() ?? 1, segments.max()?.timeline ?? 1) }
+
+    /// The timelines from one to another, and the segment before which each ends.
+    private func path(from first: Int, to last: Int) -> [(timeline: Int, end: UInt64)] {
+        let left = (first..<last).compactMap { timeline in
+            histories[last]?.end(of: timeline).map { (timeline: timeline, end: $0.bytes / segmentBytes) }
+        }
+        return left + [(last, .max)]
     }
 
     func name(of segment: Segment) -> String { segment.name(segmentBytes: segmentBytes) }
 
     /// The segment in which a restore begins.
     func segment(at log: Backup.Log) -> Segment { Segment(at: log, segmentBytes: segmentBytes) }
+
+    func segment(named name: String) -> Segment? { Segment(name, segmentBytes: segmentBytes) }
 
     /// Where the segment begins.
     func start(of segment: Segment) -> LogPosition { LogPosition(bytes: segment.number * segmentBytes) }

@@ -266,12 +266,14 @@ package struct DatabaseRejoin {
             return .unknown("both take writes on timeline \(primary.timeline); \(DivergedTransactions.precaution)")
         case (true, false): return .unknown(Self.otherPast)
         case (true, true):
+            let lost = DivergedTransactions.unknown("the source lacks writes that this server has")
+            if await operation.isOvertaken(by: primary) { return lost }
             // A source sends only what is on its disk. If it has less, it was restored since.
             guard let end = await furthestPosition(control), end > primary.end,
                 let source = try? ReplicationSource(at: primary.place, within: ServerOperation.timeLimit),
                 end > source.end
             else { return .none }
-            return .unknown("the source lacks writes that this server has")
+            return lost
         }
     }
 

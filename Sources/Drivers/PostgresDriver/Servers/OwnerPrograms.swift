@@ -37,6 +37,27 @@ struct OwnerPrograms: Sendable {
         throw PortError(.rejected, message.hasPrefix("\(name): ") ? message : "\(name): \(message)")
     }
 
+    /// Runs the program to its end, and returns its output.
+    func lines(of arguments: [String], input: String = "") async throws(PortError) -> [String] {
+        let output = Mutex<[String]>([])
+        try await run(arguments, input: input) { line in
+            output.withLock { if $0.count <= Self.maxLines { $0.append(line) } }
+        }
+        let lines = output.withLock { $0 }
+        guard lines.count <= Self.maxLines else {
+            throw PortError(.rejected, "\(arguments[0]) prints more than \(Self.maxLines) lines")
+        }
+        return lines
+    }
+
+    /// Runs a script that stops at its first error. Values reach it only as arguments.
+    func shell(_ script: String, _ arguments: String...) async throws(PortError) {
+        try await run(["sh", "-euc", script, "sh"] + arguments)
+    }
+
+    /// The longest output is a list of a server's databases.
+    private static let maxLines: Int = 20_000
+
     /// How the program ends, and its last line.
     func end(
         of arguments: [String],
@@ -56,6 +77,23 @@ struct OwnerPrograms: Sendable {
             user: user,
             input: input
         )
+    }
+}
+
+// PostgreSQL's own programs, which are in `directory`.
+extension OwnerPrograms {
+    func control(of data: String, by directory: String) async throws(PortError) -> ControlData {
+        guard let control = ControlData(try await lines(of: ["\(directory)/pg_controldata", "-D", data])) else {
+            throw PortError(.rejected, "the output of pg_controldata for \(data) is incomplete or unknown")
+        }
+        return control
+    }
+
+    /// Their major version, such as 15; `nil` if that is unknown.
+    func version(in directory: String) async -> Int? {
+        // `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`
+        let (_, message) = await end(of: ["\(directory)/pg_controldata", "--version"])
+        return message.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
     }
 }
 

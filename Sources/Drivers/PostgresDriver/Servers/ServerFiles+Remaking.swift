@@ -65,6 +65,14 @@ extension ServerFiles {
         find "$2" -type f ! -user "$(id -u)" -exec sh -euc 'for file; do chmod go= "$0/$file"; done' "$3" {} +
         """
 
+    /// Copies them into another data directory, without the settings of `ALTER SYSTEM`.
+    func copyOwnFiles(to place: String) async throws(PortError) {
+        try await saveOwnFiles()
+        try await restoreOwnFiles(to: place)
+        try await programs.run(["rm", "-f", "\(place)/\(Self.earlierSettings)"])
+        try await forgetOwnFiles()
+    }
+
     private func restoreOwnFiles(to place: String) async throws(PortError) {
         guard try exists(ownFiles) else { return }
         for name in try names(in: ownFiles) {
@@ -213,7 +221,7 @@ extension ServerFiles {
 
     /// Where the old data's WAL and tablespaces are, if they have their own locations. The new WAL may be inside the
     /// old WAL's directory.
-    private func links(in data: String) -> [String] {
+    func links(in data: String) -> [String] {
         let spaces = ((try? names(in: "\(data)/pg_tblspc")) ?? []).map { "\(data)/pg_tblspc/\($0)" }
         return (["\(data)/pg_wal"] + spaces).compactMap {
             guard let place = try? FileManager.default.destinationOfSymbolicLink(atPath: $0) else { return nil }

@@ -186,7 +186,7 @@ extension ServerFiles {
         try await programs.run([program("pg_ctl"), "-D", data, "reload"])
     }
 
-    private func change(_ work: (inout SystemSettings) -> Void) async throws(PortError) {
+    func change(_ work: (inout SystemSettings) -> Void) async throws(PortError) {
         var changed = try settings
         work(&changed)
         guard try changed != settings else { return }
@@ -210,7 +210,7 @@ extension ServerFiles {
         dd of="$1" bs="$2" iflag=fullblock conv=notrunc,fsync status=none
         """
 
-    private var settings: SystemSettings {
+    var settings: SystemSettings {
         get throws(PortError) {
             guard let text = TextFile.read(settingsFile) else {
                 guard errno == ENOENT else {
@@ -233,7 +233,7 @@ extension ServerFiles {
 
     var settingsFile: String { "\(data)/postgresql.auto.conf" }
     /// A server with this file starts as a standby (PostgreSQL 15, 27.2.2).
-    private var signal: String { "\(data)/standby.signal" }
+    var signal: String { "\(data)/standby.signal" }
 }
 
 // What the server needs to follow its source, and its messages where it does not.

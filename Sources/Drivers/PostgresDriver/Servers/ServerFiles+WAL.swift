@@ -165,6 +165,8 @@ struct ControlData: Hashable {
     var canBeRewound: Bool
     /// The settings of its source that its own must not be lower than while it is a standby (PostgreSQL 15, 27.4.3).
     var minSettings: [String: Int]
+    /// Those, and the other settings that it passes on to its standbys in the WAL.
+    var loggedSettings: [String: String]
 
     /// Parses the output of the program; `nil` if something is missing.
     init?(_ lines: [String]) {
@@ -188,6 +190,10 @@ struct ControlData: Hashable {
         self.segmentBytes = segmentBytes
         canBeRewound = values["wal_log_hints setting"] == "on" || (values["Data page checksum version"] ?? "0") != "0"
         minSettings = Self.settings.compactMapValues { values[$0 + " setting"].flatMap { Int($0) } }
+        loggedSettings = minSettings.mapValues { "\($0)" }
+        for name in ["wal_level", "wal_log_hints", "track_commit_timestamp"] {
+            loggedSettings[name] = values["\(name) setting"]
+        }
         isStandby = state == "in archive recovery" || state == "shut down in recovery"
         isClean = state == "shut down" || state == "shut down in recovery"
     }

@@ -5,7 +5,6 @@ import Glibc
 import Host
 import Ports
 import PostgreSQL
-import Synchronization
 
 /// The files of a server of this host, with a directory beside them for files that must not be lost.
 struct ServerFiles: Sendable {
@@ -82,13 +81,7 @@ struct ServerFiles: Sendable {
     }
 
     func control() async throws(PortError) -> ControlData {
-        let lines = Mutex<[String]>([])
-        try await programs.run([program("pg_controldata"), "-D", data]) { line in
-            lines.withLock { if $0.count < Self.maxLines { $0.append(line) } }
-        }
-        guard var control = ControlData(lines.withLock { $0 }) else {
-            throw PortError(.rejected, "the output of pg_controldata for \(data) is incomplete or unknown")
-        }
+        var control = try await programs.control(of: data, by: definition.programs.path)
         // A standby may have received WAL of a newer timeline since its last checkpoint.
         if control.isStandby, let log = try receivedWAL(control), log.timeline > control.timeline {
             (control.timeline, control.start) = (log.timeline, max(control.start, log.start))
@@ -97,13 +90,7 @@ struct ServerFiles: Sendable {
     }
 
     /// The version of PostgreSQL whose programs are used, such as 15; `nil` if that is unknown.
-    var version: Int? {
-        get async {
-            // `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`
-            let (_, message) = await programs.end(of: [program("pg_controldata"), "--version"])
-            return message.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
-        }
-    }
+    var version: Int? { get async { await programs.version(in: definition.programs.path) } }
 
     // MARK: The server
 
@@ -253,7 +240,6 @@ struct ServerFiles: Sendable {
 
     /// How long the server may take to stop or to start.
     private static let timeLimit = Duration.seconds(600)
-    private static let maxLines = 200
 }
 
 /// A directory that only root may change, such as `/srv`, with an entry that belongs to a server's owner. The owner can

@@ -179,7 +179,7 @@ package struct ServerOperation: Sendable {
             if place != halt?.place { halt = place.map { ($0, now) } }
             if let halt, now - halt.since >= Self.maxReplicationPause {
                 guard (try? primary.hasWAL(from: halt.place, within: Self.timeLimit)) != false else { return false }
-                try requireNothingLost(by: primary)
+                try await requireNothingLost(by: primary)
             }
             if pace.isDue {
                 // One that cannot be asked may well have its connection.
@@ -250,10 +250,24 @@ package struct ServerOperation: Sendable {
         return standby.received
     }
 
-    private func requireNothingLost(by primary: ReplicationSource) throws(PortError) {
+    /// Whether the source was restored without a new timeline, and has since written past this standby.
+    func isOvertaken(by source: ReplicationSource) async -> Bool {
+        guard let control = try? await files().control(), control.timeline == source.timeline,
+            case .standby(let standby)? = try? probe(), let replayed = standby.replayed
+        else { return false }
+        let contradicts = try? source.contradicts(
+            replayed: replayed,
+            after: control.redo,
+            segmentBytes: control.segmentBytes,
+            within: Self.timeLimit
+        )
+        return contradicts == true
+    }
+
+    private func requireNothingLost(by primary: ReplicationSource) async throws(PortError) {
         guard case .standby(let standby)? = try? probe(),
             let source = try? ReplicationSource(at: primary.place, within: Self.timeLimit),
-            source.lacks(writesOf: standby)
+            await isOvertaken(by: source) || source.lacks(writesOf: standby)
         else { return }
         let remedy = "to go on without them: holdfast-agent database rejoin \(name)"
         throw PortError(.rejected, "the source lacks writes that this server has; \(remedy)")

@@ -32,6 +32,27 @@ final class BucketBackups: BackupStore {
 
     func path(of backup: Backup) -> String? { nil }
 
+    var archivingDelay: Duration { .seconds(2) }
+
+    func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: Int64] {
+        do throws(AWSFailure) {
+            let folder = try await BucketFolder("\(prefix)\(backup.name)/", in: client, until: deadline)
+            return folder.objects.reduce(into: [:]) { $0[String($1.key.dropFirst(folder.prefix.count))] = $1.bytes }
+        } catch {
+            throw fault(error)
+        }
+    }
+
+    func read(_ name: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
+        do throws(AWSFailure) { return try await client.read(prefix + name, range, until: deadline) } catch {
+            throw fault(error)
+        }
+    }
+
+    private func fault(_ failure: AWSFailure) -> BackupFault {
+        BackupFault(message: "\(description): \(failure.message)", isOurs: failure.isOurs)
+    }
+
     func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
         // What was read before the timeout speeds up the next scan.
         var memory = memory.withLock { $0 }
@@ -39,7 +60,7 @@ final class BucketBackups: BackupStore {
         do throws(AWSFailure) {
             return .success(try await inventory(at: now, &memory, until: clock.instant + limit))
         } catch {
-            return .failure(BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs))
+            return .failure(fault(error))
         }
     }
 
@@ -116,6 +137,9 @@ final class BucketBackups: BackupStore {
             let prefix = "\(self.prefix)\(backup.name)/"
             let folder = try await BucketFolder(prefix, in: client, until: deadline)
             var files = folder.objects.compactMap { FetchedFile($0, below: prefix, in: readable.path) }
+            if !backup.isDirectory {
+                files = [FetchedFile(key: self.prefix + backup.name, bytes: backup.bytes, path: readable.path)]
+            }
             if let log = readable.log, let prefix = self.log {
                 let segments = try await segments(for: backup, archive, below: prefix, until: deadline)
                 files += segments.compactMap { FetchedFile($0, below: prefix, in: log) }
@@ -134,11 +158,14 @@ final class BucketBackups: BackupStore {
         below prefix: String,
         until deadline: Instant
     ) async throws(AWSFailure) -> [S3Page.Object] {
-        guard let log = backup.log, let archive, let last = archive.run(from: log).last.map(archive.name) else {
-            return []
-        }
+        guard let log = backup.log, let archive else { return [] }
+        let timelines = archive.timelines(after: log)
+        let ends = timelines.compactMap { archive.run(from: log, to: $0).last.map(archive.name) }
+        guard let last = (ends + timelines.map(WALArchive.history)).max() else { return [] }
         let first = archive.name(of: archive.segment(at: log))
-        var objects: [S3Page.Object] = []
+        // The history of the backup's own timeline sorts before its segments.
+        var objects = try await BucketFolder(prefix + WALArchive.history(of: log.timeline), in: client, until: deadline)
+            .objects
         // A name without its last digit sorts before all names that begin with it.
         try await client.list(prefix, after: prefix + first.dropLast(), until: deadline) { page throws(AWSFailure) in
             objects += page.objects.filter { object in
@@ -192,6 +219,7 @@ struct BucketFolder {
         }
         var backup = Backup(name: name, begin: begin, end: end, bytes: objects.reduce(0) { $0 + $1.bytes })
         let sums = objects.first { $0.key == prefix + Backup.sums }
+        backup.isDirectory = true
         backup.hasSums = sums != nil
         let isDatabase = objects.contains { Backup.isOfDatabase($0.key.dropFirst(prefix.count)) }
         guard let manifest else {

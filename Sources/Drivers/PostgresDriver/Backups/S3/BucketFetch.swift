@@ -1,5 +1,6 @@
 import AWS
 import Domain
+import Driver
 import FoundationEssentials
 import Glibc
 import Host
@@ -20,6 +21,7 @@ struct BucketFetch: Sendable {
     func run(_ files: [FetchedFile]) async throws(AWSFailure) {
         let total = files.reduce(0) { $0 + $1.bytes }
         var pieces = files.lazy.flatMap(Self.pieces).makeIterator()
+        let start = SystemTime().instant
         var (fetched, tenths) = (Int64(0), Int64(0))
         let result: Result<Void, AWSFailure> = await withTaskGroup(of: Result<Int64, AWSFailure>.self) { group in
             for _ in 0..<Self.atOnce {
@@ -34,7 +36,10 @@ struct BucketFetch: Sendable {
                 }
                 if total > 0, fetched * 10 / total > tenths {
                     tenths = fetched * 10 / total
-                    print("fetched \(fetched.asSize) of \(total.asSize)")
+                    let (phase, elapsed) = (
+                        "fetched \(fetched.asSize) of \(total.asSize)", SystemTime().instant - start
+                    )
+                    print("\(RestoreProgress(phase, done: UInt64(fetched), of: UInt64(total), after: elapsed))")
                 }
                 if let piece = pieces.next() { group.addTask { await fetch(piece) } }
             }
@@ -88,7 +93,9 @@ struct FetchedFile {
     let key: String
     let bytes: Int64
     let path: String
+}
 
+extension FetchedFile {
     /// `nil` if the key would lead out of the directory, or is that of a folder.
     init?(_ object: S3Page.Object, below prefix: String, in directory: String) {
         guard let name = Self.name(of: object.key, below: prefix) else { return nil }

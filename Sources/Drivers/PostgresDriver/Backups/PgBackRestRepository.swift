@@ -1,0 +1,224 @@
+import AgentFile
+import Domain
+import Driver
+import FoundationEssentials
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// A stanza of pgBackRest. Only the program reads the repository, so any storage and encryption works.
+struct PgBackRestRepository: BackupSource {
+    let definition: PgBackRestDefinition
+    let user: String
+
+    var description: String { "pgBackRest stanza \(definition.stanza)" }
+    var archivingDelay: Duration { .seconds(1) }
+
+    func scan(at _: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
+        do throws(BackupFault) { return .success(try await inventory(until: SystemTime().instant + limit)) } catch {
+            return .failure(BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs))
+        }
+    }
+
+    func unpack(_ backup: Backup, _: WALArchive?, into copy: CopyDirectory) async throws(PortError) -> String {
+        // Every path of production that the configuration file may name is overridden.
+        let paths: [String] = [
+            "--pg1-path=\(copy.data)", "--reset-pg1-host", "--lock-path=\(copy.path)/lock",
+            "--spool-path=\(copy.path)/spool",
+        ]
+        let restore: [String] = [
+            "restore", "--set=\(backup.name)", "--type=none", "--reset-recovery-option", "--no-link-all",
+            "--reset-link-map",
+            "--reset-tablespace-map", "--tablespace-map-all=\(copy.tablespaces)", "--process-max=\(CopyDirectory.jobs)",
+        ]
+        try await copy.write(backup.bytes, by: program + paths + restore, hasNetwork: true)
+        let fetch: [String] = program + paths + ["--no-archive-async", "archive-get"]
+        return fetch.map(ShellText.word).joined(separator: " ") + #" "$1" "$2""#
+    }
+
+    private func inventory(until deadline: Instant) async throws(BackupFault) -> BackupInventory {
+        let stanzas: [Stanza] = try await decoded(["info"], until: deadline)
+        guard let stanza = stanzas.first else { return BackupInventory(whole: [], unfinished: []) }
+        if let fault = stanza.fault { throw fault }
+        // Each major upgrade begins a new archive.
+        guard let current = stanza.archive.max(by: { $0.database.id < $1.database.id }) else {
+            return BackupInventory(whole: [], unfinished: [])
+        }
+        let sets = stanza.backup.filter { $0.database.id == current.database.id }
+        let segmentBytes = sets.last?.segmentBytes ?? Stanza.BackupSet.usualSegmentBytes
+        let directory = "archive/\(definition.stanza)/\(current.id)"
+        let times = try await archivedFiles(in: directory, until: deadline)
+        var histories: [Int: String] = [:]
+        for timeline in times.keys.compactMap(WALArchive.timeline(ofHistory:)) {
+            let text = try await output(
+                ["repo-get", "\(directory)/\(WALArchive.history(of: timeline))"],
+                until: deadline
+            )
+            histories[timeline] = String(decoding: text, as: UTF8.self)
+        }
+        var inventory = BackupInventory(whole: [], unfinished: [])
+        for set in sets {
+            // Unlike pg_basebackup, pgBackRest keeps the WAL that makes a backup consistent only in the archive.
+            let missing = [set.archive.start, set.archive.stop].compactMap { $0 }.first { times[$0] == nil }
+            guard missing == nil, var backup = set.backup(segmentBytes: segmentBytes) else {
+                inventory.unfinished.append(set.label)
+                inventory.defects =
+                    missing.map { ["\(set.label) cannot be restored: the WAL archive lacks \($0)"] } ?? []
+                continue
+            }
+            backup.version = Int(current.id.prefix(while: \.isNumber))
+            inventory.whole.append(backup)
+            inventory.defects =
+                set.error == true ? ["\(set.label) has page checksum errors: see pgbackrest info --set"] : []
+        }
+        let archive = WALArchive(Array(times.keys), segmentBytes: segmentBytes) { histories[$0] }
+        inventory.log = BackupInventory.Log(archive, after: inventory.whole) { times[$0.name(of: $1)] }
+        return inventory
+    }
+
+    /// When each file was archived, by its name in PostgreSQL. The repository has `DIRECTORY/NAME-CHECKSUM.gz`.
+    private func archivedFiles(in directory: String, until deadline: Instant) async throws(BackupFault) -> [String:
+        Timestamp]
+    {
+        let entries: [String: Entry] = try await decoded(["repo-ls", "--recurse", directory], until: deadline)
+        return entries.reduce(into: [:]) { times, entry in
+            guard let time = entry.value.time, let file = entry.key.split(separator: "/").last, !file.hasSuffix(".tmp")
+            else { return }
+            times[String(file.prefix { $0 != "-" })] = Timestamp(seconds: time)
+        }
+    }
+
+    // MARK: The program
+
+    private var program: [String] {
+        let config: [String] = definition.config.map { ["--config=\($0)"] } ?? []
+        return [
+            "pgbackrest", "--stanza=\(definition.stanza)", "--repo=\(definition.repository)", "--log-level-console=off",
+            "--log-level-stderr=error", "--log-level-file=off",
+        ] + config
+    }
+
+    private func decoded<Value: Decodable>(_ arguments: [String], until deadline: Instant) async throws(BackupFault)
+        -> Value
+    {
+        let text = try await output(arguments + ["--output=json"], until: deadline)
+        guard let value = try? JSONDecoder().decode(Value.self, from: text) else {
+            throw BackupFault(message: "the output of pgbackrest \(arguments[0]) has an unknown format", isOurs: true)
+        }
+        return value
+    }
+
+    private func output(_ arguments: [String], until deadline: Instant) async throws(BackupFault) -> Data {
+        let (end, text) = await OwnerPrograms(user: user).command(program + arguments).output(
+            atMost: Self.maxOutput,
+            until: deadline
+        )
+        guard end == .exited(0) else {
+            let reason = String(decoding: text.prefix(500), as: UTF8.self).split(separator: "\n").map(\.trimmed)
+            throw BackupFault(message: end.summary(with: reason.joined(separator: " ")), isOurs: true)
+        }
+        guard text.count < Self.maxOutput else {
+            throw BackupFault(
+                message: "its archive has too many WAL segments to list: expire old backups",
+                isOurs: true
+            )
+        }
+        return Data(text)
+    }
+
+    /// The list of about 500,000 segments.
+    private static let maxOutput: Int = 64 << 20
+}
+
+extension Command {
+    /// How it ends, and the beginning of its output, unchanged.
+    func output(atMost count: Int, until deadline: Instant) async -> (CommandEnd, [UInt8]) {
+        let bytes = Mutex<[UInt8]>([])
+        let limit = max(deadline - SystemTime().instant, .zero)
+        let limits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.slowStartTimeout))
+        let end = await CommandRun(self, limits: limits).run(output: { piece in
+            bytes.withLock { $0 += piece.prefix(count - $0.count) }
+        })
+        return (end, bytes.withLock { $0 })
+    }
+}
+
+/// An entry of `pgbackrest repo-ls`; a directory has no time.
+private struct Entry: Decodable {
+    var time: UInt32?
+}
+
+/// An entry of `pgbackrest info`.
+private struct Stanza: Decodable {
+    struct Database: Decodable { var id: Int }
+    struct Repository: Decodable { var status: Status }
+
+    struct Status: Decodable {
+        var code: Int
+        var message: String
+    }
+
+    struct Archive: Decodable {
+        /// Such as `15-1`.
+        var id: String
+        var database: Database
+    }
+
+    struct Interval<Bound: Decodable>: Decodable {
+        var start: Bound?
+        var stop: Bound?
+    }
+
+    struct BackupSet: Decodable {
+        struct Sizes: Decodable { var size: Int64 }
+
+        var label: String
+        var database: Database
+        var archive: Interval<String>
+        var lsn: Interval<String>?
+        var timestamp: Interval<UInt32>
+        var info: Sizes
+        var error: Bool?
+
+        static let usualSegmentBytes: UInt64 = 16 << 20
+
+        /// The size with which its first position is in its first segment.
+        var segmentBytes: UInt64? {
+            guard let start = lsn?.start.flatMap({ LogPosition($0) }), let name = archive.start else { return nil }
+            let sizes: [UInt64] = [Self.usualSegmentBytes] + WALArchive.segmentSizes.sorted().map { UInt64($0) }
+            return sizes.first { WALArchive.Segment(name, segmentBytes: $0)?.number == start.bytes / $0 }
+        }
+
+        /// `nil` for an offline backup. An incremental one counts as full: pgBackRest resolves its chain.
+        func backup(segmentBytes: UInt64) -> Backup? {
+            guard let first = archive.start.flatMap({ WALArchive.Segment($0, segmentBytes: segmentBytes) }),
+                let begin = timestamp.start, let end = timestamp.stop
+            else { return nil }
+            let start = LogPosition(bytes: first.number * segmentBytes)
+            return Backup(
+                name: label,
+                begin: Timestamp(seconds: begin),
+                end: Timestamp(seconds: end) + .seconds(1),
+                bytes: info.size,
+                log: Backup.Log(timeline: first.timeline, start: start, end: lsn?.stop.flatMap { LogPosition($0) })
+            )
+        }
+    }
+
+    var archive: [Archive]
+    var backup: [BackupSet]
+    var repo: [Repository]?
+    var status: Status
+
+    /// Codes 1 and 3 mean that the stanza's files are missing, and 99 that they could not be read.
+    var fault: BackupFault? {
+        let status = repo?.first?.status ?? status
+        guard [1, 3, 99].contains(status.code) else { return nil }
+        return BackupFault(message: String(status.message.prefix { !$0.isNewline }), isOurs: status.code == 99)
+    }
+}
+
+extension Timestamp {
+    fileprivate init(seconds: UInt32) { self.init(milliseconds: Int64(seconds) * 1000) }
+}

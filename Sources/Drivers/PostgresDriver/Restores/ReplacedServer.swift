@@ -1,0 +1,148 @@
+import AgentFile
+import AgentState
+import ConfigurationFile
+import Domain
+import Driver
+import FoundationEssentials
+import Host
+import Ports
+import PostgreSQL
+
+/// The production server that a switch replaces, and the conditions under which it may accept writes afterwards.
+struct ReplacedServer: Sendable {
+    let operation: ServerOperation
+    let files: ServerFiles
+    private let isFailover: Bool
+
+    init(
+        _ database: DatabaseDefinition,
+        named name: DatabaseName,
+        environment: [String: String],
+        _ context: RestoreContext
+    ) throws(PortError) {
+        var database = database
+        if let data = database.server?.data.path { database.server?.data = ConfiguredPath(Self.resolved(data)) }
+        operation = try ServerOperation(
+            on: database,
+            named: name,
+            for: context.origin,
+            knowing: context.directories,
+            environment: environment,
+            print: context.print
+        )
+        files = operation.files()
+        isFailover = context.origin?.isInPlace == false
+    }
+
+    /// Resolves links also while the directory is missing, as in the middle of a switch.
+    private static func resolved(_ path: String) -> String {
+        var path = path
+        for _ in 0..<maxLinks {
+            let parts = path.split(separator: "/")
+            let parent = ServerFiles.resolved("/" + parts.dropLast().joined(separator: "/"))
+            path = "\(parent == "/" ? "" : parent)/\(parts.last ?? "")"
+            guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: path) else { break }
+            path = target.hasPrefix("/") ? target : "\(parent)/\(target)"
+        }
+        return path
+    }
+
+    private static let maxLinks: Int = 8
+
+    /// Where copies are restored: on the same file system, so that a switch only renames directories.
+    var copies: String { "\(files.data).restore" }
+
+    var hasData: Bool { get throws(PortError) { try files.exists("\(files.data)/PG_VERSION") } }
+
+    /// Refuses a restore that could not be switched to, and creates ``copies``.
+    func prepare(for copy: CopyDirectory) async throws(PortError) {
+        let (own, other) = (files.definition, copy.definition)
+        var isAlike = own.owner == other.owner
+        if isAlike, own.programs != other.programs {
+            let version = await files.version
+            isAlike = await copy.owner.version(in: other.programs.path) == version
+        }
+        guard isAlike else {
+            let keys = "backups.\(copy.backups).restore and databases.\(operation.name).server"
+            throw PortError(.rejected, "\(keys) must have the same user, and programs of the same major version")
+        }
+        try operation.requireOwnData()
+        try await files.requireMovable()
+        guard try !files.exists(copies), (try? await files.programs.run(["mkdir", "-p", copies])) == nil else { return }
+        try await files.makeDirectory(copies)
+    }
+
+    /// Does the work while no rejoin, unfence or other switch can.
+    func locked<Value>(_ work: () async throws(PortError) -> Value) async throws(PortError) -> Value {
+        if try !files.exists(files.aside) { try await files.makeDirectory(files.aside) }
+        let lock = try await files.lock()
+        defer { lock.release() }
+        let value = try await work()
+        await files.unlock(lock)
+        return value
+    }
+
+    /// Refuses to put writable data where that could make a second primary (rules S1, S3).
+    func requireMayBecomePrimary() throws(PortError) {
+        try operation.requireCurrentEpoch()
+        guard try !files.exists(files.mark) else {
+            throw PortError(.rejected, "a rejoin of \(files.data) was interrupted: finish it first")
+        }
+        let hasLease = try operation.holdsLease()
+        // The old primary of a failover may still answer behind its closed fence.
+        if hasLease, isFailover { return }
+        let remedy = "restore on the host of the primary, or stop this server and move \(files.data) away"
+        if try files.isUnchangedStandby { throw PortError(.rejected, "this server is a standby: \(remedy)") }
+        if !hasLease, let reason = try files.fence {
+            let lease = "this host does not hold the write lease of \(files.definition.application)"
+            throw PortError(.rejected, "this server is fenced (\(reason)), and \(lease): \(remedy)")
+        }
+        if hasLease, try hasData, try !files.isFenced { return }
+        for other in (try? operation.others().servers) ?? [] {
+            guard case .primary? = try? ReplicationState(of: other.text, within: Self.probeTimeout) else { continue }
+            // The list may name this server too.
+            let starts = [operation.place, other.text].map { try? ServerState.start(of: $0, within: Self.probeTimeout) }
+            guard starts[0] == nil || starts[0] != starts[1] else { continue }
+            let address = "\(other.host ?? "localhost"):\(other.port)"
+            throw PortError(.rejected, "the server at \(address) takes writes: restore there, or fence it first")
+        }
+    }
+
+    /// A lost region may not even refuse the connection.
+    private static let probeTimeout: Duration = .seconds(3)
+
+    /// Stops the server, also one that its supervisor keeps restarting or whose files are damaged.
+    func stop() async throws(PortError) {
+        if try await files.isRunning() { try await files.stop() } else { try await files.leaveStopped() }
+        try await ServerProcesses(data: files.data).end()
+    }
+
+    /// Starts the server and waits until it accepts connections. A closed fence may still refuse them.
+    func start() async throws(PortError) {
+        try operation.requireCurrentEpoch()
+        try await files.start()
+        var (pace, lastSeen) = (Pace(), SystemTime().instant)
+        while !["ready", "standby"].contains(files.pidFileLines.dropFirst(7).first)
+            || ServerProcesses(data: files.data).isEmpty
+        {
+            if try await files.isRunning() { lastSeen = SystemTime().instant }
+            guard !Task.isCancelled, SystemTime().instant - lastSeen < Self.maxAbsence else {
+                throw PortError(.rejected, "the server in \(files.data) has not started: its log says why")
+            }
+            if pace.isDue { operation.print("waiting for the server to accept connections") }
+            await pace.pause()
+        }
+    }
+
+    /// The start command may return before the server has a process.
+    private static let maxAbsence: Duration = .seconds(30)
+
+    /// Refuses a copy that lacks a commit before its target because archiving lags, if this server's WAL shows that.
+    func requireNoCommit(after end: Backup.Log, upTo time: Timestamp, _ control: ControlData) async throws(PortError) {
+        guard control.timeline == end.timeline,
+            let first = try? await files.divergedCommits(after: end.start, control)?.first, first <= time.inSQL
+        else { return }
+        let remedy = "run SELECT pg_switch_wal() on the primary, check pg_stat_archiver, and try again"
+        throw PortError(.rejected, "the commit at \(first) is not in the WAL archive yet: \(remedy)")
+    }
+}

@@ -1,0 +1,167 @@
+import AgentFile
+import Domain
+import Host
+import Ports
+import PostgreSQL
+
+/// Rolls a base backup forward to a target, and promotes it on a timeline that the archive does not have yet.
+struct WALReplay: Sendable {
+    private let start: Backup.Log
+    private let target: RecoveryTarget
+    private let archive: WALArchive?
+    private let timeline: Int
+    /// Later segments are not used, so that every attempt sees the same WAL.
+    private let last: WALArchive.Segment?
+    /// The server that the copy is to replace, if it has readable data.
+    var production: ControlData?
+
+    /// `nil` if it is no base backup.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` for a gap in the WAL.
+    init?(of backup: Backup, to target: RecoveryTarget, in log: BackupInventory.Log?) throws(PortError) {
+        guard let start = backup.log else { return nil }
+        let timelines = log?.archive?.timelines(after: start) ?? []
+        var timeline = timelines.last ?? start.timeline
+        if case .time(let time) = target { timeline = log?.timeline(among: timelines, at: time) ?? timeline }
+        let run = log?.archive?.run(from: start, to: timeline)
+        // On the newest timeline, the recovery points have shown that a target time is before any gap.
+        if let segment = run?.missing, let name = log?.archive?.name(of: segment),
+            target == .latest || timeline != timelines.last && run != log?.archive?.run(from: start)
+        {
+            let remedy = "put the segment back, or choose a time before it"
+            throw PortError(
+                .rejected,
+                "the WAL archive lacks \(name): a restore would lose everything from there on; \(remedy)"
+            )
+        }
+        (self.start, self.target, self.timeline) = (start, target, timeline)
+        (archive, last) = (log?.archive, run?.last)
+    }
+
+    func run(
+        _ backup: Backup,
+        from source: any BackupSource,
+        in copy: CopyDirectory,
+        then verify: CopyDirectory.Verification
+    ) async throws(PortError) -> CopyDirectory.Content {
+        let fetch = try await source.unpack(backup, archive, into: copy)
+        try await copy.owner.shell(
+            Self.preparation,
+            copy.path,
+            copy.savedSettings,
+            copy.tablespaces,
+            script(around: fetch)
+        )
+        var control = try await copy.control()
+        let model = production?.system == control.system ? production : nil
+        let newest = max(archive?.newestTimeline ?? 1, model?.timeline ?? 1)
+        try await Timelines(data: copy.data, owner: copy.owner).reserve(after: timeline, through: newest)
+        var stop = stopSettings
+        while true {
+            var settings = Timelines.settings(like: model ?? control)
+            let prepared = [control, model].compactMap { $0?.minSettings[Self.prepared] }.max() ?? 0
+            settings[Self.prepared] = "\(prepared)"
+            try await copy.configure(settings)
+            do throws(PortError) {
+                return try await replay(in: copy, until: stop, hasNetwork: source is PgBackRestRepository, then: verify)
+            } catch {
+                guard !Task.isCancelled, let now = try? await copy.control(), now.isStandby else { throw error }
+                control = now
+                // The setting was raised after the backup.
+                if now.minSettings[Self.prepared, default: 0] > prepared { continue }
+                // Only a later commit shows PostgreSQL that it has reached a time. Its log has no code for this.
+                guard !stop.isEmpty, error.message.contains("before configured recovery target was reached") else {
+                    throw error
+                }
+                copy.print("the archived WAL has no commit after the target: using all of it")
+                stop = [:]
+            }
+        }
+    }
+
+    private func replay(
+        in copy: CopyDirectory,
+        until stop: [String: String],
+        hasNetwork: Bool,
+        then verify: CopyDirectory.Verification
+    ) async throws(PortError) -> CopyDirectory.Content {
+        let settings = stop.merging([
+            "restore_command": "sh ../fetch-wal %f %p", "recovery_target_action": "promote",
+            "recovery_target_timeline": timeline == start.timeline ? "current" : "\(timeline)",
+        ]) { $1 }
+        async let _ = copy.reportProgress("replaying the WAL", of: segments(before: last)) {
+            segments(before: TextFile.value("\(copy.path)/replaying").flatMap { archive?.segment(named: $0) })
+        }
+        let database = copy.definition.queried
+        return try await copy.temporaryServer(settings, hasNetwork: hasNetwork).run { () async throws(PortError) in
+            let replay = try await copy.ask(database) { server throws(PostgresFailure) in try server.replay() }
+            var content = CopyDirectory.Content(database: database, lastCommit: replay.lastCommit)
+            if stop.isEmpty, let archive, let last, let end = replay.end {
+                guard end > archive.start(of: last) else {
+                    throw PortError(
+                        .rejected,
+                        "the WAL archive can be read only up to \(end), but goes on to \(archive.name(of: last))"
+                    )
+                }
+                content.exhaustedAt = Backup.Log(timeline: timeline, start: end)
+            }
+            try await verify(database)
+            return content
+        }
+    }
+
+    private func segments(before segment: WALArchive.Segment?) -> UInt64 {
+        guard let segment, let first = archive?.segment(at: start).number else { return 0 }
+        return max(segment.number, first) - first
+    }
+
+    private var stopSettings: [String: String] {
+        switch target {
+        case .latest: [:]
+        case .backup: ["recovery_target": "immediate"]
+        case .time(let time): ["recovery_target_time": "\(time.inSQL)+00"]
+        }
+    }
+
+    /// The `restore_command`. Segments are compared by their position, without the timeline.
+    private func script(around fetch: String) -> String {
+        let end = last.flatMap { archive?.name(of: $0) }?.dropFirst(8) ?? ""
+        return #"""
+            case $1 in
+                *.history) ;;
+                *) [ "${1#????????}" \> "\#(end)" ] && exit 1; echo "$1" >../replaying ;;
+            esac
+            \#(fetch)
+            """#
+    }
+
+    private static let prepared: String = "max_prepared_transactions"
+
+    private static let preparation: String = #"""
+        cd "$1"; printf '%s\n' "$4" >fetch-wal
+        chmod 700 data; cd data
+        [ ! -e postgresql.auto.conf ] || mv postgresql.auto.conf "$2"
+        rm -f standby.signal tablespace_map backup_manifest postmaster.*
+        # A server needs these, and a bucket keeps no empty directories.
+        mkdir -p pg_commit_ts pg_dynshmem pg_logical/mappings pg_logical/snapshots pg_notify pg_replslot pg_serial \
+            pg_snapshots pg_stat pg_stat_tmp pg_subtrans pg_tblspc pg_twophase pg_wal/archive_status
+        for space in pg_tblspc/*; do
+            [ -d "$space" ] && [ ! -L "$space" ] || continue
+            mkdir -p "$3"; mv "$space" "$3/"; ln -s "$3/${space#*/}" "$space"
+        done
+        : >recovery.signal
+        """#
+}
+
+extension BackupInventory.Log {
+    /// The timeline that was in production at that time. A later restore may have abandoned it.
+    fileprivate func timeline(among timelines: [Int], at time: Timestamp) -> Int? {
+        let begun = timelines.last { periods[$0].map { $0.lowerBound <= time } ?? false } ?? 0
+        return timelines.first { $0 >= begun && periods[$0].map { time <= $0.upperBound } ?? false }
+    }
+}
+
+extension Timestamp {
+    /// In UTC, as PostgreSQL prints it: `2026-11-23 08:15:02.250000`.
+    var inSQL: String { "\(description.dropLast().replacing("T", with: " "))000" }
+}
