@@ -23,14 +23,11 @@ struct PgBackRestRepository: BackupSource {
 
     func unpack(_ backup: Backup, _: WALArchive?, into copy: CopyDirectory) async throws(PortError) -> String {
         // Every path of production that the configuration file may name is overridden.
-        let paths: [String] = [
-            "--pg1-path=\(copy.data)", "--reset-pg1-host", "--lock-path=\(copy.path)/lock",
-            "--spool-path=\(copy.path)/spool",
-        ]
+        let paths: [String] = ["--pg1-path=\(copy.data)", "--reset-pg1-host", "--lock-path=\(copy.path)/lock"]
         let restore: [String] = [
             "restore", "--set=\(backup.name)", "--type=none", "--reset-recovery-option", "--no-link-all",
-            "--reset-link-map",
-            "--reset-tablespace-map", "--tablespace-map-all=\(copy.tablespaces)", "--process-max=\(CopyDirectory.jobs)",
+            "--reset-link-map", "--reset-tablespace-map", "--tablespace-map-all=\(copy.tablespaces)",
+            "--spool-path=\(copy.path)/spool", "--process-max=\(CopyDirectory.jobs)",
         ]
         try await copy.write(backup.bytes, by: program + paths + restore, hasNetwork: true)
         let fetch: [String] = program + paths + ["--no-archive-async", "archive-get"]
