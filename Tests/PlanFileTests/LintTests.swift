@@ -8,6 +8,7 @@ import Testing
 @Suite struct LintTests {
     static let samples =
         wordSamples + judgementSamples + recoverySamples + sufficiencySamples + alertingSamples + backupSamples
+        + coldSamples
 
     @Test func theSampleHasNotesOnly() throws {
         let plan = try #require(PlanFile.read(text: SamplePlan.text, fileName: "x").plan)

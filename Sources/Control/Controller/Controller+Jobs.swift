@@ -56,7 +56,7 @@ extension Controller {
 
     /// Resolved against the plan at the time the step is requested; the job may start after a newer plan was applied.
     private func part(of request: StepRequest) -> NamedInPlan {
-        NamedInPlan(request, of: machine?.cluster.applications[request.application]?.plan)
+        NamedInPlan(request, of: machine?.cluster.plan(for: request))
     }
 
     private func adopt(_ adoption: DNSAdoption, by name: OperatorName, for number: RequestNumber) async {

@@ -141,6 +141,12 @@ import Testing
         GateBlocker(.readiness, "clients can bypass a fence of the source, and the move does not fence its server") {
             $0.fenceGap = FenceGap(agent: "a1", region: "a", text: "role shop bypasses the fence")
         },
+        GateBlocker(.readiness, "the source was built without a guardian, and the move does not fence its server") {
+            $0.isSourceUnfenced = true
+        },
+        GateBlocker(.readiness, "a cold target lacks a working hook, or its last rehearsal failed") {
+            $0.target.buildDefects = ["no hook"]
+        },
         GateBlocker(.readiness, "the target's database is no standby") { $0.target.databasesWithoutSource = ["main"] },
         GateBlocker(.readiness, "the database that a planned move would fence takes no writes") {
             $0.unfenceableDatabases = ["main"]

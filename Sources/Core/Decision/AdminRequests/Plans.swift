@@ -96,7 +96,7 @@ extension AdminRequests {
             return
                 "\(active) is active now (epoch \(state.assignment.epoch)), which the new plan does not allow; switch over first"
         }
-        return nil
+        return state.lostAddress(under: plan)
     }
 
     /// During an outage, an old copy of the file is easily mistaken for the current one.

@@ -222,7 +222,7 @@ extension AdminRequests {
         let heard = agentsHeard(in: region.id, by: state.plan.detection, at: now.instant)
         let leaseHolders = heard.filter { $0.lease(of: application) != nil }
         let failing = heard.flatMap { $0.reports(on: application, subject: region.id) }.filter { $0.status == .down }
-        return RegionView(
+        var view: RegionView = RegionView(
             region: region.id,
             role: region.role,
             verdict: judge?.standing,
@@ -235,6 +235,8 @@ extension AdminRequests {
             guardiansFenced: leaseHolders.count { !$0.isOpen(for: application, at: now.instant) },
             failingChecks: Set(failing.map(\.check)).sorted()
         )
+        view.isDormant = state.isDormant(region.id) ? true : nil
+        return view
     }
 
     private func agentsHeard(in region: RegionID, by detection: Detection, at now: Instant) -> [AgentView] {

@@ -277,7 +277,8 @@ extension AgentReport {
 extension Monitoring {
     /// The capabilities that the agents in a plan's regions offer to its runbooks.
     func capabilities(for plan: Plan) -> LintFacts {
-        let own = facts(of: agents(of: plan), for: plan.application)
+        let regions: [RegionID] = plan.regions.map(\.id) + plan.regions.compactMap(\.runFrom)
+        let own = facts(of: agents.all(in: regions), for: plan.application)
         // Once any agent has said hello, an empty result means that there are none, rather than unknown.
         return LintFacts(agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil))
     }

@@ -7,6 +7,8 @@ struct Assignments: Sendable {
         var check: AssignedCheck
         /// The hook that identifies the agents that have the checked resource, if not all do.
         var hook: HookName?
+        /// Whether agents without the hook never get it, because it may be meant for another region.
+        var isOnlyForOwners: Bool = false
     }
 
     private var version: UInt64?
@@ -51,8 +53,7 @@ extension Monitoring {
         assignments.follow(cluster)
         let applications = cluster.applications.values
         return assignments.parts(for: region) {
-            applications.flatMap { $0.plan.assignedChecks(for: region, version: $0.planVersion) }
-                .map { Assignments.Part(check: $0, hook: $0.uses.kind?.ownersHook($0.with)) }
+            applications.flatMap { $0.parts(for: region) }
         }
     }
 
@@ -60,7 +61,7 @@ extension Monitoring {
     /// has the database may not have connected yet.
     mutating func mayGetChecksOfOthers(_ agent: AgentView, at now: Instant) -> Bool {
         guard now < context.startedAt + AgentHello.maxReconnectTime else { return false }
-        return parts(for: agent.region).contains { part in
+        return parts(for: agent.region).filter { !$0.isOnlyForOwners }.contains { part in
             part.hook.map { agent.hello?.hooks.contains($0) != true && !agents.has($0, in: agent.region) } ?? false
         }
     }
@@ -69,7 +70,9 @@ extension Monitoring {
     mutating func assignment(for agent: AgentView) -> CheckAssignment {
         let parts = parts(for: agent.region)
         let own = parts.filter { part in
-            part.hook.map { !isForOthers($0, of: part.check.application, than: agent) } ?? true
+            guard let hook = part.hook else { return true }
+            if part.isOnlyForOwners, agent.hello?.hooks.contains(hook) != true { return false }
+            return !isForOthers(hook, of: part.check.application, than: agent)
         }
         let most = agent.hello?.mostChecks ?? AgentReport.guaranteedChecks
         return CheckAssignment(
@@ -90,6 +93,33 @@ extension Monitoring {
             return false
         }
         return hooks(of: agent, for: plan)?.contains(hook) != true
+    }
+}
+
+extension ApplicationState {
+    /// The checks of a region's agents. The application is not probed in a dormant region, and the witness that runs a cold
+    /// region's steps measures its loss (safety contract, 3.6).
+    fileprivate func parts(for region: RegionID) -> [Assignments.Part] {
+        let gauges: [CheckDefinition] = plan.hasColdStandby ? plan.coldGauges : []
+        var checks: [AssignedCheck] = builtPlan.assignedChecks(for: region, version: planVersion)
+        let isRunner: Bool = plan.regions.contains { $0.runFrom == region }
+        if isRunner, let witness = plan.region(region) {
+            checks += gauges.compactMap { $0.assigned(about: witness, of: plan.application, version: planVersion) }
+        }
+        return checks.compactMap { assigned in
+            guard let check = plan.check(assigned.check) else { return nil }
+            let isLocal: Bool = assigned.subject == region
+            if isLocal, gauges.contains(check), check.isAboutBackups || isRunner || isDormant(region) {
+                return Assignments.Part(check: assigned, hook: check.requiredHook, isOnlyForOwners: true)
+            }
+            let needsApplication: Bool = !isLocal || !check.isAboutPrecautions && check.uses.kind != .steering
+            guard !needsApplication || !isDormant(assigned.subject) else { return nil }
+            return Assignments.Part(
+                check: assigned,
+                hook: assigned.uses.kind?.ownersHook(assigned.with),
+                isOnlyForOwners: isDormant(assigned.subject)
+            )
+        }
     }
 }
 

@@ -5,7 +5,7 @@ import Domain
 extension Monitoring {
     mutating func noteNeighbours(_ neighbours: [DNSNeighbour], of task: DNSTask) -> [Finding] {
         guard let state = cluster.applications[task.application],
-            state.plan.dnsGroup(task.group.id) == task.group
+            state.builtPlan.dnsGroup(task.group.id) == task.group
         else { return [] }
         // Another group may manage them.
         let staying = neighbours.filter { !state.plan.moves($0) }

@@ -24,7 +24,7 @@ extension Monitoring {
     }
 
     mutating func noteClock(_ reading: DNSClockReading, of task: DNSTask) {
-        guard cluster.applications[task.application]?.plan.dnsGroup(task.group.id) == task.group else { return }
+        guard cluster.applications[task.application]?.builtPlan.dnsGroup(task.group.id) == task.group else { return }
         let need = DependencyProbes.Need.dns(task.application, task.group.id)
         needs.note(reading.finding, of: need, at: now.instant)
     }

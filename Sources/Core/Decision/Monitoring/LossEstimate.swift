@@ -1,5 +1,6 @@
 import Domain
 import OperatorAPI
+import Runbook
 
 extension LossEstimate {
     /// The worst value that the agents of a standby's region report; `nil` if any value is unknown that the plan
@@ -11,6 +12,7 @@ extension LossEstimate {
     init?(
         of application: ApplicationID,
         by gauges: [CheckID],
+        andReported includesReported: Bool = true,
         from source: RegionID,
         in target: RegionID,
         agents: [AgentView],
@@ -24,7 +26,7 @@ extension LossEstimate {
         let standbys = agents.filter { $0.region == target && $0.isExpected(at: now) }
         // The worst of each database.
         var shortfalls: [Shortfall] = []
-        let reported = standbys.flatMap { $0.replication.gauges(of: application) }
+        let reported = includesReported ? standbys.flatMap { $0.replication.gauges(of: application) } : []
         let all = Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + reported)
         for gauge in all.sorted(by: { $0.check < $1.check }) {
             let standbys = standbys.filter { $0.replication.hasReportedStandby(of: gauge) }
@@ -158,10 +160,15 @@ extension Monitoring {
     func loss(
         in target: RegionID,
         of state: ApplicationState,
+        by scenario: Scenario? = nil,
         mayWriteFor: Duration,
         at now: Instant
     ) -> LossEstimate? {
-        LossEstimate(
+        if let region = state.plan.region(target), region.isCold {
+            let scenario: Scenario? = scenario ?? state.plan.scenarios(movingTo: target).first
+            return scenario.flatMap { loss(building: region, by: $0, state, mayWriteFor: mayWriteFor, at: now) }
+        }
+        return LossEstimate(
             of: state.plan.application,
             by: state.plan.gauges(of: .replicationLag).map(\.id),
             from: state.assignment.region,

@@ -150,14 +150,20 @@ package struct RegionJudge: Sendable {
             subject.allowance = .onlyActiveChecks
             local = LocalView(of: subject, agents: agents, at: now)
         }
-        let vantage = vantageRegions(of: subject).map { region in
+        let vantage = subject.vantageRegions(among: agents).map { region in
             (region, VantageView(of: subject, from: region, agents: agents, at: now))
         }
-        observe(local, vantage, at: now)
         let quorum = vantage.count / 2 + 1
         let isUpSomewhere = vantage.contains { $0.1.vote == .up }
         let isDown = vantage.count { $0.1.vote == .down } >= quorum
-        let row = VerdictRow(VerdictRow.Agents(local), isUpSomewhere ? .up : isDown ? .down : .undecided)
+        // A built region without agents is judged from outside alone (safety contract, 3.6).
+        let isJudgedFromOutside: Bool =
+            local.expected == 0 && subject.isActive && (isUpSomewhere || isDown)
+            && subject.isEmpty(subject.region, among: agents)
+        silence.observe(firstBad: local.expected == 0 && !isJudgedFromOutside ? now : local.silentSince, at: now)
+        observe(local, vantage, at: now)
+        let own: VerdictRow.Agents = isJudgedFromOutside ? .reporting : VerdictRow.Agents(local)
+        let row = VerdictRow(own, isUpSomewhere ? .up : isDown ? .down : .undecided)
         return Assessment(
             verdict: row.verdict,
             since: since(row, vantage: vantage.map(\.0), quorum: quorum, at: now),
@@ -165,20 +171,14 @@ package struct RegionJudge: Sendable {
             votes: vantage.map { Assessment.VantageRegion(region: $0.0, vote: $0.1.vote, reason: $0.1.reason) },
             failingChecks: local.failingChecks,
             hasHealthEvidence: local.hasHealthEvidence
-                || local.hasReported && isUpSomewhere && !subject.isLeftAsDegraded,
+                || (local.hasReported || isJudgedFromOutside) && isUpSomewhere && !subject.isLeftAsDegraded,
             isOnlyFenced: row == .fencedDegraded,
             hasFault: row.verdict != .healthy || local.hasFault
                 || vantage.count { $0.1.hasFault } >= quorum && !vantage.isEmpty
         )
     }
 
-    private func vantageRegions(of subject: JudgedRegion) -> [RegionID] {
-        guard subject.plan.checks.contains(where: \.isVantageCritical) else { return [] }
-        return subject.plan.regions.map(\.id).filter { $0 != subject.region }
-    }
-
     private mutating func observe(_ local: LocalView, _ vantage: [(RegionID, VantageView)], at now: Instant) {
-        silence.observe(firstBad: local.expected == 0 ? now : local.silentSince, at: now)
         agentsReturnBy = local.returnsBy
         critical.observe(firstBad: local.criticalSince, at: now)
         fenced.observe(firstBad: local.fencedSeen ? now : nil, at: now)

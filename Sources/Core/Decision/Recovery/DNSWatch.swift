@@ -21,7 +21,7 @@ extension Recovery {
 
     mutating func note(_ observation: DNSObservation, of task: DNSTask, isAfterRepair: Bool) {
         guard isLeader, let state = cluster.applications[task.application], isQuiet(state),
-            state.assignment.epoch == task.token.epoch, state.plan.dnsGroup(task.group.id) == task.group
+            state.assignment.epoch == task.token.epoch, state.builtPlan.dnsGroup(task.group.id) == task.group
         else { return }
         let subject = IncidentSubject.dns(task.group.id, task.application)
         let key = DNSWatch.Key(application: task.application, group: task.group.id)

@@ -148,7 +148,7 @@ extension Recovery {
     private mutating func ask(about planned: Recovery.PlannedDrill) {
         let (application, drill) = (planned.application, planned.drill.id)
         guard let state = cluster.applications[application], let opening = planned.opening(at: now.wall),
-            denials(ofDrilling: state, at: now).isEmpty
+            denials(ofDrilling: state, with: planned.drill, at: now).isEmpty
         else { return }
         let isMove = state.plan.movingScenario(of: drill) != nil
         let what = isMove ? "move \(application) to another region and back" : "run \(planned.drill.scenario)"
@@ -195,7 +195,7 @@ extension Recovery {
 
     /// Everything that keeps the drill from beginning, except its schedule.
     func denials(of planned: PlannedDrill, _ state: ApplicationState, at now: Moment) -> [String] {
-        let denials = denials(ofDrilling: state, at: now)
+        let denials = denials(ofDrilling: state, with: planned.drill, at: now)
         guard denials.isEmpty, isLeader, state.plan.movingScenario(of: planned.drill.id) != nil else {
             return denials
         }

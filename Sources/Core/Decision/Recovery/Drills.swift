@@ -28,7 +28,7 @@ extension Recovery {
         let due = planned.filter { $0.isDue(at: now.wall, after: last) }.sorted { $0.dueAt < $1.dueAt }
         for next in due {
             guard let state = cluster.applications[next.application],
-                denials(ofDrilling: state, at: now).isEmpty
+                denials(ofDrilling: state, with: next.drill, at: now).isEmpty
             else { continue }
             if state.plan.movingScenario(of: next.drill.id) == nil {
                 begin(next.drill, of: state, order: nil)
@@ -46,7 +46,7 @@ extension Recovery {
             scenario,
             for: state.plan.application,
             from: state.assignment.region,
-            to: state.assignment.region,
+            to: drill.rehearses ?? state.assignment.region,
             epoch: state.assignment.epoch,
             kind: .drill,
             drill: drill.id,
@@ -69,7 +69,7 @@ extension Recovery {
             let message = "the plan of \(application) has no drill \(id): see holdfast drill list"
             return answer(request, .usage, message)
         }
-        let denials = denials(ofDrilling: state, at: now)
+        let denials = denials(ofDrilling: state, with: drill, at: now)
         guard denials.isEmpty else {
             let reasons = denials.joined(separator: "; ")
             return answer(request, .refused, "a drill runs only while all is well with \(application): \(reasons)")
@@ -98,6 +98,7 @@ extension Recovery {
 
     /// An aborted drill proves nothing. Only the channels that already know of it are notified.
     mutating func conclude(_ drill: DrillID, _ ending: ExecutionOutcome, of execution: Execution) {
+        if reportRehearsal(drill, ending, of: execution.state) { return }
         let application = execution.state.header.application
         let subject = IncidentSubject.drill(drill, application)
         switch ending {
@@ -149,7 +150,7 @@ extension Recovery {
             subject,
             "\(planned.application): drill \(planned.drill.id) is overdue",
             details: ["\(since), and the plan asks for one every \(planned.drill.every.text)"]
-                + denials(ofDrilling: state, at: now).map { "it cannot start: \($0)" }
+                + denials(ofDrilling: state, with: planned.drill, at: now).map { "it cannot start: \($0)" }
         )
     }
 
@@ -247,7 +248,7 @@ extension Recovery {
     }
 
     /// Everything that keeps a drill from beginning now; empty while all is well with the application.
-    func denials(ofDrilling state: ApplicationState, at now: Moment) -> [String] {
+    func denials(ofDrilling state: ApplicationState, with drill: Drill, at now: Moment) -> [String] {
         if let problem = problem(of: state, at: now) { return [problem] }
         let application = state.plan.application
         let trip = state.trip.map { "the drill \($0.drill) has not ended" }
@@ -256,11 +257,12 @@ extension Recovery {
         let doubts = state.plan.regions.filter { $0.role != .witness }.compactMap { doubt(about: $0.id, state) }
         let incidents = cluster.incidents.values.filter { $0.blocksDrills(from: application) }
             .sorted { $0.id < $1.id }.map { "incident \($0.id) is open: \($0.title)" }
-        return [trip, move, execution].compactMap { $0 } + doubts + incidents
+        return [state.denial(ofRehearsing: drill), trip, move, execution].compactMap { $0 } + doubts + incidents
     }
 
     /// Why a region is not known to be healthy: the drill, or an imminent recovery, may need any region that can serve.
     private func doubt(about region: RegionID, _ state: ApplicationState) -> String? {
+        if state.isDormant(region), monitoring.agentsInService(in: region).isEmpty { return nil }
         switch monitoring.commonVerdict(on: region, of: state) {
         case .agreed(.healthy):
             return monitoring.suspected(region, of: state).map { "\(region) may be \($0.verdict.rawValue)" }

@@ -36,7 +36,7 @@ extension Recovery {
             target: target,
             incident: cluster.openIncident(about: .region(source, application))?.id,
             runbook: scenario.runbook,
-            endpoints: state.plan.endpoints(of: [source, target]),
+            endpoints: state.endpoints(from: source, to: target),
             preparing: preparing,
             prepared: prepared
         )
@@ -50,7 +50,7 @@ extension Recovery {
     mutating func advance(_ id: ExecutionID, _ event: Execution.Event) {
         guard isLeader, var execution = cluster.executions[id], execution.ending == nil else { return }
         notePresent(of: &execution)
-        let outcome = execution.handle(event, at: now)
+        let outcome = execution.handle(validatingOutputs(of: event, in: execution.state), at: now)
         adopt(execution, outcome)
     }
 
@@ -58,6 +58,7 @@ extension Recovery {
     func notePresent(of execution: inout Execution) {
         let header = execution.state.header
         execution.hookAgents = hookAgents(for: header.application)
+        execution.pendingHealth = monitoring.pendingHealth(after: header)
         execution.refusedWrites =
             header.isMove ? monitoring.refusedWrites(to: header.application, in: header.target, at: now.instant) : nil
     }
@@ -223,15 +224,6 @@ extension Recovery {
 extension JournalEvent {
     fileprivate var endsExecution: Bool {
         if case .execution(.ended) = self { true } else { false }
-    }
-}
-
-extension Plan {
-    fileprivate func endpoints(of ids: [RegionID]) -> [RegionID: [String: String]] {
-        Dictionary(
-            regions.filter { ids.contains($0.id) }.map { ($0.id, $0.endpoints) },
-            uniquingKeysWith: { first, _ in first }
-        )
     }
 }
 

@@ -137,7 +137,7 @@ extension Recovery {
         }
         // The first agent that has a hook runs it, and another application's hosts may have a hook of the same name.
         let isForOthers = { (agent: AgentView) in !agent.guarded.isEmpty && !agent.guarded.contains(application) }
-        return (agents.filter { !isForOthers($0) } + agents.filter(isForOthers)).map { agent in
+        let own: [HookAgent] = (agents.filter { !isForOthers($0) } + agents.filter(isForOthers)).map { agent in
             HookAgent(
                 id: agent.id,
                 region: agent.region,
@@ -146,6 +146,7 @@ extension Recovery {
                 awaitedUntil: agent.awaitedUntil(gracePeriod, at: now.instant)
             )
         }
+        return own + delegates(among: own, for: plan)
     }
 }
 

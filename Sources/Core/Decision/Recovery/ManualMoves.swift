@@ -169,7 +169,7 @@ extension Recovery {
             denials: denials,
             steps: scenario?.runbook.map(\.id) ?? [],
             stepsBeforeFence: early.isEmpty ? nil : early,
-            loss: target.flatMap { loss(in: $0, state) },
+            loss: target.flatMap { loss(in: $0, state, by: scenario) },
             waitsForLastWrite: scenario?.waitsForLastWrite,
             longestWait: wait > .zero ? wait : nil,
             proposal: nil

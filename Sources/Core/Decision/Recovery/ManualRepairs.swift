@@ -78,6 +78,7 @@ extension Recovery {
         }
         return [
             state.hold.map { Denial(.restored, $0) },
+            state.denial(ofRunningInPlace: scenario.id),
             cluster.freeze(of: application, at: now.wall).map { Denial(.freeze, "frozen by \($0.by): \($0.reason)") },
             (open ?? move).map { Denial(.otherExecution, $0) },
             missingHook(for: scenario, state).map { Denial(.readiness, "no agent in \(region) has the hook \($0)") },
@@ -86,9 +87,8 @@ extension Recovery {
 
     private func findings(inRunbookOf scenario: Scenario, _ state: ApplicationState) -> [Finding] {
         var plan = state.plan
-        plan.regions = plan.regions.filter { $0.id == state.assignment.region }.map {
-            PlannedRegion(id: $0.id, role: .active, endpoints: $0.endpoints)
-        }
+        plan.regions.removeAll { $0.id != state.assignment.region }
+        for index in plan.regions.indices { plan.regions[index].role = .active }
         (plan.scenarios, plan.checks) = ([scenario], [])
         return Lint.obstacles(to: plan, facts: monitoring.capabilities(for: plan))
     }

@@ -106,7 +106,7 @@ extension Recovery {
             var scenario = state.plan.movingScenario(for: proposal.cause)
         else { return close(proposal, "the plan has no runbook for it any more") }
         guard !awaitsStandbySamples(for: proposal, state) else { return }
-        let loss = loss(in: proposal.target, state)
+        let loss = loss(in: proposal.target, state, by: scenario)
         var passedOver: [PreparedStep]?
         if proposal.cause.permitsRollback, rollback(to: proposal.target, state) != nil {
             (scenario, passedOver) = scenario.rollingBack(from: proposal.source, at: now.wall)

@@ -202,7 +202,9 @@ extension Recovery {
 
     private mutating func ask(_ intent: Intent, to target: RegionID, _ state: ApplicationState) {
         guard case .scenario(let scenario, let verdict) = intent.cause else { return }
-        let cost = loss(in: target, state).map { "at most \($0.summary) would be lost" }
+        let cost = loss(in: target, state, by: state.plan.scenario(scenario)).map {
+            "at most \($0.summary) would be lost"
+        }
         put(
             .scenario(scenario, target: target),
             "\(state.assignment.region) is \(verdict.rawValue): move to \(target) by \(scenario)?",

@@ -120,6 +120,7 @@ extension ClusterState {
 
     private mutating func apply(_ event: FailoverEvent, at time: Timestamp) {
         applications[event.application]?.followTrip(event, at: time)
+        followColdRegions(event)
         switch event {
         case .epochCreated(let application, let epoch, let region):
             begin(application, Assignment(epoch: epoch, region: region, activatedEpoch: epoch))
@@ -259,6 +260,7 @@ extension ClusterState {
 
     /// The effects of an execution's beginning and end on the rest of the state.
     private mutating func applyToCluster(_ event: ExecutionEvent, at time: Timestamp) {
+        defer { followColdRegions(event, at: time) }
         switch event {
         case .started(let header):
             if executions[header.id] == nil { executions[header.id] = Execution(header) }

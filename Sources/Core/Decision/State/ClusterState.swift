@@ -31,7 +31,7 @@ package struct ClusterState: Sendable {
 
     /// The controller set as the journal has it; `nil` while it has never changed.
     package internal(set) var controllerSet: ControllerSetDescription?
-    /// The journal's position when a plan was last applied.
+    /// The journal's position when a plan was last applied, or a cold region's checks last changed.
     package internal(set) var plansPosition: JournalPosition = 0
     /// The start of the last hour whose data-loss exposure is recorded.
     var exposedHour = Timestamp(milliseconds: .min)
@@ -212,6 +212,7 @@ package struct ApplicationState: Hashable, Sendable {
     /// When its recoveries began, by execution.
     var recoveries = RecoveryTimes()
     var fences = FenceHistory()
+    var cold: ColdState = ColdState()
 
     /// Whether it waits for an operator to declare where it is active (safety contract, 3.1 rule 8).
     package var isHeld: Bool { heldEpoch > 0 && heldEpoch == assignment.epoch }

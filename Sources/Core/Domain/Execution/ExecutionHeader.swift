@@ -67,7 +67,10 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     }
 
     /// Whether it moves the application to another region.
-    package var isMove: Bool { source != target && preparing == nil }
+    package var isMove: Bool { source != target && preparing == nil && kind != .drill }
+
+    /// Whether it builds a cold region beside production.
+    package var isRehearsal: Bool { source != target && kind == .drill }
     /// The drill whose move it makes or prepares; otherwise `nil`.
     package var movingDrill: DrillID? { kind == .drill ? nil : drill }
 }

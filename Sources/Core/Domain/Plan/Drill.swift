@@ -13,6 +13,8 @@ package struct Drill: Hashable, Codable, Sendable {
     package var stay: Duration?
     /// Whether it needs approval; `nil` if unset, in which case a drill that moves the application does.
     package var approval: Bool?
+    /// The cold region that it builds beside production and tears down; `nil` for other drills.
+    package var rehearses: RegionID?
 
     package init(
         id: DrillID,

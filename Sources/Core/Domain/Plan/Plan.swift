@@ -17,6 +17,9 @@ package struct Plan: Hashable, Codable, Sendable {
     /// Who keeps it up to date.
     package var owner: String?
 
+    /// Whether some region is built only when the application moves there.
+    package var hasColdStandby: Bool { regions.contains(where: \.isCold) }
+
     /// How long a region may write after its last grant.
     package var maxHold: Duration { fencing == .lease ? detection.lease.maxHold : .zero }
 
@@ -88,10 +91,24 @@ package struct PlannedRegion: Hashable, Codable, Sendable {
         case witness
     }
 
+    /// What runs in a region while the application is active elsewhere.
+    package enum Standby: String, Hashable, Codable, Sendable, CaseIterable {
+        /// The application, behind its fence.
+        case warm
+        /// At most agents and replicas: the runbook builds the rest (safety contract, 3.6).
+        case cold
+    }
+
     package var id: RegionID
     package var role: Role
     /// The addresses for clients there, by name; checks and steps refer to `region.endpoints.NAME`.
     package var endpoints: [String: String]
+    /// `nil` if unset, which means warm.
+    package var standby: Standby?
+    /// The witness whose agents run the steps of a cold region for which it has no agent of its own.
+    package var runFrom: RegionID?
+
+    package var isCold: Bool { standby == .cold }
 
     package init(id: RegionID, role: Role, endpoints: [String: String] = [:]) {
         self.id = id

@@ -71,6 +71,8 @@ package struct Step: Hashable, Codable, Sendable {
     package var outputs: [String]
     /// Whether a planned move runs it before the old region is fenced; `nil` if unset, which means no.
     package var prepares: Bool?
+    /// Whether a rehearsal runs it after all other steps, even if one has failed; `nil` if unset, which means no.
+    package var isTeardown: Bool?
     /// The only agent that may run it, if it runs on every agent of a region. A plan never sets it.
     package var agent: AgentID?
     /// A human-readable description; `nil` if its kind provides one.

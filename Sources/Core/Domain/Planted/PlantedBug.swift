@@ -103,6 +103,21 @@ package enum PlantedBug: String, CaseIterable, Sendable {
 
     /// Operators are not paged when no decisions are possible.
     case nobodyIsToldWithoutQuorum
+
+    // MARK: 3.6, cold standbys
+
+    /// The loss of a move to a cold region is that of the newest backups, not the oldest.
+    case newestBackupCounts
+    /// A move to a cold region begins although no agent can build it.
+    case coldHooksAreNotChecked
+    /// A move to a cold region begins although its last rehearsal failed.
+    case failedRehearsalIsIgnored
+    /// A move succeeds although the built region fails its checks.
+    case builtRegionIsNotChecked
+    /// The application leaves a built region that nothing fences.
+    case unfencedRegionIsLeft
+    /// A rehearsal builds and tears down the region that serves customers.
+    case activeRegionIsRehearsed
 }
 
 extension PlantedBug {

@@ -172,6 +172,8 @@ package struct RegionView: Hashable, Codable, Sendable {
     package var guardiansFenced: Int
     /// Its own checks that are down, whether they count for its verdict or not.
     package var failingChecks: [CheckID]
+    /// `true` for a cold region that is not built; its verdict is only about its agents.
+    package var isDormant: Bool?
 
     package init(
         region: RegionID,

@@ -19,6 +19,8 @@ package struct Execution: Hashable, Sendable {
     package var hookAgents: [HookAgent] = []
     /// Why customers' writes fail in the target of a move; `nil` where nothing is known to refuse them.
     package var refusedWrites: String?
+    /// What keeps the cold target of a move from counting as healthy; `nil` if nothing does.
+    package var pendingHealth: PendingHealth?
     /// The deadline at which a move whose steps are all done fails if writes are still refused.
     var writesAwaitedUntil: Instant?
 
@@ -68,6 +70,15 @@ package struct Execution: Hashable, Sendable {
 }
 
 extension Execution {
+    /// A critical check that has not passed in a region that was just built.
+    package struct PendingHealth: Hashable, Sendable {
+        let reason: String
+        /// How long it is awaited after the last step.
+        let timeout: Duration
+
+        package init(reason: String, timeout: Duration) { (self.reason, self.timeout) = (reason, timeout) }
+    }
+
     package enum Event: Hashable, Sendable {
         /// This process continues an execution from its records alone: it was just started, the leader crashed, or
         /// another controller took over. Every step in progress is inspected first (rule S4).

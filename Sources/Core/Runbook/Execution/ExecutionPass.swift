@@ -238,11 +238,13 @@ extension ExecutionPass {
 
     /// A move has succeeded when customers can write in the target. Agents see that a few seconds later.
     private mutating func endWhenWritable() {
-        guard header.isMove, let refusal = execution.refusedWrites else { return endForward() }
-        let end = execution.writesAwaitedUntil ?? now.instant + Self.writeTimeout
+        let health: Execution.PendingHealth? = execution.pendingHealth
+        let refusal: String? = execution.refusedWrites.map { "no write works in \(header.target): \($0)" }
+        guard header.isMove, let fault = refusal ?? health?.reason else { return endForward() }
+        let end = execution.writesAwaitedUntil ?? now.instant + (health?.timeout ?? Self.writeTimeout)
         execution.writesAwaitedUntil = end
         guard now.instant >= end else { return }
-        self.end(.failed, reason: "every step is done, but no write works in \(header.target): \(refusal)")
+        self.end(.failed, reason: "every step is done, but \(fault)")
     }
 
     private static var writeTimeout: Duration { .seconds(20) }

@@ -66,7 +66,7 @@ extension ExecutionState {
     /// In the order in which they begin.
     var upcoming: [UpcomingTry] {
         switch phase {
-        case .forward: upcomingSteps.map { UpcomingTry(step: $0, isCompensation: false) }
+        case .forward: (upcomingSteps + upcomingTeardown).map { UpcomingTry(step: $0, isCompensation: false) }
         case .compensating: nextToUndo.map { [UpcomingTry(step: $0, isCompensation: true)] } ?? []
         case .aborting, .ended: []
         }
@@ -80,11 +80,22 @@ extension ExecutionState {
         let isHalted = isHalted
         return steps.filter { progress in
             switch progress.forward.stage {
-            case .waiting: !isHalted && missingNeeds(of: progress.step).isEmpty
+            case .waiting: !isHalted && progress.step.isTeardown != true && missingNeeds(of: progress.step).isEmpty
             case .betweenTries: true
             case .running, .succeeded, .failed, .inDoubt, .passedOver, .skipped: false
             }
         }.map(\.step.id)
+    }
+
+    /// Teardown steps begin when no other step runs or can begin. Among themselves they keep the order of their needs.
+    private var upcomingTeardown: [StepID] {
+        let teardown: [StepProgress] = steps.filter { $0.step.isTeardown == true }
+        guard !teardown.isEmpty else { return [] }
+        let busy: [StepID] = upcomingSteps + steps.filter(\.isRunning).map(\.step.id)
+        guard Set(busy).isSubset(of: teardown.map(\.step.id)) else { return [] }
+        let names: Set<StepID> = Set(teardown.map(\.step.nameInPlan))
+        return teardown.filter { $0.forward.stage == .waiting && names.isDisjoint(with: missingNeeds(of: $0.step)) }
+            .map(\.step.id)
     }
 
     /// The newest step that is not undone yet, when nothing else runs. A step in doubt waits for an operator first:

@@ -36,7 +36,7 @@ package enum Lint {
         AutomaticRule(), RegionWithoutAgentsRule(), FencingRule(), FencedPortRule(), ControllerRule(),
         // Whether the recovery works.
         StepRule(), EachAgentRule(), HookRule(), ReservedNameRule(), MoveRule(), PromotionRule(), FenceRule(),
-        RejoinRule(), SourceDependencyRule(), PreparationRule(),
+        RejoinRule(), SourceDependencyRule(), PreparationRule(), ColdRegionRule(), BuiltAddressRule(), RehearsalRule(),
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), VerificationRule(), NotFencedRule(),
         // Whether the plan is sufficient.
         ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), AlertingRule(),

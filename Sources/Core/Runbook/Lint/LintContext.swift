@@ -20,13 +20,12 @@ struct LintContext: Sendable {
     /// Regions that the application can run in.
     var servingRegions: [PlannedRegion] { plan.regions.filter { $0.role != .witness } }
 
-    var movesAutomatically: Bool { plan.scenarios.contains { $0.movesRegion && $0.mode == .automatic } }
-
     /// Regions that need agents and have none, where agents are known.
     var regionsWithoutAgents: [RegionID] {
         guard let agents = facts.agents else { return [] }
         return plan.regions.filter { region in
-            let isNeeded = movesAutomatically || region.role != .witness && plan.fencing != .none
+            guard !region.isColdStandby else { return false }
+            let isNeeded = plan.movesAutomatically || region.role != .witness && plan.fencing != .none
             return isNeeded && !agents.contains { $0.region == region.id }
         }.map(\.id)
     }

@@ -28,6 +28,11 @@ extension Plan {
     /// What a drill changes.
     package func changes(of drill: Drill) -> [LastingChange] {
         guard let scenario = scenario(drill.scenario) else { return [] }
+        if let region = drill.rehearses {
+            return [
+                LastingChange(what: "it builds \(region) beside production", undoing: "its teardown steps remove that")
+            ]
+        }
         guard scenario.movesRegion else { return scenario.changes }
         let move = LastingChange(
             what: "it moves \(application) to another region, and customers cannot write meanwhile",

@@ -146,7 +146,7 @@ package struct TemplateScope: Hashable, Sendable {
         case .epoch: epoch?.description
         case .execution: execution?.rawValue
         case .region(let place): regions[place]?.id.rawValue
-        case .endpoint(let place, let name): regions[place]?.endpoints[name]
+        case .endpoint(let place, let name): regions[place]?.endpoints[name]?.filled(with: outputs)
         case .output(let step, let name): outputs[step]?[name]
         case .ending(let step, let ending): endings[step] == ending ? "true" : "false"
         }
@@ -157,6 +157,8 @@ package struct TemplateScope: Hashable, Sendable {
         case .application, .ending: "it always has one"
         case .epoch, .execution: "it is known in steps only"
         case .region(let place): Self.absence(of: place)
+        case .endpoint(let place, let name) where regions[place]?.endpoints[name] != nil:
+            "the step that builds it has given no output"
         case .endpoint(let place, let name):
             regions[place].map { "region \($0.id) has no endpoint \(name); add it under regions.\($0.id).endpoints" }
                 ?? Self.absence(of: place)

@@ -60,6 +60,18 @@ private struct Alias: Sendable {
     )
 }
 
+extension PlanPart {
+    /// An alias whose name or zone is a step output, as text. It is validated when the step has run.
+    fileprivate var aliasFromOutputs: String? {
+        guard case .table(let outer) = tree.content, outer.count == 1, let alias = self["alias"],
+            case .table(let inner) = alias.tree.content, inner.count == 2,
+            case .scalar(let name, _)? = alias["name"]?.tree.content,
+            case .scalar(let zone, _)? = alias["zone"]?.tree.content, (name + zone).contains("{{")
+        else { return nil }
+        return "alias \(name) \(zone)"
+    }
+}
+
 extension Notation<[String]> {
     fileprivate static var answer: Notation {
         let values = Notation.list(of: .text)
@@ -67,10 +79,13 @@ extension Notation<[String]> {
             text: "\(values.text), or in Route 53 `{alias: {name: NAME, zone: ID}}`",
             read: { part in
                 guard case .table = part.tree.content else { return values.read(part) }
+                if let alias = part.aliasFromOutputs { return [alias] }
                 return Alias.keys.read(part).map { [$0.alias.description] }
             },
             write: { answer in
-                guard let alias = answer.first.flatMap({ DNSAlias($0) }) else { return values.write(answer) }
+                guard let text = answer.first, !text.contains("{{"), let alias = DNSAlias(text) else {
+                    return values.write(answer)
+                }
                 return Alias.keys.outline(of: Alias(alias: alias))
             }
         )

@@ -54,7 +54,21 @@ extension PlannedRegion {
     static let keys = KeyTable(
         PlannedRegion(id: "", role: .witness),
         .required("role", \.role, .choice, "what it is there for", remedy: "write active, standby or witness"),
-        .optional("endpoints", \.endpoints, .table(of: .text), "addresses by names of your own, for checks and steps")
+        .optional("endpoints", \.endpoints, .table(of: .text), "addresses by names of your own, for checks and steps"),
+        .optional(
+            "standby",
+            \.standby,
+            .choice,
+            "`cold` if the application does not run there until a runbook builds it",
+            default: "`warm`; `cold` for a standby without the endpoints that checks need"
+        ),
+        .optional(
+            "run_from",
+            \.runFrom,
+            .name,
+            "the witness whose agents run the steps of a cold region, unless one of its own has the hook",
+            default: "the first witness"
+        )
     )
 }
 
@@ -79,6 +93,7 @@ extension Drill {
             "whether an operator must approve it first",
             default: "`true` if it moves the application"
         ),
+        .optional("rehearses", \.rehearses, .name, "the cold region that it builds beside production, as `{{target}}`"),
         namedFirst: ["every"]
     )
 }

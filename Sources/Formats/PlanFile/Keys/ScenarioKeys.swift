@@ -95,6 +95,13 @@ extension Step {
             "whether a planned move runs it before the old region is fenced",
             default: "`false`"
         ),
+        .optional(
+            "teardown",
+            \.isTeardown,
+            .flag,
+            "whether a rehearsal runs it last, also after a failure",
+            default: "`false`"
+        ),
         .optional("description", \.summary, .text, "what it does, for `holdfast plan render`"),
         .optional("by_hand", \.byHand, .text, "the command that does the same without Holdfast; never run")
     )

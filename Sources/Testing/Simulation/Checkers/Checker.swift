@@ -31,7 +31,7 @@ struct Checkers {
             NobodyElseSeesItUp(setting), NotFrozen(), OneExecution(), ActivatedFirst(), HeldUntilDeclared(),
             HealthierTarget(), EffectsWhileLeading(), OwnTokensOnly(), NeverSilent(), JournalTellsAll(),
             InTurn(), OnePage(), OwnSilence(setting), NotHealed(setting), SeenUpBefore(setting), AgreedByMajority(),
-            DNSDone(), WellForLong(setting), UpForLong(setting), Heartbeats(), DrillsGiveWay(),
+            DNSDone(), WellForLong(setting), UpForLong(setting), Heartbeats(), DrillsGiveWay(), ColdStandbyRules(),
         ]
     }
 

@@ -22,7 +22,7 @@ struct TargetReady: Checker {
 
     private mutating func sample(_ world: World) {
         for application in setting.applications {
-            for region in setting.databaseRegions {
+            for region in setting.databaseRegions where !setting.isCold(region) {
                 let place = Place(application: application, region: region)
                 let isGood =
                     world.services.serves(application, in: region) && world.services.isReady(application, in: region)

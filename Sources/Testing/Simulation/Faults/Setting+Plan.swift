@@ -3,7 +3,7 @@ import Domain
 extension Setting {
     /// The plan of one application. Another draft differs in what does not matter, so that applying it is a real change.
     func plan(of application: ApplicationID, draft: Int = 1) -> Plan {
-        Plan(
+        let warm: Plan = Plan(
             application: application,
             priority: applications.firstIndex(of: application) ?? 0,
             objectives: Objectives(rto: .seconds(3600), rpo: rpo),
@@ -15,6 +15,7 @@ extension Setting {
             drills: drills,
             communications: Communications(channels: [Channel(id: "people", uses: "log")])
         )
+        return coldStandby.map { plan(warm, withCold: $0) } ?? warm
     }
 
     private func endpoints(of region: Region, _ application: ApplicationID) -> [String: String] {

@@ -5,6 +5,9 @@ package struct Setting: Hashable, Sendable {
     package struct Region: Hashable, Sendable {
         package var id: RegionID
         package var role: PlannedRegion.Role
+        /// Whether the application runs there only after a runbook has built it.
+        package var isCold: Bool = false
+        package var hasAgents: Bool = true
     }
 
     package var seed: UInt64
@@ -76,7 +79,7 @@ package struct Setting: Hashable, Sendable {
     }
 
     var agents: [(id: AgentID, region: RegionID)] {
-        regions.flatMap { region in
+        regions.filter(\.hasAgents).flatMap { region in
             (1...agentsPerRegion).map { (AgentID("\(region.id)\($0)"), region.id) }
         }
     }

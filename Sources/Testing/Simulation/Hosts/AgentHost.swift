@@ -133,7 +133,7 @@ final class AgentHost: @unchecked Sendable {
         AgentHello(
             process: process,
             version: "simulated",
-            hooks: SimulatedHooks.names,
+            hooks: world.setting.hooks(in: region),
             fences: devices.map(\.description),
             ledger: disk.ledger
         )
@@ -231,7 +231,7 @@ struct SimulatedHooks: HookRunner {
     let process: SimulatedProcess
 
     static let names: [HookName] = ["deploy", "drain", "ready", "rehearse"]
-    var hooks: [HookName] { Self.names }
+    var hooks: [HookName] { world.setting.hooks(in: host.region) }
     var ledger: HookLedgerID { host.disk.ledger }
 
     func carryOut(_ request: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
@@ -241,9 +241,10 @@ struct SimulatedHooks: HookRunner {
         host.disk.hooks[request.key] = .running
         let state = await process.wait(orWhenGone: HookStatus.State.interrupted) { answer in
             world.happen(.hookStarted(request, host.id))
-            let (took, end) = world.hookOutcome()
+            let (took, drawn) = world.hookOutcome()
             // A restore takes a while, so faults can hit the drill.
             world.scheduler.after(request.hook == "rehearse" ? took + .seconds(8) : took) {
+                let end: HookStatus.State = process.isAlive ? world.finish(request, on: host.id, as: drawn) : drawn
                 if case .succeeded = end, process.isAlive { world.happen(.hookSucceeded(request, host.id)) }
                 answer(end)
             }

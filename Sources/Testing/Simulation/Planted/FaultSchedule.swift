@@ -217,7 +217,16 @@ extension FaultSchedule {
         case .gatesAreNotSeenAgain:
             strike(.powerLoss(region), for: .seconds(55))
             return .seconds(60)
-        case .lossIsIgnored:
+        case .coldHooksAreNotChecked, .failedRehearsalIsIgnored, .builtRegionIsNotChecked:
+            let ofTarget: Fault =
+                bug == .failedRehearsalIsIgnored ? .notReady(application, other) : .serviceDown(application, other)
+            strike(bug == .coldHooksAreNotChecked ? .powerLoss("c") : ofTarget)
+            after(.seconds(35)) { self.strike(.powerLoss(region)) }
+            return .seconds(200)
+        case .unfencedRegionIsLeft, .activeRegionIsRehearsed:
+            move(in: .seconds(5))
+            return .seconds(60)
+        case .lossIsIgnored, .newestBackupCounts:
             strike(.replicationStalled(application, other), for: .seconds(55))
             after(.seconds(30)) { self.breakDown(region, for: .seconds(25)) }
             return .seconds(60)

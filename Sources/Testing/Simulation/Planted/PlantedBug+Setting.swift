@@ -90,6 +90,13 @@ extension Setting {
         case .sourceHealthIsIgnored: regions = Self.regions(standbys: 3)
         case .isolatedIsFailed: regions = Self.regions(standbys: 2)
         case .lossIsIgnored: rpo = .seconds(10)
+        case .newestBackupCounts, .coldHooksAreNotChecked, .builtRegionIsNotChecked, .failedRehearsalIsIgnored,
+            .activeRegionIsRehearsed, .unfencedRegionIsLeft:
+            regions[1].isCold = true
+            regions[1].hasAgents = bug != .unfencedRegionIsLeft
+            regions.append(Region(id: "d", role: .witness))
+            if bug == .newestBackupCounts { rpo = .seconds(10) }
+            if bug == .failedRehearsalIsIgnored || bug == .activeRegionIsRehearsed { drillsEvery = .seconds(20) }
         case .placesAreNotKept: (applicationCount, drift) = (7, 0)
         case .takeOverWaitsForNobody: hookTakes = .milliseconds(9500)
         case .leaseFromReceipt, .restoreAsksNobody, .oneVerdictIsEnough, .neverSeenUpCounts,

@@ -238,6 +238,7 @@ struct CommandReader {
         } else if line.take("accepting") {
             request.acceptedLoss = try line.duration()
         }
+        if line.take("overriding readiness") { request.overrides.append(.readiness) }
         return request
     }
 }

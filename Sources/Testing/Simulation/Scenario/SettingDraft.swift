@@ -47,7 +47,9 @@ struct SettingDraft {
             guard RegionID(name).isWellFormed, !regions.contains(where: { $0.id == RegionID(name) }) else {
                 throw line.error("\"\(name)\" cannot be another region's name: choose a name of letters and digits")
             }
-            regions.append(Setting.Region(id: RegionID(name), role: role))
+            let isCold: Bool = line.take("cold")
+            let isEmpty: Bool = isCold && line.take("without agents")
+            regions.append(Setting.Region(id: RegionID(name), role: role, isCold: isCold, hasAgents: !isEmpty))
         } while line.take(",")
         guard regions.count(where: { $0.role == .active }) == 1, regions.contains(where: { $0.role == .standby }) else {
             throw line.error("one active region and a standby are needed: write regions a active, b standby")

@@ -6,6 +6,10 @@ final class Services {
     private var unready: [Place: Int] = [:]
     private var unmeasured: [Place: Int] = [:]
     private var powerLosses: [RegionID: Int] = [:]
+    /// Cold standbys in which nothing runs.
+    var unbuilt: Set<Place> = []
+    /// Built regions without agents, which take writes whenever they serve.
+    var unfenced: Set<Place> = []
 
     // MARK: Faults
 
@@ -42,7 +46,13 @@ final class Services {
     func hasPower(_ region: RegionID) -> Bool { (powerLosses[region] ?? 0) == 0 }
 
     func serves(_ application: ApplicationID, in region: RegionID) -> Bool {
-        hasPower(region) && (broken[Place(application: application, region: region)] ?? 0) == 0
+        let place: Place = Place(application: application, region: region)
+        return hasPower(region) && (broken[place] ?? 0) == 0 && !unbuilt.contains(place)
+    }
+
+    /// The regions that take writes without a lease.
+    func unfencedRegions(of application: ApplicationID) -> [RegionID] {
+        unfenced.filter { $0.application == application && serves(application, in: $0.region) }.map(\.region).sorted()
     }
 
     func isReady(_ application: ApplicationID, in region: RegionID) -> Bool {

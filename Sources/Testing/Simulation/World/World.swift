@@ -78,6 +78,7 @@ final class World: @unchecked Sendable {
             let record = setting.record(of: application)
             let home = setting.regions.first { $0.role == .active }.map { setting.address(of: $0.id) } ?? ""
             names.publish(record, [home])
+            if let cold = setting.coldStandby { services.unbuilt.insert(Place(application: application, region: cold)) }
             customers.append(Customers(of: application, record: record, world: self))
         }
         outsideWatch = setting.signsOfLifeEvery.map { OutsideWatch(every: $0, world: self) }
@@ -175,11 +176,12 @@ final class World: @unchecked Sendable {
     func reconnectPause() -> Duration { random.duration(in: .milliseconds(50)...(.milliseconds(900))) }
 
     func isOpen(_ application: ApplicationID, in region: RegionID) -> Bool {
-        (openFences[application]?[region] ?? 0) > 0
+        (openFences[application]?[region] ?? 0) > 0 || services.unfencedRegions(of: application).contains(region)
     }
 
     func regionsWithOpenFences(of application: ApplicationID) -> [RegionID] {
         (openFences[application] ?? [:]).filter { $0.value > 0 }.keys.sorted()
+            + services.unfencedRegions(of: application)
     }
 
     func hookOutcome() -> (Duration, HookStatus.State) {
@@ -192,6 +194,7 @@ final class World: @unchecked Sendable {
 // The results of checks and probes.
 extension World {
     func probe(at check: AssignedCheck, from region: RegionID) -> Observation {
+        if check.uses.kind == .backup { return probe(backups: check) }
         let subject = check.subject
         guard region == subject || network.canTalk(.region(region), .region(subject)) else {
             return Observation(outcome: .failed, summary: "no answer", took: check.timeout)

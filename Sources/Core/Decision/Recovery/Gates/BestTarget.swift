@@ -66,6 +66,8 @@ extension Recovery {
         let scenario = state.plan.movingScenario(for: intent.cause)
         let moves = otherMoves(than: intent.application)
         let maxMoves = settings.mostSimultaneousFailovers
+        let isCold: Bool = state.plan.region(target)?.isCold == true
+        let coldGauges: [CheckDefinition]? = isCold ? scenario.map { state.plan.coldGauges(for: $0) } : nil
         return GateInputs(
             hold: state.hold,
             freeze: cluster.freeze(of: intent.application, at: now.wall),
@@ -84,16 +86,17 @@ extension Recovery {
             unfenceableDatabases: intent.cause.isPlanned
                 ? scenario.map { databases(notFencedBy: $0, in: source, state) } ?? [] : [],
             finishingMove: cluster.unfinishedMove(of: state).map { _ in state.finishingMove },
-            target: targetState(target, from: source, state),
-            loss: loss(in: target, state),
-            gauges: state.plan.gauges(of: .replicationLag).map(\.id),
+            target: asCold(targetState(target, from: source, state), for: intent, state),
+            loss: loss(in: target, state, by: scenario),
+            gauges: (coldGauges ?? state.plan.gauges(of: .replicationLag)).map(\.id),
             recoveryPoint: state.plan.objectives.rpo,
             cause: intent.cause,
             now: now.wall,
             otherStandby: otherStandbys(than: target, for: intent.cause, state).first(where: \.isSynchronous),
             rollback: rollback(to: target, state),
             isSourceLost: isActiveRegionLost(state),
-            fenceGap: fenceGap(inSourceOf: intent, state)
+            fenceGap: fenceGap(inSourceOf: intent, state),
+            isSourceUnfenced: leavesUnfencedRegion(intent, state)
         )
     }
 
@@ -162,16 +165,18 @@ extension Recovery {
     }
 
     /// What a move to the target loses.
-    func loss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
-        rollback(to: target, state)?.loss ?? replicationLoss(in: target, state)
+    func loss(in target: RegionID, _ state: ApplicationState, by scenario: Scenario? = nil) -> LossEstimate? {
+        rollback(to: target, state)?.loss ?? replicationLoss(in: target, state, by: scenario)
     }
 
     /// The source may write until its last possible lease has expired and its fence has closed.
-    func replicationLoss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
+    func replicationLoss(in target: RegionID, _ state: ApplicationState, by scenario: Scenario? = nil) -> LossEstimate?
+    {
         let isHealthy = monitoring.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
         return monitoring.loss(
             in: target,
             of: state,
+            by: scenario,
             mayWriteFor: isHealthy ? .zero : state.plan.maxHold,
             at: now.instant
         )

@@ -41,6 +41,8 @@ package struct GateInputs: Sendable {
     var isSourceLost = false
     /// How clients of the source could go on writing after the move.
     var fenceGap: FenceGap?
+    /// Whether the source was built without a lease holder, and the move does not fence its server.
+    var isSourceUnfenced: Bool = false
 }
 
 /// How ready a target is.
@@ -63,6 +65,10 @@ package struct TargetState: Hashable, Sendable {
     package var lagWarning: String?
     /// The agents on the hosts of ``databasesWithoutSource`` report.
     package var areDatabaseHostsUp = true
+    /// It is cold and has no agents, so there is nothing to judge yet.
+    var isEmpty: Bool = false
+    /// Why a cold target could not be built.
+    var buildDefects: [String] = []
 }
 
 /// The gates before a failover, in the order in which they are listed to operators.
@@ -134,7 +140,7 @@ extension GateInputs {
                 ? leaseHolderDenial
                 : "the host of the old primary in \(target.region) does not report: bring it back first"
         }
-        if target.verdict != .healthy {
+        if target.verdict != .healthy, !target.isEmpty {
             return "\(target.region) is \(target.verdict?.rawValue ?? "not judged yet")"
         }
         if target.votes.contains(.down) { return "\(target.region) is seen down from another region" }
@@ -221,7 +227,17 @@ extension GateInputs {
                 """
             return Denial(.readiness, reason, override: .readiness)
         }
+        if isSourceUnfenced {
+            let reason: String =
+                "no agent is known to fence \(source), so both regions could take writes; once the application there is stopped: --override \(GateOverride.readiness.rawValue)"
+            return Denial(.readiness, reason, override: .readiness)
+        }
         guard !isRollback else { return nil }
+        guard target.buildDefects.isEmpty else {
+            let defects: String = target.buildDefects.joined(separator: "; ")
+            let reason: String = "\(defects) (accept it with --override \(GateOverride.readiness.rawValue))"
+            return Denial(.readiness, reason, override: .readiness)
+        }
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"

@@ -116,7 +116,7 @@ extension Recovery {
         }
         return [older].compactMap { $0 } + delays(of: state)
             + alerting.hostProblems(of: state)
-            + monitoring.recordsThatStay(of: state)
+            + monitoring.recordsThatStay(of: state) + state.rehearsalNotes
     }
 
     /// What would stop a planned move by another scenario, but not a failover.
@@ -168,10 +168,11 @@ extension Recovery {
         let scenario = state.plan.scenarios.first(where: \.movesRegion)
         let blocks = scenario.map { obstacles(inRunbookOf: $0, state, to: target) }
         let hooks = target.flatMap { scenario?.hooks(neededIn: $0) } ?? []
-        let found =
+        var found =
             (open == nil ? denied : []) + silentStore() + unseen(state) + (blocks ?? []) + gapsInFences(state)
             + RegionLossAnalysis(of: state, in: monitoring).obstacles(to: target, needing: hooks) + laterEpoch(state)
             + shortfalls(of: state) { $0.dns == nil }
+        found += coldObstacles(state, to: target)
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
 
@@ -323,7 +324,7 @@ extension Recovery {
 
 extension Scenario {
     /// The hooks in the target without which its runbook stops.
-    fileprivate func hooks(neededIn target: RegionID) -> [HookName] {
+    func hooks(neededIn target: RegionID) -> [HookName] {
         runbook.filter { $0.onFailure != .continue }.map(\.action).filter { action in
             let place = action.with["region"]?.scalarText.flatMap { try? Template($0) }
             return place?.onlyPath == .region(.target) || action.hookRegion == target

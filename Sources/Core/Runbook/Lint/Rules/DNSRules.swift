@@ -47,9 +47,11 @@ struct DNSRecordRule: LintRule {
                 let message = "\(record.name) has no value while \(region.id) is active; add one"
                 return [Finding(.error, .noValue, at: path, message)]
             }
-            if values.contains(where: { DNSAlias($0) != nil }) { return alias(values, of: record, in: group, at: path) }
+            if values.contains(where: { DNSAlias($0) != nil || $0.hasPrefix("alias ") && $0.contains("{{") }) {
+                return alias(values, of: record, in: group, at: path)
+            }
             return values.enumerated().compactMap { index, value in
-                record.accepts(value) ? nil : wrong(value, of: record, at: path[index])
+                record.accepts(value) || value.contains("{{") ? nil : wrong(value, of: record, at: path[index])
             } + single(values, of: record, at: path)
         }
     }
@@ -116,7 +118,7 @@ struct DNSRecordRule: LintRule {
 }
 
 extension DNSRecordPlan {
-    fileprivate func accepts(_ value: String) -> Bool {
+    func accepts(_ value: String) -> Bool {
         switch type {
         case .a, .aaaa: type.canonical(value) != nil
         case .cname: HostName.isHostName(value) && HostName.canonical(value) != HostName.canonical(name)

@@ -53,6 +53,11 @@ struct FencingRule: LintRule {
     }
 
     private func none(_ region: PlannedRegion, _ application: ApplicationID) -> Finding {
+        guard !region.isColdStandby else {
+            let message: String =
+                "no agent in \(region.id) can fence \(application): once it is built, you must stop it there before it can move away"
+            return Finding(.warning, .noFence, at: PlanPath.root["regions"][region.id], message)
+        }
         let message =
             "no agent in \(region.id) can fence \(application); add fences.\(application) to an agent.yaml there"
         return Finding(.error, .noFence, at: PlanPath.root["regions"][region.id], message)

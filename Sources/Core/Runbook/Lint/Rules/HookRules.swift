@@ -11,7 +11,8 @@ extension FindingCode {
 struct HookRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         guard let agents = context.facts.agents else { return [] }
-        return steps(context, agents) + hooks(ofChecksIn: context, agents) + subjects(ofChecksIn: context, agents)
+        return steps(context, agents + context.delegates) + hooks(ofChecksIn: context, agents)
+            + subjects(ofChecksIn: context, agents)
     }
 
     /// One agent of the region suffices for a step.
@@ -25,7 +26,8 @@ struct HookRule: LintRule {
                     !agents.has(hook, in: region) && !context.regionsWithoutAgents.contains(region)
                 }
                 // Regions in which the application may be active later, when this scenario must repair them.
-                let later = runbook.scenario.requiredHooks.contains(hook) ? standbys(context) : []
+                let isRepair: Bool = context.plan.regions(rehearsedBy: runbook.scenario.id).isEmpty
+                let later = isRepair && runbook.scenario.requiredHooks.contains(hook) ? standbys(context) : []
                 let regions = regions(of: use, in: runbook, context)
                 let missing = regions.filter(lacks).map { region in
                     let remedy = remedy(for: step.subject, use, agents, in: region)
@@ -80,7 +82,9 @@ struct HookRule: LintRule {
     }
 
     private func regions(of use: LintUse, in runbook: LintRunbook, _ context: LintContext) -> [RegionID] {
-        switch use.parameters.path("region") {
+        let rehearsed: [RegionID] = context.plan.regions(rehearsedBy: runbook.scenario.id)
+        return switch use.parameters.path("region") {
+        case .region(.target) where !rehearsed.isEmpty: rehearsed
         case .region(.target) where runbook.scenario.movesRegion: standbys(context)
         case .region(.source), .region(.target): context.plan.regions.filter { $0.role == .active }.map(\.id)
         case .region(.region), .application, .epoch, .execution, .endpoint, .output, .ending: []
@@ -114,7 +118,9 @@ struct HookRule: LintRule {
             }
             let use = LintUse(check.uses, check.with, at: LintContext.checks[check.id], templates: .check)
             let code = step.subject == .database ? FindingCode.unknownDatabase : .unknownHook
-            let regions = context.servingRegions.map(\.id).filter { !context.regionsWithoutAgents.contains($0) }
+            let regions = context.servingRegions.map(\.id).filter {
+                !(context.regionsWithoutAgents + context.emptyColdRegions).contains($0)
+            }
             let missing = regions.filter { !agents.has(hook, in: $0) }
             let severity: Finding.Severity = step.subject == .database || missing == regions ? .error : .warning
             return missing.map { region in

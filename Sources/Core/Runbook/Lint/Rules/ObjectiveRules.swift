@@ -215,7 +215,8 @@ struct BackupRule: LintRule {
     private func absences(of check: CheckDefinition, at path: PlanPath, _ context: LintContext) -> [Finding] {
         guard let agents = context.facts.agents, let name = check.with.text("backup") else { return [] }
         let owners = Set(
-            agents.filter { $0.hooks.contains(BackupAction.test.hook(for: BackupName(name))) }.map(\.region)
+            (agents + context.delegates).filter { $0.hooks.contains(BackupAction.test.hook(for: BackupName(name))) }
+                .map(\.region)
         )
         let path = path["with"]["backup"]
         guard !owners.isDisjoint(with: context.servingRegions.map(\.id)) else {
@@ -245,7 +246,9 @@ struct BackupRule: LintRule {
 
     private func tests(of check: CheckDefinition, at path: PlanPath, _ context: LintContext) -> [Finding] {
         guard let name = check.with.text("backup") else { return [] }
-        let tests = context.runbooks.flatMap { $0.steps(.backup(.test)) }
+        let tests =
+            context.runbooks.flatMap { $0.steps(.backup(.test)) }
+            + context.rehearsals.flatMap { $0.steps(.backup(.restore)) }
         guard !tests.contains(where: { $0.step.action.with.text("backup") == name }) else { return [] }
         let message =
             "no scenario tests whether the backups \(name) can be restored; add one with the step \(BackupAction.test.name)"

@@ -23,6 +23,8 @@ struct PromotionRule: LintRule {
     /// Databases that agents know, and that would stay standbys after the move.
     private func unpromoted(by runbook: LintRunbook, _ context: LintContext) -> [Finding] {
         let promoted = runbook.steps(.promote).compactMap { $0.step.action.with.text("database") }
+        // Only the agent knows which database a restored copy replaces. Completion shows whether all take writes.
+        guard runbook.steps(.backup(.switchOver)).isEmpty else { return [] }
         let mayBePromoted = !runbook.steps(.hook).isEmpty
         return context.plan.regions.filter { $0.role == .standby }.flatMap { region in
             context.databasesToPromote(in: region.id).filter { !promoted.contains($0.rawValue) }.map { name in
@@ -43,7 +45,8 @@ struct PromotionRule: LintRule {
 
     /// The fallback for when agents do not report their databases.
     private func missing(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
-        guard !context.knowsDatabases, runbook.steps(.promote).isEmpty, runbook.steps(.hook).isEmpty,
+        guard !context.knowsDatabases, runbook.steps(.backup(.switchOver)).isEmpty, runbook.steps(.promote).isEmpty,
+            runbook.steps(.hook).isEmpty,
             context.plan.checks.contains(where: { $0.uses.kind?.readsReplication == true })
         else { return [] }
         let message = "nothing promotes the target's standby; add a postgres.promote step, or a hook that promotes it"

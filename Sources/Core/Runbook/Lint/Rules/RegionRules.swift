@@ -33,7 +33,7 @@ struct RegionWithoutAgentsRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let named = Set(context.plan.regions.map(\.id))
         let others = Set((context.facts.agents ?? []).map(\.region)).subtracting(named).map(\.rawValue).sorted()
-        let fewest = context.movesAutomatically ? AutomaticRule.minAgents : 1
+        let fewest = context.plan.movesAutomatically ? AutomaticRule.minAgents : 1
         return context.regionsWithoutAgents.map { region in
             let path = PlanPath.root["regions"][region]
             if context.facts.silentAgents[region, default: 0] >= fewest {

@@ -82,9 +82,9 @@ extension TemplatePath {
         return Finding(.error, .notUpstream, at: place, message)
     }
 
-    /// Any region that can serve can become source, target or the region being probed.
+    /// Any region that can serve can become source, target or the region being probed. ``BuiltAddressRule`` covers cold standbys.
     private func endpoint(_ name: String, at place: PlanPath, _ context: LintContext) -> Finding? {
-        let without = context.servingRegions.filter { $0.endpoints[name] == nil }
+        let without = context.servingRegions.filter { $0.endpoints[name] == nil && !$0.isColdStandby }
         guard !without.isEmpty else { return nil }
         let remedy = name.suggestion(among: without.flatMap { $0.endpoints.keys.sorted() }) ?? "add it under regions"
         let regions = without.map(\.id.rawValue).joined(separator: ", ")

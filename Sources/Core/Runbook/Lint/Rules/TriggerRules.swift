@@ -96,7 +96,7 @@ struct AutomaticRule: LintRule {
     private func mode(of runbook: LintRunbook, _ context: LintContext) -> [Finding] {
         let path = runbook.path["mode"]
         var findings: [Finding] = []
-        let vantage = max(0, context.plan.regions.count - 1)
+        let vantage = max(0, context.plan.regions.count - 1 - context.emptyColdRegions.count)
         if vantage < Self.minVantageRegions {
             let message = """
                 \(vantage) region watches the active one, but it may have failed itself: automatic failover needs two; \

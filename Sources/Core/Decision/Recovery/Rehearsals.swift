@@ -1,0 +1,75 @@
+import Domain
+import Runbook
+
+// Drills that build a cold region beside production (safety contract, 3.6).
+extension ApplicationState {
+    /// `nil` also where the plan no longer rehearses the region, since nothing could replace a failed result.
+    func lastRehearsal(of region: RegionID) -> RehearsalResult? {
+        plan.drills.contains { $0.rehearses == region } ? cold.rehearsals[region] : nil
+    }
+
+    /// Says so if the last rehearsal built the region, but too slowly.
+    func missedRTO(in region: RegionID) -> String? {
+        guard let last = lastRehearsal(of: region), last.hasPassed, let rto = rto(ofBuilding: region), last.took > rto
+        else { return nil }
+        return "the last rehearsal of \(region) took \(last.took.roundedText), longer than the RTO of \(rto.text)"
+    }
+
+    private func rto(ofBuilding region: RegionID) -> Duration? { plan.objectives.rto }
+
+    /// What is known about building each dormant region, unless that is an obstacle.
+    var rehearsalNotes: [String] {
+        plan.regions.map(\.id).filter(isDormant).compactMap { region in
+            guard plan.drills.contains(where: { $0.rehearses == region }) else {
+                return "\(region) is cold, and no drill rehearses it: whether it can be built is untested"
+            }
+            guard let last = lastRehearsal(of: region), last.hasPassed, missedRTO(in: region) == nil else { return nil }
+            let objective: String = rto(ofBuilding: region).map { "; the RTO is \($0.text)" } ?? ""
+            return "\(region) is cold; the rehearsal \(last.execution) built it in \(last.took.roundedText)\(objective)"
+        }
+    }
+
+    /// Why the drill must not start: it would tear down production.
+    func denial(ofRehearsing drill: Drill) -> String? {
+        guard drill.rehearses == assignment.region, !isPlanted(.activeRegionIsRehearsed) else { return nil }
+        return "\(assignment.region) is active, so it cannot be rehearsed"
+    }
+
+    /// Why an operator must not run the scenario in the active region.
+    func denial(ofRunningInPlace scenario: ScenarioID) -> Denial? {
+        plan.drills.first { $0.scenario == scenario && $0.rehearses != nil }.map {
+            Denial(.plan, "\(scenario) is a rehearsal: holdfast drill run \(plan.application) \($0.id)")
+        }
+    }
+}
+
+extension Recovery {
+    /// Reports a rehearsal that was too slow, or that was aborted and so not torn down.
+    ///
+    /// - Returns: whether there was such a report; otherwise it ends like any drill.
+    mutating func reportRehearsal(_ drill: DrillID, _ ending: ExecutionOutcome, of execution: ExecutionState) -> Bool {
+        let header: ExecutionHeader = execution.header
+        guard header.isRehearsal else { return false }
+        switch ending {
+        case .failed, .compensated: return false
+        case .aborted:
+            let reason: String = "\(execution.endingReason); \(header.target) was not torn down"
+            notifyOfAbortedDrill(
+                drill,
+                of: header.application,
+                because: reason,
+                to: alerting.channels(for: header.application)
+            )
+        case .succeeded, .succeededWithFailures:
+            guard let miss = cluster.applications[header.application]?.missedRTO(in: header.target) else {
+                return false
+            }
+            raise(
+                .drill(drill, header.application),
+                "\(header.application): drill \(drill) missed the RTO (\(header.id))",
+                details: [miss]
+            )
+        }
+        return true
+    }
+}

@@ -1,0 +1,95 @@
+import Domain
+import Runbook
+
+/// What the journal says about an application's cold regions (safety contract, 3.6).
+struct ColdState: Hashable, Sendable {
+    /// The outputs of the move that built each region.
+    fileprivate(set) var outputs: [RegionID: StepOutputs] = [:]
+    /// The last rehearsal of each region that was not aborted.
+    fileprivate(set) var rehearsals: [RegionID: RehearsalResult] = [:]
+}
+
+/// How a rehearsal went, apart from its teardown.
+struct RehearsalResult: Hashable, Sendable {
+    let execution: ExecutionID
+    let hasPassed: Bool
+    let took: Duration
+
+    fileprivate init(_ rehearsal: ExecutionState, at time: Timestamp) {
+        let steps: [StepProgress] = rehearsal.steps.filter { $0.step.isTeardown != true }
+        let end: Timestamp = steps.compactMap(\.forward.since).max() ?? time
+        execution = rehearsal.header.id
+        hasPassed = steps.allSatisfy(\.isDone)
+        took = max(end - (rehearsal.startedAt ?? end), .zero)
+    }
+}
+
+extension ApplicationState {
+    /// The plan with the addresses that its cold regions have now.
+    var builtPlan: Plan { plan.built(with: cold.outputs) }
+
+    /// Whether the region is cold, and the application is not activated there.
+    func isDormant(_ region: RegionID) -> Bool {
+        plan.region(region)?.isCold == true && !(assignment.region == region && assignment.isActivated)
+    }
+
+    /// The endpoints for an execution's header. Those of a region that it builds are filled in as its steps end.
+    func endpoints(from source: RegionID, to target: RegionID) -> [RegionID: [String: String]] {
+        var endpoints: [RegionID: [String: String]] = [:]
+        endpoints[target] = plan.region(target)?.endpoints
+        endpoints[source] = builtPlan.region(source)?.endpoints
+        return endpoints
+    }
+
+    /// Why the plan cannot replace this one: the active region would lose an address.
+    func lostAddress(under new: Plan) -> String? {
+        let region: RegionID = assignment.region
+        guard assignment.isActivated,
+            let address = new.unknownAddresses(of: region, given: cold.outputs[region] ?? [:]).first
+        else { return nil }
+        return "\(region) is active now, and the move there gave no output for \(address); write the value instead"
+    }
+}
+
+extension ClusterState {
+    /// The plan with the addresses that apply to a step. A rehearsal has its own.
+    package func plan(for request: StepRequest) -> Plan? {
+        guard let state = applications[request.application] else { return nil }
+        var outputs: [RegionID: StepOutputs] = state.cold.outputs
+        if request.source != request.target {
+            outputs[request.target] = executions[request.key.execution]?.state.outputs
+        }
+        return state.plan.built(with: outputs)
+    }
+
+    /// Agents get other checks when a cold region is activated or left.
+    mutating func followColdRegions(_ event: FailoverEvent) {
+        guard let state = applications[event.application], state.plan.hasColdStandby else { return }
+        switch event {
+        case .epochActivated:
+            applications[event.application]?.cold.outputs = state.cold.outputs.filter {
+                $0.key == state.assignment.region
+            }
+            plansPosition = position
+        case .epochCommitted, .epochCreated: plansPosition = position
+        case .verdictTaken, .proposalOpened, .proposalClosed, .held: break
+        }
+    }
+
+    /// Keeps the outputs of moves to cold regions, and the results of rehearsals.
+    mutating func followColdRegions(_ event: ExecutionEvent, at time: Timestamp) {
+        guard let execution = executions[event.execution]?.state else { return }
+        let header: ExecutionHeader = execution.header
+        guard applications[header.application]?.plan.region(header.target)?.isCold == true else { return }
+        switch event {
+        case .started where header.isMove:
+            applications[header.application]?.cold.outputs[header.target] = Execution(header).state.outputs
+        case .stepEnded(_, let step, _, false, .succeeded(let outputs, _), _) where header.isMove && !outputs.isEmpty:
+            applications[header.application]?.cold.outputs[header.target, default: [:]][step] = outputs
+            if applications[header.application]?.assignment.isActivated == true { plansPosition = position }
+        case .ended(_, let outcome, _) where header.isRehearsal && outcome != .aborted:
+            applications[header.application]?.cold.rehearsals[header.target] = RehearsalResult(execution, at: time)
+        case .started, .stepStarted, .stepEnded, .stepPassedOver, .stepSkipped, .stepRetried, .aborted, .ended: break
+        }
+    }
+}
