@@ -100,6 +100,18 @@ import Testing
         #expect(cluster.answers.last?.message.contains("gave no output") == true)
     }
 
+    @Test func operatorStartsTheFirstRehearsalAfterAFailback() {
+        let cluster: Cluster = Self.cluster(Self.plan(rehearsed: true))
+        cluster.serving = ["a", "b"]
+        for kind in [MoveRequest.Kind.switchover, .failback] {
+            _ = cluster.ask(.move(MoveRequest(kind: kind, application: "app", target: nil, reason: "test")))
+            cluster.run(for: .seconds(kind == .failback ? 55 : 10))
+        }
+        #expect(cluster.epoch == 3 && cluster.controller.cluster.executions.count == 2)
+        rehearse(cluster)
+        #expect(cluster.controller.cluster.applications["app"]?.cold.vacated.contains("b") == false)
+    }
+
     @Test func hookWithADefectHoldsTheFailover() {
         let cluster: Cluster = Self.cluster()
         cluster.introduce("c1") { $0.hookDefects = ["deploy": "access denied"] }

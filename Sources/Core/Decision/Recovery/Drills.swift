@@ -69,7 +69,7 @@ extension Recovery {
             let message = "the plan of \(application) has no drill \(id): see holdfast drill list"
             return answer(request, .usage, message)
         }
-        let denials = denials(ofDrilling: state, with: drill, at: now)
+        let denials = denials(ofDrilling: state, with: drill, isRequested: true, at: now)
         guard denials.isEmpty else {
             let reasons = denials.joined(separator: "; ")
             return answer(request, .refused, "a drill runs only while all is well with \(application): \(reasons)")
@@ -142,7 +142,8 @@ extension Recovery {
         let subject = IncidentSubject.drill(planned.drill.id, planned.application)
         guard cluster.openIncident(about: subject) == nil,
             cluster.openDrill(of: planned.application)?.state.header.drill != planned.drill.id,
-            let state = cluster.applications[planned.application], state.trip?.drill != planned.drill.id
+            let state = cluster.applications[planned.application], state.trip?.drill != planned.drill.id,
+            planned.drill.rehearses != state.assignment.region
         else { return }
         let since =
             planned.history.succeededAt.map { "the last one succeeded at \($0.text)" } ?? "it has never succeeded"
@@ -248,7 +249,9 @@ extension Recovery {
     }
 
     /// Everything that keeps a drill from beginning now; empty while all is well with the application.
-    func denials(ofDrilling state: ApplicationState, with drill: Drill, at now: Moment) -> [String] {
+    func denials(ofDrilling state: ApplicationState, with drill: Drill, isRequested: Bool = false, at now: Moment)
+        -> [String]
+    {
         if let problem = problem(of: state, at: now) { return [problem] }
         let application = state.plan.application
         let trip = state.trip.map { "the drill \($0.drill) has not ended" }
@@ -257,7 +260,8 @@ extension Recovery {
         let doubts = state.plan.regions.filter { $0.role != .witness }.compactMap { doubt(about: $0.id, state) }
         let incidents = cluster.incidents.values.filter { $0.blocksDrills(from: application) }
             .sorted { $0.id < $1.id }.map { "incident \($0.id) is open: \($0.title)" }
-        return [state.denial(ofRehearsing: drill), trip, move, execution].compactMap { $0 } + doubts + incidents
+        return [state.denial(ofRehearsing: drill, isRequested: isRequested), trip, move, execution].compactMap { $0 }
+            + doubts + incidents
     }
 
     /// Why a region is not known to be healthy: the drill, or an imminent recovery, may need any region that can serve.

@@ -29,10 +29,13 @@ extension ApplicationState {
         }
     }
 
-    /// Why the drill must not start: it would tear down production.
-    func denial(ofRehearsing drill: Drill) -> String? {
-        guard drill.rehearses == assignment.region, !isPlanted(.activeRegionIsRehearsed) else { return nil }
-        return "\(assignment.region) is active, so it cannot be rehearsed"
+    /// Why the drill must not start: it would tear down production, or what production has left behind.
+    func denial(ofRehearsing drill: Drill, isRequested: Bool) -> String? {
+        guard let region = drill.rehearses, !isPlanted(.activeRegionIsRehearsed) else { return nil }
+        if region == assignment.region { return "\(region) is active, so it cannot be rehearsed" }
+        guard cold.vacated.contains(region), !isRequested else { return nil }
+        return
+            "\(region) may still hold production data; once that may be deleted: holdfast drill run \(plan.application) \(drill.id)"
     }
 
     /// Why an operator must not run the scenario in the active region.

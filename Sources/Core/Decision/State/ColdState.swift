@@ -7,6 +7,8 @@ struct ColdState: Hashable, Sendable {
     fileprivate(set) var outputs: [RegionID: StepOutputs] = [:]
     /// The last rehearsal of each region that was not aborted.
     fileprivate(set) var rehearsals: [RegionID: RehearsalResult] = [:]
+    /// The regions that the application has left since their last rehearsal. They may hold writes that no backup has.
+    fileprivate(set) var vacated: Set<RegionID> = []
 }
 
 /// How a rehearsal went, apart from its teardown.
@@ -64,6 +66,10 @@ extension ClusterState {
 
     /// Agents get other checks when a cold region is activated or left.
     mutating func followColdRegions(_ event: FailoverEvent) {
+        // A later plan may make the source cold.
+        if case .epochCommitted(let proposal, _, _) = event {
+            applications[event.application]?.cold.vacated.insert(proposal.source)
+        }
         guard let state = applications[event.application], state.plan.hasColdStandby else { return }
         switch event {
         case .epochActivated:
@@ -82,6 +88,7 @@ extension ClusterState {
         let header: ExecutionHeader = execution.header
         guard applications[header.application]?.plan.region(header.target)?.isCold == true else { return }
         switch event {
+        case .started where header.isRehearsal: applications[header.application]?.cold.vacated.remove(header.target)
         case .started where header.isMove:
             applications[header.application]?.cold.outputs[header.target] = Execution(header).state.outputs
         case .stepEnded(_, let step, _, false, .succeeded(let outputs, _), _) where header.isMove && !outputs.isEmpty:

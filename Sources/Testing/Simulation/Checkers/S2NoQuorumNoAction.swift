@@ -290,6 +290,7 @@ struct OwnSilence: Checker {
     }
 
     private func judge(_ region: RegionID, at now: Instant) -> String? {
+        guard setting.agents.contains(where: { $0.region == region }) else { return nil }
         guard setting.network.loss == 0, setting.network.longDelays == 0,
             lastFault[region].map({ now - $0 > Self.memory }) ?? true
         else { return nil }

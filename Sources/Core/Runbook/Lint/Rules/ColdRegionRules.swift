@@ -128,7 +128,9 @@ struct BuiltAddressRule: LintRule {
                 needed.append(endpoint)
             }
         }
-        if use.name == ControllerStep.dnsFailover.rawValue, let name = use.parameters.text("record") {
+        if case .step(let runbook, _) = use.templates, runbook.scenario.movesRegion,
+            use.name == ControllerStep.dnsFailover.rawValue, let name = use.parameters.text("record")
+        {
             needed += (context.plan.dnsGroup(DNSGroupID(name))?.records ?? []).flatMap { $0.values[region.id] ?? [] }
         }
         return needed.flatMap(\.templatePaths).unique.compactMap {
