@@ -37,6 +37,7 @@ extension PlanOffer {
             reason: reason,
             dryRun: dryRun
         )
+        blockers = findings.count { FindingCode.blocking.contains($0.finding.code) }
         guard errors.isEmpty, let present else { return }
         let known = Set(Lint.findings(in: present, facts: facts).filter { $0.severity == .note }.map(\.message))
         knownNotes = findings.filter { known.contains($0.finding.message) }.map(\.description)
@@ -47,6 +48,8 @@ extension FindingCode {
     fileprivate static let dnsUnusable: FindingCode = "dns-unusable"
     fileprivate static let channelUnusable: FindingCode = "channel-unusable"
     fileprivate static let rotaUnusable: FindingCode = "rota-unusable"
+    /// Findings caused by the environment rather than by the plan.
+    fileprivate static let blocking: [FindingCode] = [.failingHook, .dnsUnusable, .channelUnusable]
 }
 
 extension RotaReader {

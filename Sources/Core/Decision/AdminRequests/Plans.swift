@@ -9,6 +9,8 @@ package struct PlanOffer: Hashable, Sendable {
     package var findings: [String]
     /// The notes among them that the plan in force has too.
     package var knownNotes: [String] = []
+    /// How many of them would stop a step now.
+    package var blockers: Int = 0
     package var overrides: [PlanOverride] = []
     package var source: String
     package var reason: String
@@ -41,7 +43,8 @@ extension AdminRequests {
             version: version,
             isApplied: !offer.dryRun,
             findings: offer.findings,
-            knownNotes: offer.knownNotes
+            knownNotes: offer.knownNotes,
+            blockers: offer.blockers
         )
         let warnings = state.map { [$0.changes(by: plan), $0.removals(by: plan), lossOfEvidence(by: $0)] } ?? []
         let warning = warnings.compactMap { $0.map { "; \($0)" } }.joined()

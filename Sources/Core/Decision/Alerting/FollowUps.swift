@@ -29,17 +29,18 @@ extension Alerting {
             recovery.drill == nil,
             let incident = recovery.incident.flatMap({ cluster.incidents[$0] }), context.refusalOfNewRecords == nil
         else { return [] }
-        let text = "hold the post-mortem of \(incident.id)"
-        guard !cluster.actions.values.contains(where: { $0.action.text == text }) else { return [] }
+        guard !cluster.actions.values.contains(where: { $0.isPostMortem && $0.action.incident == incident.id }) else {
+            return []
+        }
         let action = PromisedAction(
             id: cluster.nextAction,
-            text: text,
+            text: "hold the post-mortem of \(incident.id)",
             owner: (incident.commander ?? incident.acknowledgedBy)?.rawValue ?? "the team",
             due: now.wall + delay,
             application: recovery.application,
             incident: incident.id
         )
-        record(.followUp(.promised(action, by: "holdfast")))
+        record(.followUp(.promised(action, by: ActionState.automaticAuthor)))
         return [
             "summary of \(incident.id): \(incident.headline), from \(incident.openedAt.text) on; \(recovery.scenario) had ended after \((now.wall - incident.openedAt).brief.text)",
             "its report: holdfast report \(incident.id)",

@@ -77,7 +77,7 @@ extension ClusterState {
 
     private mutating func apply(_ event: FollowUpEvent, at time: Timestamp) {
         switch event {
-        case .promised(let action, _): actions[action.id] = ActionState(action: action)
+        case .promised(let action, let by): actions[action.id] = ActionState(action: action, author: by)
         case .done(let id, let by, _): actions[id]?.action.doneBy = by
         case .reviewed(let application, let version, let by, _):
             guard let seen = applications[application]?.infrastructure else { return }

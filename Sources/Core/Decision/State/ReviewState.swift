@@ -3,7 +3,13 @@ import Domain
 /// A follow-up action item and its reminder state.
 package struct ActionState: Hashable, Sendable {
     var action: PromisedAction
+    var author: OperatorName
     var remindedAt: Timestamp?
+
+    /// Post-mortems are the only action items that Holdfast creates itself.
+    var isPostMortem: Bool { author == Self.automaticAuthor }
+
+    static let automaticAuthor: OperatorName = "holdfast"
 }
 
 /// The review status of one application's plan.

@@ -35,18 +35,22 @@ package struct PlanChangeView: Hashable, Codable, Sendable {
     package var findings: [String]
     /// The notes among them that the plan in force has too; `nil` if there are none.
     package var knownNotes: [String]?
+    /// How many of them would stop a step now; `nil` from controllers that predate this field.
+    package var blockers: Int?
 
     package init(
         application: ApplicationID,
         version: PlanVersion,
         isApplied: Bool,
         findings: [String],
-        knownNotes: [String] = []
+        knownNotes: [String] = [],
+        blockers: Int? = nil
     ) {
         self.application = application
         self.version = version
         self.isApplied = isApplied
         self.findings = findings
+        self.blockers = blockers
         self.knownNotes = knownNotes.isEmpty ? nil : knownNotes
     }
 }
