@@ -13,6 +13,30 @@ struct ShorteningTests {
         return try codec.decode(Array(line.dropLast()))
     }
 
+    @Test(arguments: [(1, true), (64, false)])
+    func recoveryPointsAreDroppedBeforeFigures(checks: Int, areKept: Bool) throws {
+        let points = (0..<40).map {
+            RecoveryPoint(
+                backup: "main-\($0)",
+                time: Timestamp(milliseconds: $0),
+                until: $0 > 20 ? Timestamp(milliseconds: 99) : nil,
+                bytes: 7
+            )
+        }
+        var report = AgentReport(process: 1, number: 1)
+        report.checks = (0..<checks).map { number in
+            var check = FrameExamples.report.checks[0]
+            check.check = CheckID("check-\(number)")
+            (check.latest.recoveryPoints, check.latest.figures) = (
+                RecoveryPointList(points), ["backup_loss_seconds": 1]
+            )
+            return check
+        }
+        let received = try sent(.agent(.report(report)))
+        for index in report.checks.indices where !areKept { report.checks[index].latest.recoveryPoints = nil }
+        #expect(received == .agent(.report(report)))
+    }
+
     @Test(arguments: [64, 500])
     func aReportThatIsTooLongLosesItsFiguresAndLongSummariesButGetsThrough(checks: Int) throws {
         var report = AgentReport(process: 1, number: 1)

@@ -66,11 +66,15 @@ struct APITests {
             !$0.contains("package var")
         }
         .compactMap { $0.firstMatch(of: /^    case (\w+)/).map { String($0.1) } }
-        // Without their options, two routes give the plain question.
+        // Without their options, some routes give the plain command.
         let commands =
             Route.all.compactMap(\.example.command)
             + Route.all.compactMap { route in
                 try? route.work(Input(texts: Self.examples.filter { route.hasInPath($0.key) }, body: [:])).command
+            }
+            + Route.all.compactMap { route in
+                let texts = Self.examples.merging(["scenario": "repair"]) { $1 }.filter { route.hasInPath($0.key) }
+                return try? route.work(Input(texts: texts, body: ["reason": "test"])).command
             }
         #expect(cases.count > 30 && Set(cases) == Set(commands.map { String("\($0)".prefix { $0 != "(" }) }))
         #expect(

@@ -9,6 +9,7 @@ import Testing
     static let samples =
         wordSamples + judgementSamples + recoverySamples + sufficiencySamples + alertingSamples + backupSamples
         + coldSamples
+        + restoreSamples
 
     @Test func theSampleHasNotesOnly() throws {
         let plan = try #require(PlanFile.read(text: SamplePlan.text, fileName: "x").plan)

@@ -37,6 +37,7 @@ enum PlanReference {
         section("dns.NAME.records", DNSRecordPlan.keys),
         section("scenarios.NAME", Scenario.keys),
         section("scenarios.NAME.when", Trigger.keys),
+        section("scenarios.NAME.inputs.NAME", ScenarioInput.keys),
         section("scenarios.NAME.runbook", Step.keys),
         section("scenarios.NAME.runbook.retry", RetryPolicy.keys),
         section("scenarios.NAME.runbook.compensate", Action.keys),

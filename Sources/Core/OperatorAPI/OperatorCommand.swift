@@ -53,7 +53,12 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case drill(DrillID, application: ApplicationID, reason: String)
     /// Runs a scenario that moves nothing, or only shows what it would do.
     case run(ScenarioID, application: ApplicationID, reason: String, dryRun: Bool)
-    case answer(QuestionID, isApproved: Bool, reason: String)
+    case runWithOptions(RunRequest)
+    /// Reverses the switch to restored data that an execution has made.
+    case undo(ExecutionID, reason: String, dryRun: Bool)
+    /// What can be restored, in each region.
+    case recoveryPoints(ApplicationID?)
+    case answer(QuestionID, isApproved: Bool, reason: String, inputs: [String: String]? = nil)
     case move(MoveRequest)
     case freeze(application: ApplicationID?, reason: String, duration: Duration?)
     case unfreeze(application: ApplicationID?, reason: String)
@@ -89,9 +94,9 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         switch self {
         case .status, .explain, .agents, .someAgents, .census, .ready, .objectives, .objectivesHistory, .showPlan,
             .planHistory, .pastPlan, .incidents, .incident, .followUps, .executions, .execution, .drills, .journal,
-            .backup, .controllers, .tokens:
+            .backup, .controllers, .tokens, .recoveryPoints:
             .look
-        case .move, .run: isQuestion ? .look : .act
+        case .move, .run, .runWithOptions, .undo: isQuestion ? .look : .act
         case .answer, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan: .answer
         // Even the dry run of a plan has the controller open the files and addresses that it names.
         case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .drain, .undrain, .declare, .adoptDNS,
@@ -112,7 +117,14 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
             (changes: false, names: [.application(application), version.map { .version($0, of: application) }])
         case .incident(let id): (changes: false, names: [.incident(id)])
         case .execution(let id, _): (changes: false, names: [.execution(id)])
+        case .recoveryPoints(let application): (changes: false, names: [application.map(CommandName.application)])
 
+        case .runWithOptions(let request):
+            (
+                changes: !request.dryRun,
+                names: [.application(request.application), .scenario(request.scenario, of: request.application)]
+            )
+        case .undo(let id, _, let dryRun): (changes: !dryRun, names: [.execution(id)])
         case .applyPlan(_, _, _, let dryRun, _): (changes: !dryRun, names: [])
         case .move(let request): (changes: !request.dryRun, names: request.names)
         case .run(let scenario, let application, _, let dryRun):
@@ -130,7 +142,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
             (changes: true, names: [.execution(id), .step(step, of: id)])
         case .drill(let drill, let application, _):
             (changes: true, names: [.application(application), .drill(drill, of: application)])
-        case .answer(let question, _, _): (changes: true, names: [.question(question)])
+        case .answer(let question, _, _, _): (changes: true, names: [.question(question)])
         case .freeze(let application, _, _), .unfreeze(let application, _), .testChannel(_, let application):
             (changes: true, names: [application.map(CommandName.application)])
         case .drain(let agent, _), .undrain(let agent, _, _): (changes: true, names: [.agent(agent)])
@@ -163,6 +175,10 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
 
     package static func agents(_ filter: AgentFilter) -> OperatorQuestion<[AgentStateView]> {
         .init(filter == AgentFilter() ? .agents : .someAgents(filter))
+    }
+
+    package static func recoveryPoints(_ application: ApplicationID?) -> OperatorQuestion<[BackupSetView]> {
+        .init(.recoveryPoints(application))
     }
 
     package static func planHistory(_ application: ApplicationID) -> OperatorQuestion<[PlanRevision]> {
@@ -232,6 +248,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
     case census(CensusView)
     case planHistory([PlanRevision])
     case tokens([TokenView])
+    case recoveryPoints([BackupSetView])
 
     /// The value in it.
     var content: any Encodable & Sendable {
@@ -259,6 +276,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
         case .census(let view): view
         case .planHistory(let revisions): revisions
         case .tokens(let views): views
+        case .recoveryPoints(let views): views
         }
     }
 }
@@ -294,6 +312,8 @@ package struct MoveRequest: Hashable, Codable, Sendable {
     package var acceptedLoss: Duration?
     package var overrides: [GateOverride]
     package var dryRun: Bool
+    /// For the scenario that moves it; `nil` for none.
+    package var inputs: [String: String]?
 
     package init(
         kind: Kind,
@@ -302,7 +322,8 @@ package struct MoveRequest: Hashable, Codable, Sendable {
         reason: String,
         acceptedLoss: Duration? = nil,
         overrides: [GateOverride] = [],
-        dryRun: Bool = false
+        dryRun: Bool = false,
+        inputs: [String: String] = [:]
     ) {
         self.kind = kind
         self.application = application
@@ -311,6 +332,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
         self.acceptedLoss = acceptedLoss
         self.overrides = overrides
         self.dryRun = dryRun
+        self.inputs = inputs.isEmpty ? nil : inputs
     }
 
     fileprivate var names: [CommandName?] { [.application(application), target.map { .region($0, of: application) }] }
@@ -321,7 +343,8 @@ package struct MoveRequest: Hashable, Codable, Sendable {
             reason: reason,
             drill: drill,
             acceptedLoss: acceptedLoss,
-            overrides: overrides
+            overrides: overrides,
+            inputs: inputs
         )
         return switch kind {
         case .failover: .failover(request)

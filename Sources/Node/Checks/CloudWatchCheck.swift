@@ -27,15 +27,32 @@ extension LocalCheckRunner {
     /// Whether the newest value of a metric is within its limit.
     func checkMetric(_ check: AssignedCheck) async -> Observation {
         guard let metric = CloudWatchMetric(check) else { return .notRun("the check names no namespace and metric") }
-        return await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in
+        var newest: (at: Timestamp, value: Double, unit: String?)?
+        var observation = await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in
             // The period that has just ended may not have all of its data yet.
             let end = (SystemTime().wall + (.zero - metric.period)).floored(to: metric.period)
             let time = (end + metric.period * -Self.maxPeriods)..<end
             let request = metric.reading(time, in: region, endpoint: check.text("endpoint"))
             let answer = try await ask(request) { CloudWatchMetric.refusal(status: $0, $1) }
-            return check.judge(try metric.newest(in: answer)?.value, of: metric)
+            newest = try metric.newest(in: answer)
+            return check.judge(newest?.value, of: metric)
         }
+        // RDS reports -1 while it does not know the lag.
+        guard check.with[CheckKind.isLagParameter] == .flag(true), let newest, newest.value >= 0 else {
+            return observation
+        }
+        guard let scale = Self.secondsPerUnit[newest.unit ?? ""] else {
+            return .notRun(
+                "\(metric.name) has the unit \(newest.unit ?? "None"); a lag needs Seconds, Milliseconds or Microseconds"
+            )
+        }
+        // Replication may have stopped since the data point's period began (failure F8).
+        let age: Double = max(SystemTime().wall - newest.at, .zero) / Duration.seconds(1)
+        observation.figures[ReplicationFigure.lag.rawValue] = newest.value * scale + age
+        return observation
     }
+
+    private static let secondsPerUnit: [String: Double] = ["Seconds": 1, "Milliseconds": 1e-3, "Microseconds": 1e-6]
 
     /// Whether a log has more matches than allowed.
     func searchLogs(_ check: AssignedCheck) async -> Observation {

@@ -101,12 +101,14 @@ extension LocalCheckRunner {
             return Observation(outcome: fault.isOurs ? .notRun : .failed, summary: fault.message, took: took)
         case .success(let judgement):
             let problems = judgement.problems
-            return Observation(
+            var observation = Observation(
                 outcome: problems.isEmpty ? .passed : .failed,
                 summary: problems.isEmpty ? judgement.summary : problems.joined(separator: "; "),
                 took: took,
                 figures: judgement.figures
             )
+            observation.recoveryPoints = RecoveryPointList(judgement.points)
+            return observation
         }
     }
 

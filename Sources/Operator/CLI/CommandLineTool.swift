@@ -123,7 +123,7 @@ struct HoldfastCommand: ParsableCommand {
                 subcommands: [
                     StatusCommand.self, ConsoleCommand<HoldfastCommand>.self, ReadyCommand.self, ExplainCommand.self,
                     AgentsCommand.self,
-                    ObjectivesCommand.self,
+                    ObjectivesCommand.self, RecoveryPointsCommand.self,
                     ControllersCommand.self, JournalCommand.self,
                 ]
             ),

@@ -63,7 +63,7 @@ struct ExecutionFollower {
     private func end(_ view: ExecutionView, _ lines: [StyledText], _ block: inout LiveBlock) -> ExecutionView {
         guard !isSilent else { return view }
         block.show([], below: lines)
-        environment.print(ExecutionText.ending(view))
+        environment.print([ExecutionText.ending(view)] + RunText.nextSteps(after: view))
         return view
     }
 

@@ -8,13 +8,14 @@ import Reports
 struct ExecutionsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "executions",
-        abstract: "Lists executions; shows, follows, aborts or repairs one.",
+        abstract: "Lists executions; shows, follows, aborts, repairs or undoes one.",
         discussion: """
             An execution is one run of a runbook. Without a subcommand it lists them.
             """,
         subcommands: [
             ExecutionsListCommand.self, ExecutionsShowCommand.self, ExecutionsFollowCommand.self,
             ExecutionsAbortCommand.self, ExecutionsRetryCommand.self, ExecutionsSkipCommand.self,
+            ExecutionsUndoCommand.self,
         ],
         defaultSubcommand: ExecutionsListCommand.self
     )
@@ -131,7 +132,7 @@ private struct ExecutionsSkipCommand: MutatingCommand {
         abstract: "Skips a step that has failed or is in doubt, and goes on.",
         discussion: """
             Use it after you have done the step's work by hand, or if it is not needed. The steps after it run as if \
-            it had succeeded. A skipped step cannot be run later.
+            it had succeeded. A skipped step cannot be run later. It also ends a wait step early.
             """
     )
 

@@ -22,7 +22,8 @@ extension MoveCommand {
             reason: options.reason.reason,
             acceptedLoss: options.acceptLoss?.duration,
             overrides: options.overrides.flatMap(\.gates),
-            dryRun: options.dryRun
+            dryRun: options.dryRun,
+            inputs: options.inputs.values
         )
     }
 
@@ -104,6 +105,7 @@ struct MoveOptions: ParsableArguments {
     var to: RegionID?
 
     @OptionGroup var reason: ReasonOptions
+    @OptionGroup var inputs: InputOptions
 
     @Option(help: "The greatest loss of data that you accept, for example 22m.")
     var acceptLoss: DurationArgument?
@@ -191,15 +193,20 @@ struct ApproveCommand: MutatingCommand {
             A scenario with mode: approval then starts, and a runbook that waits at an approval step goes on. This \
             may move the application: read the question in holdfast status first. An approval cannot be taken back; \
             what it started can be aborted with holdfast executions abort.
+
+            For a manual step, it confirms that the work and its checklist are done.
             """
     )
 
     @Argument(help: "The question, such as Q-1; holdfast status lists the open ones.") var question: QuestionID
     @Option(help: "The reason, for the journal.") var reason = "no reason given"
+    @OptionGroup var inputs: InputOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var request: OperatorCommand { .answer(question, isApproved: true, reason: reason) }
+    var request: OperatorCommand {
+        .answer(question, isApproved: true, reason: reason, inputs: inputs.values.isEmpty ? nil : inputs.values)
+    }
 }
 
 /// `holdfast reject`.

@@ -88,7 +88,7 @@ private enum ObjectivesHistoryText {
                 StyledText(recovery.execution.rawValue),
                 StyledText(times.both(recovery.began)),
                 StyledText("\(recovery.place) (\(recovery.drill.map { "drill \($0)" } ?? recovery.kind.rawValue))"),
-                bar.text(recovery.took, ObjectivesText.ink(recovery.took, within: view.objectives.rto))
+                bar.text(recovery.took, ObjectivesText.ink(recovery.took, within: recovery.rto ?? view.objectives.rto))
             )
         }
         return [title] + table.lines(indent: 2)

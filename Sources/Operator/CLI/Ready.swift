@@ -28,7 +28,8 @@ struct ReadyCommand: RunnableCommand {
             throw CommandFailure(.failed, "no plan is applied; next: holdfast plan apply FILE --reason WHY")
         }
         guard !unready.isEmpty else { return }
-        let parts = [("not ready for a failover", false), ("not known yet", true)].compactMap { what, isDoubt in
+        let noun = unready.allSatisfy { $0.isSingleSite == true } ? "recovery" : "failover"
+        let parts = [("not ready for a \(noun)", false), ("not known yet", true)].compactMap { what, isDoubt in
             let names = unready.filter { $0.obstacles.isEmpty == isDoubt }.map(\.application.rawValue)
             return names.isEmpty ? nil : "\(what): \(names.joined(separator: ", "))"
         }
@@ -39,7 +40,7 @@ struct ReadyCommand: RunnableCommand {
 
     private static func lines(_ view: ReadinessView) -> [StyledText] {
         let name = StyledText(view.application.rawValue, .strong)
-        let way = StyledText(" · \(view.active) → \(view.target?.rawValue ?? "no region")", .faint)
+        let way = StyledText(" · \(view.route)", .faint)
         let doubt = view.doubt.map { StyledText("  ? ", .warning) + StyledText("\($0); ask again in a moment") }
         var lines: [StyledText] = [name + way + StyledText(" · ") + answer(view)]
         for obstacle in view.obstacles {

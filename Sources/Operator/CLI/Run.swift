@@ -2,16 +2,20 @@ import ArgumentParser
 import Client
 import Domain
 import OperatorAPI
+import Reports
 
 /// `holdfast run`.
-struct RunCommand: RunnableCommand {
+struct RunCommand: RunnableCommand, OperatorCommandSource {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract: "Runs a scenario now that repairs the active region, such as a rollback.",
+        abstract: "Runs a scenario now that repairs the active region, such as a rollback or a restore.",
         discussion: """
             Use it when customers see a problem that no check has detected. Its steps really run, and it needs no \
             approval. Run it with --dry-run first: that shows what it changes, and how that is undone. For the plan's \
             cool_down afterwards, no check starts the same scenario again.
+
+            For a restore, choose from holdfast recovery-points. The dry run shows what would be lost; beyond the RPO it \
+            needs --accept-loss. To undo a restore: holdfast executions undo.
 
             To move the application, use holdfast failover or holdfast switchover.
             """
@@ -20,6 +24,22 @@ struct RunCommand: RunnableCommand {
     @Argument(help: "The application, as in its plan.") var application: ApplicationID
     @Argument(help: "The scenario, as in its plan.") var scenario: ScenarioID
     @OptionGroup var reason: ReasonOptions
+    @OptionGroup var inputs: InputOptions
+
+    @Option(help: "The greatest loss of data that you accept, for example 22m.")
+    var acceptLoss: DurationArgument?
+
+    @Option(
+        name: .customLong("override"),
+        help: ArgumentHelp(
+            "Gates of a restore to override, separated by commas: readiness, unknown-loss.",
+            valueName: "gates"
+        )
+    )
+    var overrides: [OverrideArgument] = []
+
+    @Flag(help: "Restore and verify a copy, print how to connect to it, and leave production as it is.")
+    var restoreOnly: Bool = false
 
     @Flag(help: "Show what would happen and what denies it, and change nothing.")
     var dryRun = false
@@ -30,23 +50,69 @@ struct RunCommand: RunnableCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let cluster = try connection.cluster(in: environment)
-        let answer = try await cluster.send(
-            .run(scenario, application: application, reason: reason.reason, dryRun: dryRun)
-        )
-        if case .run(let view) = answer.body, output.output == .text { environment.print(Self.lines(view)) }
-        guard follow, case .execution(let begun, _, _) = answer.body else {
-            return try output.confirm(answer, in: environment)
-        }
-        try await ExecutionFollower(cluster, isSilent: output.output == .json, in: environment).report(begun.id)
+    var request: OperatorCommand {
+        var run = RunRequest(scenario, application: application, reason: reason.reason, dryRun: dryRun)
+        (run.inputs, run.restoreOnly) = (inputs.values, restoreOnly)
+        (run.acceptedLoss, run.overrides) = (acceptLoss?.duration, overrides.flatMap(\.gates))
+        return run.command
     }
 
-    private static func lines(_ run: RunView) -> [StyledText] {
-        let title = StyledText(run.application.rawValue, .strong) + StyledText(": \(run.scenario) in \(run.region)")
-        let steps = StyledText("  steps: ", .faint) + StyledText(run.steps.map(\.rawValue).joined(separator: ", "))
-        let changes: [StyledText] = run.changes.map { StyledText("  changes: ", .faint) + StyledText($0) }
-        let obstacles: [StyledText] = run.obstacles.map { StyledText("  would stop: ", .warning) + StyledText($0) }
-        return [title + StyledText(" (nothing is changed)", .faint), steps] + changes + obstacles
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try await output.run(request, on: connection.cluster(in: environment), following: follow, in: environment)
+    }
+}
+
+/// `holdfast executions undo`.
+struct ExecutionsUndoCommand: RunnableCommand, OperatorCommandSource {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "undo",
+        abstract: "Undoes a restore: puts back the data that an execution has replaced.",
+        discussion: """
+            It runs the same runbook again, with backup.undo in place of backup.switch, so the application is stopped \
+            and started as it was for the restore. Writes since the restore leave production; they are kept in the \
+            restored copy. Run it with --dry-run first.
+            """
+    )
+
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
+    @OptionGroup var reason: ReasonOptions
+
+    @Flag(help: "Show what would happen and what denies it, and change nothing.")
+    var dryRun: Bool = false
+
+    @Flag(inversion: .prefixedNo, help: "Show the progress until it ends.")
+    var follow: Bool = true
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var request: OperatorCommand { .undo(execution, reason: reason.reason, dryRun: dryRun) }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try await output.run(request, on: connection.cluster(in: environment), following: follow, in: environment)
+    }
+}
+
+extension OutputOptions {
+    /// Starts a runbook that moves nothing, or prints its dry run.
+    fileprivate func run(
+        _ command: OperatorCommand,
+        on cluster: Cluster,
+        following follow: Bool,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        let answer: OperatorAnswer
+        do throws(CommandFailure) { answer = try await cluster.send(command) } catch {
+            if case .run(let view) = error.view, view.restores != nil, output == .text {
+                environment.print(RunText.lines(view))
+            }
+            throw error
+        }
+        if case .run(let view) = answer.body, output == .text { environment.print(RunText.lines(view)) }
+        guard follow, case .execution(let begun, _, _) = answer.body else {
+            return try confirm(answer, in: environment)
+        }
+        if output == .text { environment.print(StyledText(answer.message)) }
+        try await ExecutionFollower(cluster, isSilent: output == .json, in: environment).report(begun.id)
     }
 }

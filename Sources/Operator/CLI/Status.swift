@@ -210,7 +210,10 @@ enum StatusText {
                 [
                     StyledText("  ? ", .warning) + StyledText("\(question.application): \(question.text)")
                         + StyledText(" (asked \(times.relative(question.askedAt)))", .faint),
-                    StyledText("    holdfast approve \(question.id)  or  holdfast reject \(question.id)", .accent),
+                    StyledText(
+                        "    holdfast approve \(question.id)\(question.inputs?.requiredOptions ?? "")  or  holdfast reject \(question.id)",
+                        .accent
+                    ),
                 ]
             }
     }

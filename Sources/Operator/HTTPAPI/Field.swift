@@ -66,6 +66,23 @@ extension Field where Value == String {
     static let reason = text("reason", "The reason, for the journal.", example: "INC-7")
 }
 
+extension Field where Value == [String: String] {
+    /// The controllers check names and values against the plan.
+    static let inputs: Field = Field(
+        about: FieldDescription(
+            name: "inputs",
+            meaning: "The values that the plan asks for, by name.",
+            rule: "an object whose values are strings",
+            schema: ["type": "object", "additionalProperties": ["type": "string"]],
+            example: [:]
+        )
+    ) { value in
+        guard case .object(let fields) = value else { return nil }
+        let texts: [String: String] = fields.compactMapValues { if case .text(let text) = $0 { text } else { nil } }
+        return texts.count == fields.count ? texts : nil
+    }
+}
+
 extension Field where Value: Identifier {
     static func name(_ name: String, _ meaning: String, example: String, longest: Int = 200) -> Field {
         let rule = "a name of at most \(longest) letters, digits, '-', '_' or '.'"

@@ -17,6 +17,15 @@ extension Field where Value == AgentID {
 
 extension Field where Value == Duration {
     fileprivate static let freeze = duration("for", "For how long; by default until it is ended.", example: "2h")
+    fileprivate static let acceptedLoss: Field = duration(
+        "acceptedLoss",
+        "The greatest loss of data that you accept.",
+        example: "22m"
+    )
+}
+
+extension Field where Value == [GateOverride] {
+    fileprivate static let overrides: Field = Field<GateOverride>.choice("", "").list("overrides", "Gates to override.")
 }
 
 extension Field where Value == ControllerID {
@@ -47,13 +56,10 @@ extension Route {
                     application: try input.take(.application),
                     target: try input.maybe(.name("target", "By default the plan decides.", example: "us-west-2")),
                     reason: try input.take(.reason),
-                    acceptedLoss: try input.maybe(
-                        .duration("acceptedLoss", "The greatest loss of data that you accept.", example: "22m")
-                    ),
-                    overrides: try input.maybe(
-                        Field<GateOverride>.choice("", "").list("overrides", "Gates to override.")
-                    ) ?? [],
-                    dryRun: try input.maybe(.dryRun) ?? false
+                    acceptedLoss: try input.maybe(.acceptedLoss),
+                    overrides: try input.maybe(.overrides) ?? [],
+                    dryRun: try input.maybe(.dryRun) ?? false,
+                    inputs: try input.maybe(.inputs) ?? [:]
                 )
             )
         },
@@ -65,9 +71,30 @@ extension Route {
             shows: [RunView.self, ExecutionProgress.self]
         ) {
             input throws(CommandFailure) in
-            .run(
+            var run = RunRequest(
                 try input.take(.name("scenario", "As in the plan.", example: "application-failure")),
                 application: try input.take(.application),
+                reason: try input.take(.reason),
+                dryRun: try input.maybe(.dryRun) ?? false
+            )
+            run.inputs = try input.maybe(.inputs) ?? [:]
+            run.acceptedLoss = try input.maybe(.acceptedLoss)
+            run.overrides = try input.maybe(.overrides) ?? []
+            run.restoreOnly =
+                try input.maybe(.boolean("restoreOnly", "Restore and verify a copy, and leave production as it is."))
+                ?? false
+            return run.command
+        },
+        post(
+            "/executions/{execution}/undo",
+            "undoExecution",
+            "Puts back the data that its restore has replaced.",
+            like: "executions undo {execution}",
+            shows: [RunView.self, ExecutionProgress.self]
+        ) {
+            input throws(CommandFailure) in
+            .undo(
+                try input.take(.execution),
                 reason: try input.take(.reason),
                 dryRun: try input.maybe(.dryRun) ?? false
             )
@@ -162,7 +189,12 @@ extension Route {
     ) { input throws(CommandFailure) in
         let question: QuestionID = try input.take(.name("question", "The question's id.", example: "Q-1"))
         let isApproved = try input.take(.boolean("isApproved", "Whether it is a yes."))
-        let command = OperatorCommand.answer(question, isApproved: isApproved, reason: try input.anyReason())
+        let command = OperatorCommand.answer(
+            question,
+            isApproved: isApproved,
+            reason: try input.anyReason(),
+            inputs: try input.maybe(.inputs)
+        )
         let meaning =
             "The loss shown in the briefing that the operator has read. If a yes would cost clearly more by now, nothing is done."
         let seen = try input.maybe(.duration("seenLoss", meaning, example: "41s", mayBeZero: true))

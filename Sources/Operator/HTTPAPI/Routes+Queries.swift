@@ -155,6 +155,14 @@ extension Route {
         ) {
             input throws(CommandFailure) in .planHistory(try input.take(.application))
         },
+        get(
+            "/recovery-points",
+            "listRecoveryPoints",
+            "The backups and time ranges that can be restored.",
+            like: "recovery-points"
+        ) {
+            input throws(CommandFailure) in .recoveryPoints(try input.maybe(.application))
+        },
         get("/drills", "listDrills", "How each drill went, and when it is due.", like: "drill list") { _ in .drills },
         get("/executions", "listExecutions", "All runs of runbooks.", like: "executions list") { _ in .executions },
         get(

@@ -35,6 +35,7 @@ extension JournalRecord: SchemaProviding {}
 extension BackupPage: SchemaProviding {}
 extension MoveView: SchemaProviding {}
 extension RunView: SchemaProviding {}
+extension BackupSetView: SchemaProviding {}
 
 extension Array: SchemaProviding where Element: SchemaProviding {
     static func schema(in schemas: Schemas) throws -> JSON {

@@ -30,8 +30,10 @@ extension StatusView {
 
 /// A `holdfast` command line, as a briefing suggests it.
 package enum CommandText {
-    /// Its arguments, without the program name and without the reason.
+    /// Its arguments, without the program name, the inputs and the reason.
     package static func words(of text: String) -> [String] {
-        text.split(separator: " ").drop { $0 == "holdfast" }.prefix { $0 != "--reason" }.map(String.init)
+        text.split(separator: " ").drop { $0 == "holdfast" }.prefix { $0 != "--reason" && $0 != "--input" }.map(
+            String.init
+        )
     }
 }

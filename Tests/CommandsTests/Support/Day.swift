@@ -41,6 +41,7 @@ enum Day {
             case .followUps: .followUps(Samples.followUps)
             case .executions: .executions([Samples.moveOfDrill])
             case .execution: .execution(Samples.moveOfDrill, output: [], nextOutput: 0)
+            case .recoveryPoints: .recoveryPoints([RestoreCommandTests.backups])
             case .drills: .drills(Samples.drills)
             case .controllers: .controllers(Samples.controllers)
             case .tokens:

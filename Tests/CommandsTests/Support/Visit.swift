@@ -53,7 +53,9 @@ struct Visit {
     func form(_ request: String, on page: String = "") async throws -> [String: String] {
         let body = await get(page).body
         let forms = body.matches(of: /(?s)<form.*?<\/form>/).map { form in
-            Dictionary(form.0.matches(of: /name="(\w+)" value="([^"]*)"/).map { (String($0.1), String($0.2)) }) { $1 }
+            Dictionary(form.0.matches(of: /name="([\w.]+)" value="([^"]*)"/).map { (String($0.1), String($0.2)) }) {
+                $1
+            }
         }
         return try #require(forms.first { $0["order"] == request }, "\(body)")
     }
@@ -83,6 +85,7 @@ final class PendingApproval: Sendable {
             guard let status = status.withLock({ $0 }) else { throw PortError(.unavailable, "\(address) refuses") }
             return switch command {
             case .status: OperatorAnswer(status.undecided == nil ? .done : .noQuorumOrLeader, "", body: .status(status))
+            case .showPlan: OperatorAnswer(.done, "", body: .plan(PlanView(version: 1, source: "", plan: Samples.plan)))
             case .incident: OperatorAnswer(.done, "", body: .incident(status.openIncidents.first ?? Samples.incident))
             case .incidents: OperatorAnswer(.done, "", body: .incidents(status.openIncidents))
             case .move(let request) where request.dryRun:

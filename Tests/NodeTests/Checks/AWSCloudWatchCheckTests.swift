@@ -106,6 +106,22 @@ struct AWSCloudWatchCheckTests {
         #expect(observation.summary.contains(message), "\(observation.summary)")
     }
 
+    @Test(arguments: [
+        (5_000_000, "Milliseconds", true), (5000, "Seconds", true), (-1, "Seconds", false), (5000, "Count", false),
+    ])
+    func aLagIncludesTheAgeOfItsDataPoint(value: Int, unit: String, isKnown: Bool) async throws {
+        let (time, name) = (Date(timeIntervalSinceNow: -150).ISO8601Format(), "Lag-\(UUID())")
+        let point = #"{"MetricName": "Lag", "Value": \#(value), "Unit": "\#(unit)", "Timestamp": "\#(time)"}"#
+        try Self.aws.get().call(
+            "cloudwatch",
+            "put_metric_data",
+            #"{"Namespace": "\#(name)", "MetricData": [\#(point)]}"#
+        )
+        let metric: Parameters = ["namespace": .text(name), "metric": "Lag", "statistic": "Maximum", "is_lag": true]
+        let lag = try await Self.probe(metric, by: "cloudwatch.metric").figure(.lag)
+        #expect(lag.map((5150.0..<6000).contains) == (isKnown ? true : nil))
+    }
+
     @Test func matchesInALogAreCounted() async throws {
         let (aws, group) = (try Self.aws.get(), "/aws/lambda/\(UUID())")
         try aws.call("logs", "create_log_group", #"{"logGroupName": "\#(group)"}"#)

@@ -19,7 +19,7 @@ extension JournalEvent {
         case .execution(.aborted(_, let person, let reason)): "aborted by \(person?.rawValue ?? "itself"): \(reason)"
         case .execution(.ended(_, let outcome, let reason)): "ended as \(outcome.rawValue): \(reason)"
         case .question(.asked(let question)): "question \(question.id) asked: \(question.text)"
-        case .question(.answered(let question, let isApproved, let person, let reason)):
+        case .question(.answered(let question, let isApproved, let person, let reason, _)):
             "question \(question) \(isApproved ? "approved" : "rejected") by \(person): \(reason)"
         case .question(.withdrawn(let question, let reason)): "question \(question) withdrawn: \(reason)"
         case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp,

@@ -46,7 +46,7 @@ struct AdminRequests: Layer {
         switch command {
         case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .showPlan, .incidents, .incident,
             .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps, .someAgents,
-            .census, .planHistory, .pastPlan, .tokens:
+            .census, .planHistory, .pastPlan, .tokens, .recoveryPoints:
             answer(request, .usage, "not found; run the command without a name to list what exists")
         case .applyPlan: answer(request, .failed, "the plan was not read")
         case .promise(let text, let owner, let due, let incident, let application):
@@ -55,18 +55,13 @@ struct AdminRequests: Layer {
         case .reviewPlan(let application, let reason): review(application, reason, for: request, by: name)
         case .acknowledge, .note, .resolve, .handOver: dispatch(alerting: .ordered(command, request, by: name))
         case .abort, .retry, .skip: recovery.control(command, for: request, by: name)
-        case .answer(let question, let isApproved, let reason):
-            recovery.decide(question, isApproved: isApproved, reason: reason, for: request, by: name)
+        case .answer(let question, let isApproved, let reason, let inputs):
+            recovery.decide(question, isApproved: isApproved, reason: reason, inputs: inputs, for: request, by: name)
         case .drill(let drill, let application, let reason):
             recovery.drill(drill, of: application, reason: reason, for: request, by: name)
-        case .run(let scenario, let application, let reason, let dryRun):
-            recovery.run(
-                scenario,
-                of: application,
-                order: Attribution(by: name, reason: reason),
-                dryRun: dryRun,
-                for: request
-            )
+        case .run, .runWithOptions: if let run = RunRequest(command) { recovery.run(run, for: request, by: name) }
+        case .undo(let execution, let reason, let dryRun):
+            recovery.undo(execution, order: Attribution(by: name, reason: reason), dryRun: dryRun, for: request)
         case .move(let operatorRequest): recovery.move(operatorRequest, for: request, by: name)
         case .freeze(let application, let reason, let duration):
             freeze(application, reason: reason, duration: duration, for: request, by: name)
@@ -116,7 +111,8 @@ struct AdminRequests: Layer {
         case .controllers(let view): view.leader == nil
         case .explanation, .agents, .plan, .planChange, .incidents, .incident, .executions, .execution, .move, .run,
             .journal,
-            .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps, .census, .planHistory, .tokens:
+            .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps, .census, .planHistory, .tokens,
+            .recoveryPoints:
             false
         }
     }

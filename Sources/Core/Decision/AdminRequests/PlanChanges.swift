@@ -34,9 +34,10 @@ extension Plan {
     /// How the new plan would make a recovery worse, each as the end of a sentence about that plan.
     func regressions(by new: Plan) -> [String] {
         let kept = Set(new.safeguards)
-        let isLooser = objectives.rpo.map { old in new.objectives.rpo.map { $0 > old } ?? true } ?? false
+        let isLooser =
+            failoverObjectives.rpo.map { old in new.failoverObjectives.rpo.map { $0 > old } ?? true } ?? false
         return safeguards.unique.filter { !kept.contains($0) }.map { "no longer \($0)" }
-            + (isLooser ? ["allows more loss than the rpo of \(objectives.rpo?.text ?? "")"] : [])
+            + (isLooser ? ["allows more loss than the rpo of \(failoverObjectives.rpo?.text ?? "")"] : [])
     }
 
     /// What a failover under this plan does for data and customers, regardless of step and scenario names.

@@ -32,6 +32,9 @@ extension AdminRequests {
             return answer(request, .refused, "the plan has errors:\n" + offer.findings.joined(separator: "\n"))
         }
         guard isLeader else { return pointToLeader(request) }
+        if plan.needsRestoreKinds, let refusal = context.refusal(ofKinds: JournalKinds.restores) {
+            return answer(request, .refused, refusal)
+        }
         let state = cluster.applications[plan.application]
         if let state, let refusal = refusal(of: plan, replacing: state) { return answer(request, .refused, refusal) }
         if let state, !offer.overrides.contains(.duringOutage), let refusal = refusal(of: plan, duringOutageOf: state) {

@@ -28,11 +28,18 @@ extension AdminRequests {
                 return .execution(execution.view(at: now), output: lines, nextOutput: next)
             }
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
-            .skip, .drill, .run, .answer, .move, .freeze, .unfreeze, .drain, .undrain, .adoptDNS, .declare,
+            .skip, .drill, .run, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .drain, .undrain,
+            .adoptDNS, .declare,
             .testChannel,
             .journal, .backup, .pastPlan, .changeControllers, .addToken, .removeToken:
             nil
         case .controllers: .controllers(controllersView(at: now))
+        case .recoveryPoints(let application):
+            .recoveryPoints(
+                applications.filter { application ?? $0.plan.application == $0.plan.application }.flatMap {
+                    monitoring.backupSets(of: $0.plan, at: now)
+                }
+            )
         case .drills: .drills(recovery.drillViews(at: now))
         case .followUps(let includeDone): .followUps(alerting.followUps(includeDone: includeDone))
         case .ready:
@@ -102,13 +109,7 @@ extension AdminRequests {
             openIncidents: incidents(includeResolved: false),
             openExecutions: executions(openOnly: true, at: now),
             questions: cluster.questions.values.sorted { $0.question.id < $1.question.id }.map {
-                QuestionView(
-                    id: $0.question.id,
-                    application: $0.question.application,
-                    text: $0.question.text,
-                    title: $0.question.title,
-                    askedAt: $0.askedAt
-                )
+                QuestionView($0.question, askedAt: $0.askedAt)
             },
             channelTrouble: channelTrouble
         )

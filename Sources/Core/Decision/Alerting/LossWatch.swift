@@ -24,7 +24,7 @@ extension Alerting {
             ExposureWatch.Sample(
                 application: state.plan.application,
                 loss: monitoring.losses(of: state, at: now.instant).compactMap { $0.loss?.loss }.min(),
-                limit: state.plan.objectives.rpo
+                limit: state.plan.failoverObjectives.rpo
             )
         }
         lossWatch.hours.add(samples, at: now)
@@ -50,7 +50,7 @@ extension Alerting {
     }
 
     private mutating func reviewExposure(of application: ApplicationID, _ state: ApplicationState, isPaged: Bool) {
-        guard let limit = state.plan.objectives.rpo, state.plan.measuresLoss else {
+        guard let limit = state.plan.failoverObjectives.rpo, state.plan.measuresLoss else {
             lossWatch.exposedSince[application] = nil
             if isPaged {
                 settle(.exposure(application), "the plan no longer sets an objective, or no check measures the loss")

@@ -9,7 +9,7 @@ extension Alerting {
             ObjectivesView(
                 application: state.plan.application,
                 active: state.assignment.region,
-                objectives: state.plan.objectives,
+                objectives: state.plan.failoverObjectives,
                 isLossMeasured: state.plan.measuresLoss,
                 targets: monitoring.losses(of: state, at: now),
                 recovery: recovery(of: state.plan),
@@ -50,7 +50,7 @@ extension Alerting {
         }
         return ObjectivesHistoryView(
             application: application,
-            objectives: state.plan.objectives,
+            objectives: state.plan.failoverObjectives,
             days: exposure.days.reversed(),
             recoveries: recoveries(of: state)
         )
@@ -65,6 +65,7 @@ extension Alerting {
             else {
                 return nil
             }
+            let rto = state.plan.objectives(of: state.plan.scenario(execution.header.scenario)).rto
             return ObjectivesHistoryView.Recovery(
                 execution: execution.header.id,
                 kind: execution.header.kind,
@@ -72,7 +73,8 @@ extension Alerting {
                 source: execution.header.source,
                 target: execution.header.target,
                 began: span.began,
-                took: span.took
+                took: span.took,
+                rto: rto == state.plan.failoverObjectives.rto ? nil : rto
             )
         }
         return Array(all.sorted { ($0.began, $0.execution) > ($1.began, $1.execution) }.prefix(Self.maxRecoveries))

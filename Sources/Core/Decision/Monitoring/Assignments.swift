@@ -144,7 +144,8 @@ extension CheckDefinition {
         version: PlanVersion
     ) -> AssignedCheck? {
         let scope = TemplateScope(application: application, checkOf: subject)
-        guard let parameters = try? with.rendered(in: scope) else { return nil }
+        guard var parameters = try? with.rendered(in: scope) else { return nil }
+        if isLagMetric { parameters[CheckKind.isLagParameter] = true }
         return AssignedCheck(
             application: application,
             check: id,

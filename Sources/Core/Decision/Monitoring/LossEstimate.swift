@@ -147,9 +147,10 @@ extension ReceivedLog {
 
 // The data loss of a region failure, and the diverged transactions of a replaced region.
 extension Monitoring {
-    /// The data loss of a failover to each possible target.
+    /// The data loss of a failover to each possible target; with a single site, that of restoring its backups.
     func losses(of state: ApplicationState, at now: Instant) -> [ObjectivesView.Target] {
-        state.plan.targets(from: state.assignment.region).map { target in
+        let active = state.assignment.region
+        return (state.plan.isSingleSite ? [active] : state.plan.targets(from: active)).map { target in
             // A region that dies now writes nothing more.
             let loss = loss(in: target, of: state, mayWriteFor: .zero, at: now)
             return ObjectivesView.Target(region: target, loss: loss)

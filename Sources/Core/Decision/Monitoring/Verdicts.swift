@@ -235,7 +235,13 @@ extension Monitoring {
     func isBlind(at now: Instant) -> Bool {
         let states = cluster.applications.values
         let silence = states.indices.map { states[$0].plan.detection.silenceAfter }.min() ?? Detection().silenceAfter
-        return agents.first(outside: [settings.region]) { $0.hasReported && !$0.isUnheard(for: silence, at: now) }
+        // If all plans are confined to its own region, there is nothing remote to misjudge.
+        let isAllLocal =
+            !states.isEmpty
+            && states.indices.allSatisfy { states[$0].plan.regions.allSatisfy { $0.id == settings.region } }
+        return agents.first(outside: isAllLocal ? [] : [settings.region]) {
+            $0.hasReported && !$0.isUnheard(for: silence, at: now)
+        }
             == nil
     }
 

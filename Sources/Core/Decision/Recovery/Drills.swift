@@ -257,7 +257,9 @@ extension Recovery {
         let trip = state.trip.map { "the drill \($0.drill) has not ended" }
         let move = state.openProposal.map { "a move to \($0.target) is proposed" }
         let execution = cluster.openExecution(of: application).map { "execution \($0.id) is open" }
-        let doubts = state.plan.regions.filter { $0.role != .witness }.compactMap { doubt(about: $0.id, state) }
+        let canMove = state.plan.scenarios.contains(where: \.movesRegion)
+        let doubts = state.plan.regions.filter { canMove ? $0.role != .witness : $0.id == state.assignment.region }
+            .compactMap { doubt(about: $0.id, state) }
         let incidents = cluster.incidents.values.filter { $0.blocksDrills(from: application) }
             .sorted { $0.id < $1.id }.map { "incident \($0.id) is open: \($0.title)" }
         return [state.denial(ofRehearsing: drill, isRequested: isRequested), trip, move, execution].compactMap { $0 }

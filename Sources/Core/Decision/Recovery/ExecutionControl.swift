@@ -51,16 +51,29 @@ extension Recovery {
         }
     }
 
+    /// Whether the given values are valid. If not, it answers the request.
+    mutating func accepts(_ given: [String: String]?, as inputs: [ScenarioInput]?, for request: RequestNumber) -> Bool {
+        do throws(InvalidInputs) {
+            _ = try (inputs ?? []).values(from: given ?? [:])
+            return true
+        } catch {
+            answer(request, .usage, error.message)
+            return false
+        }
+    }
+
     mutating func decide(
         _ id: QuestionID,
         isApproved: Bool,
         reason: String,
+        inputs: [String: String]?,
         for request: RequestNumber,
         by name: OperatorName
     ) {
         guard let question = cluster.questions[id]?.question else {
             return answer(request, .usage, "there is no open question \(id); see holdfast status")
         }
+        guard !isApproved || accepts(inputs, as: question.inputs, for: request) else { return }
         let next: String
         switch question.subject {
         case .scenario:
@@ -73,7 +86,10 @@ extension Recovery {
             record(.question(.answered(question: id, isApproved: isApproved, by: name, reason: reason)))
             next = "holdfast drill list"
         case .step(let execution, _):
-            advance(execution, .answered(id, isApproved: isApproved, by: name, reason: reason))
+            advance(
+                execution,
+                .answered(id, isApproved: isApproved, by: name, reason: reason, inputs: isApproved ? inputs : nil)
+            )
             next = "holdfast executions follow \(execution)"
         }
         answer(request, .done, isApproved ? "\(id) is approved; watch it: \(next)" : "\(id) is rejected")

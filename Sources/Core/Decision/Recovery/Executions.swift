@@ -19,11 +19,12 @@ extension Recovery {
         drill: DrillID? = nil,
         order: Attribution? = nil,
         preparing: FailoverCause? = nil,
-        prepared: [PreparedStep]? = nil
+        prepared: [PreparedStep]? = nil,
+        inputs: [String: String]? = nil
     ) -> ExecutionID? {
         if kind != .drill { endDrill(of: application, because: "\(scenario.id) has to run for real") }
         guard let state = cluster.applications[application] else { return nil }
-        let header = ExecutionHeader(
+        var header = ExecutionHeader(
             id: ExecutionID("\(application)-\(state.executionCount + 1)"),
             application: application,
             scenario: scenario.id,
@@ -40,6 +41,11 @@ extension Recovery {
             preparing: preparing,
             prepared: prepared
         )
+        // Commands and lint have validated them.
+        header.inputs = try? scenario.inputs?.values(
+            from: inputs ?? (order ?? preparing?.operatorRequest)?.inputs ?? [:]
+        )
+        header.runbook = pinningRecoveryPoints(of: header, state.plan)
         let (execution, outcome) = Execution.start(header, hookAgents: hookAgents(for: application), at: now)
         adopt(execution, outcome)
         return header.id
@@ -54,11 +60,15 @@ extension Recovery {
         adopt(execution, outcome)
     }
 
-    /// Refreshes the execution's view of the agents and of refused writes.
+    /// Refreshes the execution's view of the agents, awaited checks and refused writes.
     func notePresent(of execution: inout Execution) {
         let header = execution.state.header
         execution.hookAgents = hookAgents(for: header.application)
         execution.pendingHealth = monitoring.pendingHealth(after: header)
+        execution.checksPassedAt = [:]
+        for check in execution.awaitedChecks {
+            execution.checksPassedAt[check] = monitoring.passedAt(check, of: header.application, in: header.target)
+        }
         execution.refusedWrites =
             header.isMove ? monitoring.refusedWrites(to: header.application, in: header.target, at: now.instant) : nil
     }
@@ -181,7 +191,7 @@ extension Recovery {
         switch request.action.uses.kind {
         case .agent: performHook(request)
         case .activate: activate(request)
-        case .controller, .approval, nil: emit(.perform(request))
+        case .controller, .approval, .manual, .wait, nil: emit(.perform(request))
         }
     }
 
@@ -189,7 +199,7 @@ extension Recovery {
         switch request.action.uses.kind {
         case .agent: inspectHook(request)
         case .activate: inspectActivation(request)
-        case .controller, .approval, nil: emit(.inspect(request))
+        case .controller, .approval, .manual, .wait, nil: emit(.inspect(request))
         }
     }
 

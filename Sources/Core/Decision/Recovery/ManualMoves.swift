@@ -30,6 +30,9 @@ extension Recovery {
             cause: moveRequest.cause(by: name, for: drill),
             target: target
         )
+        guard accepts(moveRequest.inputs, as: state.plan.movingScenario(for: intent.cause)?.inputs, for: request) else {
+            return
+        }
         if !moveRequest.dryRun { preempt(for: intent) }
         var (best, denials) = judge(intent, state)
         for index in denials.indices where denials[index].gate == .targetHealth {
@@ -126,6 +129,11 @@ extension Recovery {
                 "the plan has no scenario \(move.scenario) that moves \(application) any more"
             )
         }
+        let earlier = (move.inputs ?? [:]).filter { name, _ in
+            scenario.inputs?.contains { $0.id.rawValue == name } == true
+        }
+        let inputs = earlier.merging(moveRequest.inputs ?? [:]) { $1 }
+        guard accepts(inputs, as: scenario.inputs, for: request) else { return }
         var view = moveView(moveRequest, moveRequest.cause(by: name), state, region, [])
         // Clients follow the execution that comes after this epoch.
         (view.source, view.epoch) = (move.source, Epoch(state.assignment.epoch.rawValue - 1))
@@ -145,7 +153,8 @@ extension Recovery {
             epoch: state.assignment.epoch,
             kind: .manual,
             order: Attribution(by: name, reason: moveRequest.reason),
-            prepared: prepared.isEmpty ? nil : prepared
+            prepared: prepared.isEmpty ? nil : prepared,
+            inputs: inputs
         )
         answer(request, .done, "running \(what)", body: .move(view))
     }

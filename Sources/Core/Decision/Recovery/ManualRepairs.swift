@@ -5,14 +5,9 @@ import Runbook
 // In-place scenarios that an operator runs: customers may see a problem before any check does. They pass the same gates
 // as those that a verdict starts, except for approval (safety contract, 3.2).
 extension Recovery {
-    mutating func run(
-        _ id: ScenarioID,
-        of application: ApplicationID,
-        order: Attribution,
-        dryRun: Bool,
-        for request: RequestNumber
-    ) {
-        guard let state = cluster.applications[application], let scenario = state.plan.scenario(id) else {
+    mutating func run(_ run: RunRequest, for request: RequestNumber, by name: OperatorName) {
+        let (id, application) = (run.scenario, run.application)
+        guard let state = cluster.applications[application], var scenario = state.plan.scenario(id) else {
             return answer(request, .usage, "there is no scenario \(id) of \(application)")
         }
         guard !scenario.movesRegion else {
@@ -22,16 +17,117 @@ extension Recovery {
                 """
             return answer(request, .usage, message)
         }
-        let region = state.assignment.region
-        let view = RunView(
-            application: application,
-            scenario: id,
-            region: region,
+        guard accepts(run.inputs, as: scenario.inputs, for: request) else { return }
+        if run.restoreOnly {
+            (scenario.runbook, scenario.restores) = (scenario.runbook.untilRestored, [])
+            guard !scenario.runbook.isEmpty else {
+                return answer(request, .usage, "\(id) has no backup.restore step; remove --restore-only")
+            }
+            if let step = scenario.runbook.first(where: { !$0.action.sparesProduction }) {
+                let remedy = "move it after the restore, or write a scenario without backup.switch"
+                return answer(request, .refused, "the restore needs \(step.id), which may change production; \(remedy)")
+            }
+        }
+        let order = Attribution(
+            by: name,
+            reason: run.reason,
+            acceptedLoss: run.acceptedLoss,
+            overrides: run.overrides,
+            inputs: run.inputs.isEmpty ? nil : run.inputs
+        )
+        let assessment = assessRestores(of: scenario, state, order: order)
+        var view = preview(of: scenario, state)
+        view.denials += assessment.denials
+        view.restores = assessment.restores.isEmpty ? nil : assessment.restores
+        // A step that is known to fail would leave the application stopped.
+        if scenario.runbook.switchesData, !run.overrides.contains(.readiness) {
+            view.denials += view.obstacles.map {
+                Denial(
+                    .readiness,
+                    "\($0) (accept it with --override \(GateOverride.readiness.rawValue))",
+                    override: .readiness
+                )
+            }
+        }
+        begin(scenario, state, view, order: order, dryRun: run.dryRun, for: request)
+    }
+
+    /// Puts back the data that an execution has replaced with a restored copy.
+    mutating func undo(_ id: ExecutionID, order: Attribution, dryRun: Bool, for request: RequestNumber) {
+        guard let execution = cluster.executions[id]?.state,
+            let state = cluster.applications[execution.header.application]
+        else { return answer(request, .usage, "there is no such execution") }
+        let header = execution.header
+        guard header.source == header.target, let (runbook, done) = execution.reversal else {
+            return answer(
+                request,
+                .usage,
+                "\(id) has not switched to restored data in place, so there is nothing to undo"
+            )
+        }
+        guard header.epoch == state.assignment.epoch else {
+            return answer(request, .refused, "\(header.application) has moved since \(id); restore it again instead")
+        }
+        if let later = laterSwitch(than: execution) {
+            return answer(request, .refused, "\(later) has switched the data since; only the last switch can be undone")
+        }
+        var scenario = Scenario(
+            id: header.scenario,
+            when: Trigger(verdicts: []),
+            mode: .approval,
+            movesRegion: false,
+            runbook: runbook
+        )
+        scenario.inputs = header.inputs?.sorted(by: <).map { ScenarioInput(id: InputID($0), defaultValue: $1) }
+        var view = preview(of: scenario, state)
+        view.steps.removeAll { step in done.contains { $0.step == step } }
+        view.changes = [
+            "the data from before \(id) returns to production; writes since then are kept only in the restored copy"
+        ]
+        begin(scenario, state, view, order: order, prepared: done, dryRun: dryRun, for: request)
+    }
+
+    /// A later restore, or a complete undo. The agent would refuse too, but only after the application has been stopped.
+    private func laterSwitch(than execution: ExecutionState) -> ExecutionID? {
+        guard let start = execution.startedAt else { return nil }
+        let backups: [BackupName?] = execution.header.runbook.filter { $0.action.backupAction == .switchOver }.map(
+            \.action.backup
+        )
+        let later = cluster.executions.values.map(\.state).filter { other in
+            guard other.header.application == execution.header.application, other.startedAt ?? start > start else {
+                return false
+            }
+            return other.header.runbook.contains { step in
+                backups.contains(step.action.backup) && other.hasSucceeded(step.id)
+                    && (step.action.backupAction == .switchOver
+                        || step.action.backupAction == .undo && other.hasDoneEveryStep)
+            }
+        }
+        return later.map(\.header.id).max()
+    }
+
+    private func preview(of scenario: Scenario, _ state: ApplicationState) -> RunView {
+        RunView(
+            application: state.plan.application,
+            scenario: scenario.id,
+            region: state.assignment.region,
             steps: scenario.runbook.map(\.id),
             changes: scenario.changes.map(\.text),
             denials: denials(ofRunning: scenario, state),
             obstacles: findings(inRunbookOf: scenario, state).map(\.message)
         )
+    }
+
+    private mutating func begin(
+        _ scenario: Scenario,
+        _ state: ApplicationState,
+        _ view: RunView,
+        order: Attribution,
+        prepared: [PreparedStep]? = nil,
+        dryRun: Bool,
+        for request: RequestNumber
+    ) {
+        let (id, application, region) = (scenario.id, view.application, view.region)
         guard view.denials.isEmpty else {
             let reasons = view.denials.map(\.description).joined(separator: "; ")
             return answer(request, .refused, "denied: \(reasons)", body: .run(view))
@@ -48,13 +144,15 @@ extension Recovery {
             to: region,
             epoch: state.assignment.epoch,
             kind: .manual,
-            order: order
+            order: order,
+            prepared: prepared
         )
         guard let execution = begun.flatMap({ cluster.executions[$0] }) else {
             return answer(request, .refused, "\(id) has not begun")
         }
         let body = OperatorView.execution(execution.view(at: now), output: [], nextOutput: 0)
-        answer(request, .done, "\(id) runs in \(region) as \(execution.id)", body: body)
+        let restores = (view.restores ?? []).map { "; it restores \($0.summary)" }.joined()
+        answer(request, .done, "\(id) runs in \(region) as \(execution.id)\(restores)", body: body)
     }
 
     /// Checks may show a fault minutes after an operator has repaired it. A second rollback would go back one release
@@ -85,7 +183,7 @@ extension Recovery {
         ].compactMap { $0 }
     }
 
-    private func findings(inRunbookOf scenario: Scenario, _ state: ApplicationState) -> [Finding] {
+    func findings(inRunbookOf scenario: Scenario, _ state: ApplicationState) -> [Finding] {
         var plan = state.plan
         plan.regions.removeAll { $0.id != state.assignment.region }
         for index in plan.regions.indices { plan.regions[index].role = .active }

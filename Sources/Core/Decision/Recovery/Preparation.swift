@@ -101,6 +101,8 @@ extension FailoverCause {
         let loss = operatorRequest?.acceptedLoss.map { " --accept-loss \($0.text)" } ?? ""
         let gates = operatorRequest?.overrides.map(\.rawValue).joined(separator: ",") ?? ""
         let overrides = gates.isEmpty ? "" : " --override \(gates)"
-        return "holdfast \(name) \(application) --to \(target)\(loss)\(overrides) --reason …"
+        let inputs = (operatorRequest?.inputs ?? [:]).sorted(by: <).map { " --input \($0)=\(ShellText.word($1))" }
+            .joined()
+        return "holdfast \(name) \(application) --to \(target)\(loss)\(overrides)\(inputs) --reason …"
     }
 }

@@ -127,7 +127,8 @@ extension Recovery {
             epoch: proposal.epoch.next,
             kind: proposal.cause.operatorRequest == nil ? .automatic : .manual,
             drill: proposal.cause.drill,
-            prepared: preparation?.preparedSteps ?? passedOver
+            prepared: preparation?.preparedSteps ?? passedOver,
+            inputs: proposal.cause.operatorRequest?.inputs
         )
     }
 

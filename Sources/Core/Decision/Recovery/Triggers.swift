@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// The leader's state for triggered failovers.
 struct WantedMoves: Sendable {
@@ -128,8 +129,10 @@ extension Recovery {
         let application = state.plan.application
         let region = state.assignment.region
         let denials = inPlaceDenials(scenario, state)
-        if denials.map(\.gate) == [.mode] { return askToStart(scenario, state) }
-        guard denials.isEmpty else { return }
+        guard denials.allSatisfy({ $0.gate == .mode }) else { return }
+        let assessment = assessRestores(of: scenario, state, order: nil)
+        guard assessment.denials.isEmpty else { return notifyOfHeldRestore(scenario, state, assessment.denials) }
+        guard denials.isEmpty else { return askToStart(scenario, state, restoring: assessment.restores) }
         if let preparation = cluster.openRecovery(of: application), !preparation.state.isAborting {
             advance(preparation.id, .abortRequested(by: nil, reason: "\(scenario.id) goes first"))
         }
@@ -159,11 +162,31 @@ extension Recovery {
         return denials
     }
 
-    private mutating func askToStart(_ scenario: Scenario, _ state: ApplicationState) {
+    /// An approval accepts no loss beyond the RPO: that takes a command.
+    private mutating func notifyOfHeldRestore(_ scenario: Scenario, _ state: ApplicationState, _ denials: [Denial]) {
+        let (region, application) = (state.assignment.region, state.plan.application)
+        let fact = IncidentFact.restoreHeld(application, scenario.id)
+        guard !cluster.hasReported(fact, about: .region(region, application)) else { return }
+        let preview = "to preview it: holdfast run \(application) \(scenario.id) --dry-run --reason …"
+        raise(
+            about: region,
+            of: application,
+            "\(scenario.id) is held",
+            details: denials.map(\.description) + [preview],
+            fact: fact
+        )
+    }
+
+    private mutating func askToStart(
+        _ scenario: Scenario,
+        _ state: ApplicationState,
+        restoring restores: [PlannedRestoreView]
+    ) {
         let region = state.assignment.region
         put(
             .scenario(scenario.id, target: region),
             "\(region) is \(state.verdicts[region]?.rawValue ?? "not well"): run \(scenario.id)?",
+            cost: restores.isEmpty ? nil : restores.map { "it restores \($0.summary)" }.joined(separator: "; "),
             for: state
         )
     }

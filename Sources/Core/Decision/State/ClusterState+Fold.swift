@@ -337,7 +337,7 @@ extension ClusterState {
         case .asked(let question):
             questionCount += 1
             questions[question.id] = AskedQuestion(question: question, askedAt: time)
-        case .answered(let id, let isApproved, let by, _):
+        case .answered(let id, let isApproved, let by, _, _):
             applyAnswer(to: id, isApproved: isApproved, by: by, at: time)
         case .withdrawn(let id, _): questions[id] = nil
         }

@@ -16,6 +16,7 @@ enum IncidentFact: Hashable, Sendable {
     case missingHook(ApplicationID, ScenarioID, RegionID, HookName)
     /// What an automatic move loses, as a clause that briefings quote.
     case loss(ApplicationID, target: RegionID, clause: String)
+    case restoreHeld(ApplicationID, ScenarioID)
     case progress
     case failbackDenied(ApplicationID, home: RegionID)
     case obstacle(ApplicationID, summary: String)
@@ -43,6 +44,7 @@ enum IncidentFact: Hashable, Sendable {
         case .missingHook(let application, let scenario, let region, let hook):
             IncidentKey("missingHook", application, scenario, region, hook)
         case .loss(let application, let target, let clause): IncidentKey("loss", application, target, clause)
+        case .restoreHeld(let application, let scenario): IncidentKey("restoreHeld", application, scenario)
         case .progress: IncidentKey("progress")
         case .failbackDenied(let application, let home): IncidentKey("failbackDenied", application, home)
         case .obstacle(let application, let summary): IncidentKey("obstacle", application, summary)

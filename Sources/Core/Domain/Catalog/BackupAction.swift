@@ -17,6 +17,11 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     package static let notBefore: String = "not_before"
     /// The parameter with the name of the restored copy.
     package static let copy: String = "copy"
+    /// The outputs that are journalled even if the step does not declare them: operators need them afterwards.
+    package static let recordedOutputs: [String] = ["backup", "connection", "copy", "kept", "reaches"]
+
+    /// Whether it replaces production data.
+    package var changesProduction: Bool { self == .switchOver || self == .undo }
 
     var entry: CatalogEntry {
         switch self {

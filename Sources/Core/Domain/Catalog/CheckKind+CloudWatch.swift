@@ -1,5 +1,8 @@
 // Checks that query AWS services.
 extension CheckKind {
+    /// The parameter by which an assignment tells the agent that a metric is a replication lag.
+    package static let isLagParameter: String = "is_lag"
+
     static let cloudFrontTraits = Traits(
         entry: CatalogEntry(
             meaning: "Asks Amazon CloudFront for a distribution, and fails if it is disabled or lacks a name.",
@@ -82,6 +85,7 @@ extension CheckKind {
             alternatives: [["above"], ["below"]],
             permissions: [AWSPermission("cloudwatch", ["GetMetricStatistics"], on: .any)]
         ),
+        canMeasureLoss: true,
         findsItsRegion: true,
         // Each request is billed.
         every: .seconds(60),

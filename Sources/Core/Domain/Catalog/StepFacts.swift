@@ -23,9 +23,12 @@ package struct StepArguments: Sendable {
     }
 
     /// The option, once for each item of a list parameter.
-    func option(_ option: String, forEachOf name: String) -> [String] {
+    func option(_ option: String, forEachOf name: String) -> [String] { list(name).flatMap { [option, $0] } }
+
+    /// The items of a list parameter.
+    package func list(_ name: String) -> [String] {
         guard case .list(let items)? = parameters[name] else { return [] }
-        return items.compactMap(\.scalarText).flatMap { [option, $0] }
+        return items.compactMap(\.scalarText)
     }
 }
 

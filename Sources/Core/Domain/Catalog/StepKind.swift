@@ -7,12 +7,16 @@ package enum StepKind: Kind {
     case activate
     /// An operator, by approving or rejecting.
     case approval
+    /// An operator, by doing the work and confirming it.
+    case manual
+    /// The execution itself.
+    case wait
 
     package static let noun = "step"
 
     package static let allCases: [StepKind] =
         AgentStep.allCases.map { .agent($0) } + ControllerStep.allCases.map { .controller($0) }
-        + [.activate, .approval]
+        + [.activate, .approval, .manual, .wait]
 
     package init?(rawValue: String) {
         guard let kind = Self.byName[rawValue] else { return nil }
@@ -27,6 +31,8 @@ package enum StepKind: Kind {
         case .controller(let step): step.rawValue
         case .activate: "activate"
         case .approval: "approval"
+        case .manual: "manual"
+        case .wait: "wait"
         }
     }
 
@@ -36,6 +42,8 @@ package enum StepKind: Kind {
         case .controller(let step): step.entry
         case .activate: Self.activateEntry
         case .approval: Self.approvalEntry
+        case .manual: Self.manualEntry
+        case .wait: Self.waitEntry
         }
     }
 
@@ -53,6 +61,7 @@ package enum StepKind: Kind {
     private static let approvalEntry = CatalogEntry(
         meaning: "Asks an operator and waits for the answer; the step fails if it is rejected.",
         parameters: [.required("question", .text, "the question")],
+        outputs: .namedByStep,
         // Operators need far longer than automated steps.
         defaultTimeout: .seconds(3600),
         // The journal has the answer if it was given.
@@ -60,9 +69,53 @@ package enum StepKind: Kind {
         preparation: .anywhere,
         summary: { "Asks an operator\($0.given("question").map { ": \($0)" } ?? ".")" }
     )
+
+    private static let manualEntry: CatalogEntry = CatalogEntry(
+        meaning: "Asks an operator to do something, and waits for the confirmation. The operator supplies its outputs.",
+        parameters: [
+            .required("instructions", .text, "what to do"),
+            .optional("checklist", .list(.text), "what the operator confirms"),
+        ],
+        outputs: .namedByStep,
+        defaultTimeout: .seconds(4 * 3600),
+        isSafeToRepeat: true,
+        preparation: .anywhere,
+        summary: { "Manual step: \($0.manualTask)" }
+    )
+
+    private static let waitEntry: CatalogEntry = CatalogEntry(
+        meaning: "Waits for a duration, a time or a check. Its timeout applies only to a check.",
+        parameters: [
+            .optional("for", .duration, "how long"),
+            .optional("until", .time, "when to continue"),
+            .optional("check", .text, "a check of the plan that must be up in the target region"),
+        ],
+        alternatives: [["for"], ["until"], ["check"]],
+        defaultTimeout: .seconds(600),
+        isSafeToRepeat: true,
+        preparation: .anywhere,
+        summary: { "Waits \($0.waitCondition)." }
+    )
+}
+
+extension StepArguments {
+    /// The instructions of a `manual` step, followed by its checklist.
+    package var manualTask: String {
+        let items: [String] = list("checklist").enumerated().map { "(\($0 + 1)) \($1)" }
+        return self["instructions"] + (items.isEmpty ? "" : " Checklist: \(items.joined(separator: "; "))")
+    }
+
+    /// Completes the verb of a `wait` step.
+    package var waitCondition: String {
+        if let check = given("check") { return "until the check \(check) is up" }
+        return given("for").map { "for \($0)" } ?? "until \(self["until"])"
+    }
 }
 
 extension Action {
+    /// Whether it ends with an operator's answer.
+    package var asksOperator: Bool { uses.kind == .approval || uses.kind == .manual }
+
     /// The agent step, if the action is one.
     package var agentStep: AgentStep? { if case .agent(let step)? = uses.kind { step } else { nil } }
 

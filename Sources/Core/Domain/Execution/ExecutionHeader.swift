@@ -31,6 +31,8 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package var preparing: FailoverCause?
     /// The steps that were done before the source was fenced; `nil` where there are none.
     package var prepared: [PreparedStep]?
+    /// The values of the scenario's inputs; `nil` if it has none.
+    package var inputs: [String: String]?
 
     package init(
         id: ExecutionID,

@@ -87,9 +87,13 @@ package struct Question: Hashable, Codable, Sendable {
     /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
     package var title: String?
     package var incident: IncidentID?
+    /// What an approval confirms; `nil` except for a manual step.
+    package var checklist: [String]?
+    /// The values that an approval must supply; `nil` for none.
+    package var inputs: [ScenarioInput]?
 
     /// The command that answers yes.
-    package var approval: String { "holdfast approve \(id)" }
+    package var approval: String { "holdfast approve \(id)\(inputs?.requiredOptions ?? "")" }
 
     package init(
         id: QuestionID,

@@ -96,7 +96,13 @@ extension NotificationEvent {
 /// Records about a question to operators.
 package enum QuestionEvent: Hashable, Codable, Sendable {
     case asked(Question)
-    case answered(question: QuestionID, isApproved: Bool, by: OperatorName, reason: String)
+    case answered(
+        question: QuestionID,
+        isApproved: Bool,
+        by: OperatorName,
+        reason: String,
+        inputs: [String: String]? = nil
+    )
     case withdrawn(question: QuestionID, reason: String)
 }
 
@@ -111,7 +117,7 @@ extension QuestionEvent {
 
     var author: OperatorName? {
         switch self {
-        case .answered(_, _, let by, _): by
+        case .answered(_, _, let by, _, _): by
         case .asked, .withdrawn: nil
         }
     }
@@ -119,7 +125,7 @@ extension QuestionEvent {
     var summary: String {
         switch self {
         case .asked(let question): "question \(question.id): \(question.text)"
-        case .answered(let question, let isApproved, let by, let reason):
+        case .answered(let question, let isApproved, let by, let reason, _):
             "question \(question) \(isApproved ? "approved" : "rejected") by \(by): \(reason)"
         case .withdrawn(let question, let reason): "question \(question) withdrawn: \(reason)"
         }

@@ -194,13 +194,15 @@ extension JournalEvent: Codable {
 package enum JournalKinds {
     /// Increment it with every new kind of event or subject, and define the fallback for older readers in
     /// ``JournalEvent/readable(by:)``.
-    package static let newest = 5
+    package static let newest = 6
     /// The first version that has all pages, follow-ups and approvals.
     package static let people = 3
     /// The first version that has tokens and idempotency keys.
     package static let access = 4
     /// The first version that has agents' fence events.
     package static let fences = 5
+    /// The first version that understands plans with restores, cold standbys, inputs, or objectives per scenario.
+    package static let restores: Int = 6
 }
 
 extension JournalEvent {
@@ -212,7 +214,7 @@ extension JournalEvent {
             return .incident(.opened(id: id, subject: .quorum, title: title, keys: keys))
         }
         let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
-        if case .agent(.fence) = self { return note }
+        if case .agent(.fence) = self, kinds < JournalKinds.fences { return note }
         if case .access = self, kinds < JournalKinds.access { return note }
         guard kinds < 2 else { return self }
         switch self {

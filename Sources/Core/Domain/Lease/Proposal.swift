@@ -92,19 +92,23 @@ package struct Attribution: Hashable, Codable, Sendable {
     package var acceptedLoss: Duration?
     /// Gates that are overridden by name.
     package var overrides: [GateOverride]
+    /// The values given for the scenario's inputs; `nil` for none.
+    package var inputs: [String: String]?
 
     package init(
         by name: OperatorName,
         reason: String,
         drill: DrillID? = nil,
         acceptedLoss: Duration? = nil,
-        overrides: [GateOverride] = []
+        overrides: [GateOverride] = [],
+        inputs: [String: String]? = nil
     ) {
         by = name
         self.reason = reason
         self.drill = drill
         self.acceptedLoss = acceptedLoss
         self.overrides = overrides
+        self.inputs = inputs
     }
 }
 

@@ -14,6 +14,8 @@ package struct Observation: Hashable, Codable, Sendable {
     package var took: Duration
     /// Measured numbers by name, for example `connect_ms` or `certificate_days_left`.
     package var figures: [String: Double]
+    /// What a check of backups has found.
+    package var recoveryPoints: RecoveryPointList?
 
     package init(outcome: Outcome, summary: String, took: Duration, figures: [String: Double] = [:]) {
         self.outcome = outcome

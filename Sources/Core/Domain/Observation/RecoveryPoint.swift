@@ -18,6 +18,34 @@ package struct RecoveryPoint: Hashable, Codable, Sendable {
     package var latest: Timestamp { max(until ?? time, time) }
 }
 
+/// The recovery points of one set of backups, as far as they fit into a report.
+package struct RecoveryPointList: Hashable, Codable, Sendable {
+    /// Oldest first.
+    package var points: [RecoveryPoint]
+    /// How many are left out between the oldest and the next.
+    package var omitted: Int
+
+    /// A month of daily backups. Every report repeats them.
+    package static let maxCount: Int = 32
+
+    /// Keeps the oldest and the newest ones.
+    package init(_ all: [RecoveryPoint], omitted: Int = 0) {
+        let sorted = all.sorted { ($0.time, $0.backup) < ($1.time, $1.backup) }
+        points = Array(sorted.prefix(1)) + sorted.dropFirst().suffix(Self.maxCount - 1)
+        self.omitted = omitted + all.count - points.count
+    }
+
+    /// Whether the target may select a backup that is not listed.
+    package func mayOmit(_ target: RecoveryTarget) -> Bool {
+        guard omitted > 0, points.count > 1 else { return false }
+        return switch target {
+        case .latest: false
+        case .time(let time): points[0].latest < time && time < points[1].time
+        case .backup(let name): !points.contains { $0.backup == name }
+        }
+    }
+}
+
 /// What an operator chooses to restore.
 package enum RecoveryTarget: Hashable, Sendable, CustomStringConvertible {
     case latest

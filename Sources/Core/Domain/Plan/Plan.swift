@@ -54,6 +54,26 @@ package struct Plan: Hashable, Codable, Sendable {
     /// The region that the plan calls `active`: the application's home region.
     package var home: RegionID? { regions.first { $0.role == .active }?.id }
 
+    /// Whether no region can take over, so that every recovery happens in place.
+    package var isSingleSite: Bool { !regions.contains { $0.role == .standby } }
+
+    /// The scenario's own objectives, and the plan's where it has none.
+    package func objectives(of scenario: Scenario?) -> Objectives {
+        let own = scenario?.objectives
+        return Objectives(
+            rto: own?.rto ?? objectives.rto,
+            rpo: own?.rpo ?? objectives.rpo,
+            maxTolerableDowntime: own?.maxTolerableDowntime ?? objectives.maxTolerableDowntime
+        )
+    }
+
+    /// The objectives for the loss of the active region.
+    package var failoverObjectives: Objectives {
+        objectives(
+            of: scenarios.first { $0.movesRegion && !$0.when.verdicts.isEmpty } ?? scenarios.first(where: \.movesRegion)
+        )
+    }
+
     package func region(_ id: RegionID) -> PlannedRegion? { regions.first { $0.id == id } }
     package func scenario(_ id: ScenarioID) -> Scenario? { scenarios.first { $0.id == id } }
     package func drill(_ id: DrillID) -> Drill? { drills.first { $0.id == id } }

@@ -17,6 +17,11 @@ package struct Scenario: Hashable, Codable, Sendable {
     package var title: String?
     /// The symptoms, as operators see them.
     package var summary: String?
+    package var inputs: [ScenarioInput]?
+    /// Those that differ from the plan's.
+    package var objectives: Objectives?
+    /// The backups with which its hooks replace production data; `nil` if the plan does not say.
+    package var restores: [BackupName]?
 
     package init(id: ScenarioID, when trigger: Trigger, mode: Mode, movesRegion: Bool, runbook: [Step]) {
         self.id = id

@@ -49,10 +49,21 @@ extension Timestamp: CustomStringConvertible {
     /// Milliseconds of later years would overflow.
     private static let lastYear: Int64 = 290_000_000
 
-    /// Parses user input, such as `2026-11-23T08:15:02Z`: the milliseconds may be left out.
+    /// Parses user input: RFC 3339, or a time as PostgreSQL prints it, such as `2026-11-23 09:15:02.123456+01`. Seconds
+    /// are optional. The zone is required, because a guess would restore the wrong hour.
     package init?(written text: String) {
-        guard let time = Timestamp(text) ?? Timestamp(text.replacing("Z", with: ".000Z")) else { return nil }
-        self = time
+        let pattern =
+            /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)? ?(?:Z|UTC|([+-])([01]\d)(?::?([0-5]\d))?)/
+        guard
+            let (_, day, minute, second, fraction, sign, hours, minutes) = text.wholeMatch(
+                of: pattern.asciiOnlyDigits()
+            )?.output
+        else { return nil }
+        let milliseconds: Substring = "\(fraction ?? "")000".prefix(3)
+        guard let local = Timestamp("\(day)T\(minute):\(second ?? "00").\(milliseconds)Z") else { return nil }
+        func number(_ digits: Substring?) -> Int { digits.flatMap { Int($0) } ?? 0 }
+        let offset: Int = number(hours) * 3600 + number(minutes) * 60
+        self = local + .seconds(sign == "-" ? offset : -offset)
     }
 }
 

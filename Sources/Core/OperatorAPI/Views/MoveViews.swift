@@ -93,6 +93,13 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     package var notes: [String]?
     /// Since when there has been at least one obstacle; `nil` if there is none, or it has only just been found.
     package var since: Timestamp?
+    /// `true` if the plan has no standby, so that this is about recovering in place; otherwise `nil`.
+    package var isSingleSite: Bool?
+
+    /// From where to where it would recover.
+    package var route: String {
+        isSingleSite == true ? "in place, in \(active)" : "\(active) → \(target?.rawValue ?? "no region")"
+    }
 
     package init(
         application: ApplicationID,
@@ -200,6 +207,8 @@ package struct RunView: Hashable, Codable, Sendable {
     package var denials: [Denial]
     /// The problems that would stop it, as far as agents can tell.
     package var obstacles: [String]
+    /// `nil` if it restores nothing.
+    package var restores: [PlannedRestoreView]?
 
     package init(
         application: ApplicationID,

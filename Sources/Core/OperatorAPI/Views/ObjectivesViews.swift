@@ -59,6 +59,8 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
         package var began: Timestamp
         /// Up to the end of its runbook; in place, until the region was healthy.
         package var took: Duration
+        /// The RTO of its scenario, if that differs from the one in ``ObjectivesHistoryView/objectives``.
+        package var rto: Duration?
 
         package init(
             execution: ExecutionID,
@@ -67,7 +69,8 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
             source: RegionID,
             target: RegionID,
             began: Timestamp,
-            took: Duration
+            took: Duration,
+            rto: Duration? = nil
         ) {
             self.execution = execution
             self.kind = kind
@@ -76,6 +79,7 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
             self.target = target
             self.began = began
             self.took = took
+            self.rto = rto
         }
     }
 

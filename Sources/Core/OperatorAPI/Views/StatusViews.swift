@@ -210,6 +210,21 @@ package struct QuestionView: Hashable, Codable, Sendable {
     /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
     package var title: String?
     package var askedAt: Timestamp
+    /// What an approval confirms; `nil` except for a manual step.
+    package var checklist: [String]?
+    /// The values that an approval must supply; `nil` for none.
+    package var inputs: [ScenarioInput]?
+
+    package init(_ question: Question, askedAt time: Timestamp) {
+        self.init(
+            id: question.id,
+            application: question.application,
+            text: question.text,
+            title: question.title,
+            askedAt: time
+        )
+        (checklist, inputs) = (question.checklist, question.inputs)
+    }
 
     package init(id: QuestionID, application: ApplicationID, text: String, title: String? = nil, askedAt: Timestamp) {
         self.title = title

@@ -94,6 +94,7 @@ extension Execution {
         let seen = watch.lastSeen.map { ": \($0)" } ?? ""
         return switch watch.mode {
         case .performing, .asking: "to end (try \(progress.attempt))"
+        case .waiting: "to end (\(watch.waitCondition))"
         case .inspecting, .pausing: "to be seen as done or not\(seen)"
         }
     }

@@ -21,6 +21,8 @@ package struct Execution: Hashable, Sendable {
     package var refusedWrites: String?
     /// What keeps the cold target of a move from counting as healthy; `nil` if nothing does.
     package var pendingHealth: PendingHealth?
+    /// For each of ``awaitedChecks`` that is up in the target: since when most agents have probed it successfully.
+    package var checksPassedAt: [CheckID: Instant] = [:]
     /// The deadline at which a move whose steps are all done fails if writes are still refused.
     var writesAwaitedUntil: Instant?
 
@@ -90,7 +92,7 @@ extension Execution {
         /// The answer to ``Effect/inspect(_:)``.
         case inspected(HookKey, Inspection)
         /// An operator answered a question of ``Effect/ask(_:)``.
-        case answered(QuestionID, isApproved: Bool, by: OperatorName, reason: String)
+        case answered(QuestionID, isApproved: Bool, by: OperatorName, reason: String, inputs: [String: String]? = nil)
         /// An abort request from an operator, or from a pre-empting verdict if `nil`.
         case abortRequested(by: OperatorName?, reason: String)
         /// An operator retries a step that failed or is in doubt.

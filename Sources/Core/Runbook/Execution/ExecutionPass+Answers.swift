@@ -3,7 +3,7 @@ import Domain
 extension ExecutionPass {
     /// Handles the result of a request to perform. A result for any attempt but the current one is stale and ignored.
     mutating func takeResult(_ result: Execution.TryResult, of key: HookKey) {
-        guard var watch = watch(of: key), watch.mode != .asking else { return }
+        guard var watch = watch(of: key), watch.isExternal else { return }
         switch result {
         case .succeeded(let outputs, let summary): succeed(watch, outputs: outputs, summary: summary)
         case .failed(let reason): conclude(watch, with: .failed(reason: reason))
@@ -141,9 +141,10 @@ extension ExecutionPass {
     /// Handles the expired timers of an attempt in progress.
     mutating func checkTime(of step: StepID) {
         guard let watch = execution.watches[step] else { return }
+        if case .waiting = watch.mode { return }
         if watch.giveUpAt == nil, now.instant >= watch.deadline { return handleTimeout(watch) }
         switch watch.mode {
-        case .performing, .asking: break
+        case .performing, .asking, .waiting: break
         case .inspecting(let answerBy):
             let silence = Execution.Inspection.unknown(reason: "no answer within \(Watch.inspectionTimeLimit.text)")
             if now.instant >= answerBy { takeInspection(silence, of: watch.request.key) }
@@ -164,7 +165,7 @@ extension ExecutionPass {
         emit(.stop(watch.request.key))
         switch watch.mode {
         case .performing, .pausing: beginInspection(at: step)
-        case .inspecting, .asking: break
+        case .inspecting, .asking, .waiting: break
         }
     }
 

@@ -6,7 +6,7 @@ extension ExecutionPass {
         guard !state.isAborting else { return refuse("\(state.phase.text); it ends when nothing runs any more") }
         record(.execution(.aborted(execution: header.id, by: operatorName, reason: reason)))
         for step in execution.watches.keys.sorted() {
-            if let watch = execution.watches[step], watch.mode != .asking { stop(watch) }
+            if let watch = execution.watches[step], watch.isExternal { stop(watch) }
         }
     }
 
@@ -27,7 +27,7 @@ extension ExecutionPass {
     mutating func endAtOnce(_ reason: String) {
         if !state.isAborting { record(.execution(.aborted(execution: header.id, by: nil, reason: reason))) }
         for step in execution.watches.keys.sorted() {
-            guard let watch = execution.watches[step], watch.mode != .asking else { continue }
+            guard let watch = execution.watches[step], watch.isExternal else { continue }
             emit(.stop(watch.request.key))
             conclude(watch, with: .inDoubt(reason: "\(reason) while it ran"))
         }
@@ -69,6 +69,12 @@ extension ExecutionPass {
             }
             record(.execution(.stepSkipped(execution: header.id, step: step, by: operatorName, reason: reason)))
         case .running:
+            if let watch = execution.watches[step], case .waiting = watch.mode {
+                conclude(watch, with: .interrupted(reason: "skipped"))
+                return record(
+                    .execution(.stepSkipped(execution: header.id, step: step, by: operatorName, reason: reason))
+                )
+            }
             let question = progress.openQuestion.map { "approve or reject \($0.id)" }
             refuse("step \(step) is running; \(question ?? "wait for it, or abort the execution")")
         case .succeeded, .passedOver, .skipped:
@@ -106,28 +112,45 @@ extension ExecutionPass {
 }
 
 extension ExecutionPass {
-    /// Requests approval for a step that `uses: approval`. The question's ID is derived from the attempt's key, so
+    /// Asks the question of an `approval` or `manual` step. The question's ID is derived from the attempt's key, so
     /// asking again after a crash asks the same question.
     mutating func ask(_ request: StepRequest, deadline: Instant) {
         let key = request.key
-        let question = Question(
+        var question = Question(
             id: QuestionID("\(key.execution)-\(key.step)-\(key.attempt)"),
             application: header.application,
             subject: .step(key.execution, key.step),
             text: request.action.with["question"]?.scalarText ?? "May \(header.scenario) go on at \(key.step)?",
             incident: header.incident
         )
+        if request.action.uses.kind == .manual {
+            let arguments = StepArguments(request.action.with)
+            (question.text, question.checklist) = (
+                "Manual step \(key.step): \(arguments.manualTask)", arguments.list("checklist")
+            )
+        }
+        if !request.outputs.isEmpty, !request.isCompensation {
+            question.inputs = request.outputs.map { ScenarioInput(id: InputID($0)) }
+        }
         execution.watches[key.step] = Watch(request: request, mode: .asking, deadline: deadline)
         record(.question(.asked(question)))
         self.emit(.ask(question))
     }
 
-    mutating func takeAnswer(to id: QuestionID, isApproved: Bool, by operatorName: OperatorName, reason: String) {
+    mutating func takeAnswer(
+        to id: QuestionID,
+        isApproved: Bool,
+        by operatorName: OperatorName,
+        reason: String,
+        inputs: [String: String]?
+    ) {
         guard let index = state.index(ofQuestion: id), state.steps[index].isRunning else {
             outcome.refusal = "question \(id) is not open; see holdfast executions show \(header.id)"
             return
         }
-        record(.question(.answered(question: id, isApproved: isApproved, by: operatorName, reason: reason)))
+        record(
+            .question(.answered(question: id, isApproved: isApproved, by: operatorName, reason: reason, inputs: inputs))
+        )
     }
 
     /// Ends the approval steps that have their answer, and those whose answer no longer matters.
@@ -135,11 +158,11 @@ extension ExecutionPass {
         for step in execution.watches.keys.sorted() {
             guard let watch = execution.watches[step], watch.mode == .asking else { continue }
             switch state.progress(of: step)?.approval {
-            case .answered(let isApproved, let operatorName, let reason)?:
+            case .answered(let isApproved, let operatorName, let reason, let inputs)?:
                 let message = "\(isApproved ? "approved" : "rejected") by \(operatorName): \(reason)"
                 conclude(
                     watch,
-                    with: isApproved ? .succeeded(outputs: [:], summary: message) : .refused(reason: message)
+                    with: isApproved ? .succeeded(outputs: inputs, summary: message) : .refused(reason: message)
                 )
             case .asked?, nil:
                 guard !state.mayTryAgain(isCompensation: watch.request.isCompensation) else { continue }

@@ -25,8 +25,8 @@ struct ExecutionPass {
         case .woke: wake()
         case .ended(let key, let result): takeResult(result, of: key)
         case .inspected(let key, let inspection): takeInspection(inspection, of: key)
-        case .answered(let question, let isApproved, let operatorName, let reason):
-            takeAnswer(to: question, isApproved: isApproved, by: operatorName, reason: reason)
+        case .answered(let question, let isApproved, let operatorName, let reason, let inputs):
+            takeAnswer(to: question, isApproved: isApproved, by: operatorName, reason: reason, inputs: inputs)
         case .abortRequested(let operatorName, let reason): abort(by: operatorName, reason: reason)
         case .retryRequested(let step, let operatorName, let reason): retry(step, by: operatorName, reason: reason)
         case .skipRequested(let step, let operatorName, let reason): skip(step, by: operatorName, reason: reason)
@@ -108,6 +108,7 @@ extension ExecutionPass {
             )
             let deadline = now.instant.advanced(by: request.timeout)
             if request.isApproval { return ask(request, deadline: deadline) }
+            if request.action.uses.kind == .wait { return beginWait(request, startedAt: now.wall) }
             execution.watches[progress.step.id] = Watch(request: request, mode: .performing, deadline: deadline)
             self.emit(.perform(request))
         } catch {
@@ -159,14 +160,16 @@ extension ExecutionPass {
 
 extension ExecutionHeader {
     /// What is known before any step has ended.
-    var scope: TemplateScope {
-        TemplateScope(
+    package var scope: TemplateScope {
+        var scope = TemplateScope(
             application: application,
             epoch: epoch,
             execution: id,
             source: region(source, as: .active),
             target: region(target, as: .standby)
         )
+        scope.inputs = inputs ?? [:]
+        return scope
     }
 
     private func region(_ id: RegionID, as role: PlannedRegion.Role) -> PlannedRegion {
@@ -180,7 +183,7 @@ struct Unfit: Error {
 }
 
 extension StepRequest {
-    var isApproval: Bool { action.uses.kind == .approval }
+    var isApproval: Bool { action.asksOperator }
 }
 
 extension Stage {
@@ -202,6 +205,7 @@ extension ExecutionPass {
         repeat {
             seen = outcome.records.count
             concludeApprovals()
+            concludeWaits()
             withdrawObsoleteQuestions()
             switch state.phase {
             case .forward: goForward()
@@ -345,6 +349,9 @@ extension ExecutionPass {
             let request = try makeStepRequest(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
             let deadline = deadline(of: progress.track(isCompensation: isCompensation), request)
             if request.isApproval { return resumeQuestion(request, progress, deadline: deadline) }
+            if request.action.uses.kind == .wait {
+                return beginWait(request, startedAt: progress.track(isCompensation: isCompensation).since ?? now.wall)
+            }
             if isPlanted(.interruptedStepsAreNotInspected) {
                 return end(index, progress.attempt, isCompensation, with: .interrupted(reason: "it was under way"))
             }

@@ -123,9 +123,14 @@ package struct ExecutionState: Hashable, Sendable {
         case .asked(let question):
             guard case .step(header.id, let step) = question.subject else { return }
             change(step) { $0.approval = .asked(question) }
-        case .answered(let id, let isApproved, let operatorName, let reason):
+        case .answered(let id, let isApproved, let operatorName, let reason, let inputs):
             guard let index = index(ofQuestion: id) else { return }
-            steps[index].approval = .answered(isApproved: isApproved, by: operatorName, reason: reason)
+            steps[index].approval = .answered(
+                isApproved: isApproved,
+                by: operatorName,
+                reason: reason,
+                inputs: inputs ?? [:]
+            )
         case .withdrawn(let id, _):
             if let index = index(ofQuestion: id) { steps[index].approval = nil }
         }

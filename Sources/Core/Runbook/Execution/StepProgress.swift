@@ -16,10 +16,10 @@ package struct StepProgress: Hashable, Sendable {
     package internal(set) var outputs: [String: String] = [:]
     package internal(set) var approval: Approval?
 
-    /// The question of a step that `uses: approval`, or its answer.
+    /// The question of an `approval` or `manual` step, or its answer.
     package enum Approval: Hashable, Sendable {
         case asked(Question)
-        case answered(isApproved: Bool, by: OperatorName, reason: String)
+        case answered(isApproved: Bool, by: OperatorName, reason: String, inputs: [String: String])
     }
 
     init(step: Step) { self.step = step }

@@ -37,7 +37,7 @@ package struct StepRequest: Hashable, Sendable {
         self.key = key
         self.isCompensation = isCompensation
         self.action = action
-        outputs = step.outputs
+        outputs = step.outputs + (action.backupAction == nil ? [] : BackupAction.recordedOutputs)
         application = header.application
         epoch = header.epoch
         source = header.source
@@ -116,13 +116,15 @@ extension ExecutionState {
 struct Watch: Hashable, Sendable {
     /// What is awaited.
     enum Mode: Hashable, Sendable {
-        /// The response to the request. Goes to `looking` when it is lost or late.
+        /// The response to the request. Goes to `inspecting` when it is lost or late.
         case performing
         /// The answer of an operator. Ends with it, or at the deadline.
         case asking
+        /// The condition of a `wait` step. `pollAt` is when its check is read again.
+        case waiting(since: Instant, pollAt: Instant?)
         /// The answer of an inspection. Goes to `pausing` when it does not settle the matter.
         case inspecting(answerBy: Instant)
-        /// The next inspection. Goes to `looking`.
+        /// The next inspection. Goes to `inspecting`.
         case pausing(until: Instant)
     }
 
@@ -149,11 +151,20 @@ struct Watch: Hashable, Sendable {
     /// What the last inspection saw.
     var lastSeen: String?
 
+    /// Whether something runs outside the execution, which can be stopped and inspected.
+    var isExternal: Bool {
+        switch mode {
+        case .performing, .inspecting, .pausing: true
+        case .asking, .waiting: false
+        }
+    }
+
     /// When something has to be done unless an answer comes.
     var nextInstant: Instant {
         let untilDeadline = giveUpAt == nil ? deadline : nil
         return switch mode {
         case .performing, .asking: deadline
+        case .waiting(_, let pollAt): min(deadline, pollAt ?? deadline)
         case .inspecting(let instant), .pausing(let instant): min(instant, untilDeadline ?? instant)
         }
     }

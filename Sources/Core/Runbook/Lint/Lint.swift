@@ -30,13 +30,14 @@ package enum Lint {
     static let rules: [any LintRule] = [
         // Whether names, kinds and parameters are valid.
         NameRule(), DuplicateRule(), RoleRule(), KindRule(), ParameterRule(), ReferenceRule(), CycleRule(),
-        TemplateRule(), EndpointRule(), ConditionRule(), OutputRule(),
+        TemplateRule(), EndpointRule(), ConditionRule(), OutputRule(), InputRule(), WaitRule(),
         // Whether verdicts on regions are reliable.
         PositiveTimeRule(), LeaseTimingRule(), DetectionTimingRule(), CheckRule(), DatabaseCheckRule(), TriggerRule(),
         AutomaticRule(), RegionWithoutAgentsRule(), FencingRule(), FencedPortRule(), ControllerRule(),
         // Whether the recovery works.
         StepRule(), EachAgentRule(), HookRule(), ReservedNameRule(), MoveRule(), PromotionRule(), FenceRule(),
         RejoinRule(), SourceDependencyRule(), PreparationRule(), ColdRegionRule(), BuiltAddressRule(), RehearsalRule(),
+        RestoreRule(),
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), VerificationRule(), NotFencedRule(),
         // Whether the plan is sufficient.
         ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), AlertingRule(),

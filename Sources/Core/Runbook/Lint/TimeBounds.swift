@@ -127,6 +127,7 @@ extension Step {
     /// How long it can take, excluding waits for operators.
     package var longest: Duration {
         guard !isApprovalStep else { return .zero }
+        if case .duration(let duration)? = WaitCondition(action) { return duration }
         return timeout * tries + backoffs
     }
 
@@ -140,7 +141,7 @@ extension Step {
         action.databaseAction == .rejoin || action.databaseAction == .follow
     }
 
-    var isApprovalStep: Bool { action.uses.kind == .approval }
+    var isApprovalStep: Bool { action.asksOperator }
 
     /// The most that lint allows; more would only make this slow.
     private static var maxTries: Int { 100 }

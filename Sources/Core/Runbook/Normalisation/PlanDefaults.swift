@@ -39,6 +39,22 @@ extension Scenario {
         return runbook.filter { needed.contains($0.id) }
     }
 
+    /// A required input for each one that the runbook reads, typed by the parameter that it fills; `nil` if it reads none.
+    package var implicitInputs: [ScenarioInput]? {
+        var types: [String: ScenarioInput.ValueType] = [:]
+        let uses = LintRunbook(self).uses
+        let conditions: [TemplatePath] = runbook.compactMap(\.condition).flatMap { (try? Condition($0))?.paths ?? [] }
+        let templates: [TemplatePath] = uses.flatMap(\.texts).flatMap { (try? Template($0.text))?.paths ?? [] }
+        for case .input(let name) in conditions + templates { types[name] = .text }
+        for use in uses {
+            for parameter in use.entry?.parameters ?? [] where parameter.type == .time || parameter.type == .duration {
+                guard case .input(let name)? = use.parameters.path(parameter.name) else { continue }
+                types[name] = parameter.type == .time ? .time : .duration
+            }
+        }
+        return types.isEmpty ? nil : types.sorted { $0.key < $1.key }.map { ScenarioInput(id: InputID($0), type: $1) }
+    }
+
     private var freeName: StepID {
         let taken = Set(runbook.map(\.id))
         let names = ["activate"] + (2...(runbook.count + 2)).map { "activate-\($0)" }
@@ -61,7 +77,9 @@ extension Plan {
         let isMeasured = !gauges(of: .replicationLag).isEmpty
         var plan = self
         for index in checks.indices where checks[index].isAboutBackups {
-            if let rpo = objectives.rpo, checks[index].with["age_above"] == nil {
+            if let rpo = objectives.rpo ?? scenarios.compactMap(\.objectives?.rpo).min(),
+                checks[index].with["age_above"] == nil
+            {
                 plan.checks[index].with["age_above"] = .text(rpo.text)
             }
             if !isMeasured { plan.checks[index].measures = .replicationLag }
@@ -88,6 +106,9 @@ extension Plan {
 extension CheckDefinition {
     /// Whether it checks backups, whose problems do not make a region unfit to serve.
     package var isAboutBackups: Bool { uses.kind == .backup }
+
+    /// Whether it reads the replication lag from a CloudWatch metric.
+    package var isLagMetric: Bool { uses.kind == .cloudWatchMetric && measures == .replicationLag }
 
     /// Whether it checks prerequisites of later recoveries, rather than whether a region could take over now.
     package var isAboutPrecautions: Bool {

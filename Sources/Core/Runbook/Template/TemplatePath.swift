@@ -30,6 +30,8 @@ package enum TemplatePath: Hashable, Sendable {
     case output(StepID, String)
     /// `steps.ID.failed`: the text `true` or `false`.
     case ending(StepID, Ending)
+    /// `inputs.NAME`.
+    case input(String)
 
     package init(_ text: some StringProtocol) throws(TemplateError) {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false).map { String($0) }
@@ -46,6 +48,7 @@ package enum TemplatePath: Hashable, Sendable {
         case ("epoch", 1): .epoch
         case ("execution", 1): .execution
         case (let name, 1): Place(rawValue: name).map { .region($0) }
+        case ("inputs", 2): .input(parts[1])
         case ("steps", 3): Ending(rawValue: parts[2]).map { .ending(StepID(parts[1]), $0) }
         case ("steps", 4): parts[2] == "outputs" ? .output(StepID(parts[1]), parts[3]) : nil
         case (let name, 3): parts[1] == "endpoints" ? Place(rawValue: name).map { .endpoint($0, parts[2]) } : nil
@@ -61,10 +64,10 @@ package enum TemplatePath: Hashable, Sendable {
             let similar = words.first { $0.hasPrefix(parts[index].prefix(2)) && parts[index].count > 2 }
             parts[index] = parts[index].likelyName(among: words) ?? similar ?? parts[index]
         }
-        correct(0, among: ["application", "epoch", "execution", "steps"] + Place.allCases.map(\.rawValue))
+        correct(0, among: ["application", "epoch", "execution", "steps", "inputs"] + Place.allCases.map(\.rawValue))
         if parts.first == "steps" {
             correct(2, among: ["outputs"] + Ending.allCases.map(\.rawValue))
-        } else {
+        } else if parts.first != "inputs" {
             correct(1, among: ["endpoints"])
         }
         return parts.contains("") ? nil : path(of: parts).map { "did you mean {{\($0)}}?" }
@@ -72,7 +75,7 @@ package enum TemplatePath: Hashable, Sendable {
 
     private static let known = """
         application, epoch, execution, source, target (or region in a check), each of these three with .endpoints.NAME, \
-        steps.ID.outputs.NAME, steps.ID.succeeded, steps.ID.failed or steps.ID.skipped
+        inputs.NAME, steps.ID.outputs.NAME, steps.ID.succeeded, steps.ID.failed or steps.ID.skipped
         """
 }
 
@@ -86,6 +89,7 @@ extension TemplatePath: CustomStringConvertible {
         case .endpoint(let place, let name): "\(place.rawValue).endpoints.\(name)"
         case .output(let step, let name): "steps.\(step).outputs.\(name)"
         case .ending(let step, let ending): "steps.\(step).\(ending.rawValue)"
+        case .input(let name): "inputs.\(name)"
         }
     }
 }
@@ -100,6 +104,7 @@ package struct TemplateScope: Hashable, Sendable {
     package var outputs: [StepID: [String: String]]
     /// How finished steps ended.
     package var endings: [StepID: TemplatePath.Ending]
+    package var inputs: [String: String] = [:]
 
     /// For a check that probes a region.
     package init(application: ApplicationID, checkOf region: PlannedRegion) {
@@ -149,6 +154,7 @@ package struct TemplateScope: Hashable, Sendable {
         case .endpoint(let place, let name): regions[place]?.endpoints[name]?.filled(with: outputs)
         case .output(let step, let name): outputs[step]?[name]
         case .ending(let step, let ending): endings[step] == ending ? "true" : "false"
+        case .input(let name): inputs[name]
         }
     }
 
@@ -163,6 +169,7 @@ package struct TemplateScope: Hashable, Sendable {
             regions[place].map { "region \($0.id) has no endpoint \(name); add it under regions.\($0.id).endpoints" }
                 ?? Self.absence(of: place)
         case .output(let step, let name): "step \(step) has given no output \(name)"
+        case .input(let name): "the input \(name) was not given"
         }
     }
 

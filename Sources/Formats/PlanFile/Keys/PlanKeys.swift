@@ -10,8 +10,16 @@ extension Plan {
         .optional("owner", \.owner, .text, "who keeps the plan up to date"),
         .optional("priority", \.priority, .wholeNumber, "of several applications the smaller number moves first"),
         .optional("objectives", \.objectives, .section(Objectives.keys), "how much a failure may cost"),
-        .required("regions", \.regions, .named(PlannedRegion.keys, by: \.id), "where the application runs"),
-        .optional("fencing", \.fencing, .fencing, "what keeps two regions from writing at once"),
+        .required("regions", \.regions, .named(PlannedRegion.keys, by: \.id), "where the application runs") { plan, _ in
+            if plan.isSingleSite { plan.fencing = .none }
+        },
+        .optional(
+            "fencing",
+            \.fencing,
+            .fencing,
+            "what keeps two regions from writing at once",
+            default: "`lease`; `none` without a standby"
+        ),
         .optional("detection", \.detection, .section(Detection.keys), "the times by which regions are judged"),
         .optional("checks", \.checks, .named(CheckDefinition.keys, by: \.id), "how regions are monitored"),
         .optional("dns", \.dns, .named(DNSGroup.keys, by: \.id), "records that move with the application"),

@@ -20,7 +20,25 @@ extension Scenario {
             "whether the runbook moves the application to another region",
             default: "true if `when.verdict` has only failed and unreachable"
         ),
-        .required("runbook", \.runbook, .runbook, "what is done") { $0.addActivation(in: $1) }
+        .optional("objectives", \.objectives, .section(Objectives.keys), "those that differ from the plan's"),
+        .optional(
+            "inputs",
+            \.inputs,
+            .named(ScenarioInput.keys, by: \.id),
+            "values that an operator gives with `--input`",
+            default: "a required one for each `{{inputs.NAME}}` in the runbook"
+        ),
+        .optional(
+            "restores",
+            \.restores,
+            .list(of: .name),
+            "the backups with which its hooks replace production data, for the data-loss gate",
+            default: "see [Restore with your own hooks](restore.md#restore-with-your-own-hooks)"
+        ),
+        .required("runbook", \.runbook, .runbook, "what is done") { scenario, section in
+            scenario.addActivation(in: section)
+            scenario.inputs = scenario.inputs ?? scenario.implicitInputs
+        }
     )
 
     /// Puts the default `activate` step in, and moves the remembered places of the steps behind it.
@@ -34,6 +52,16 @@ extension Scenario {
         reader.places.set(path[index], at: index < items.count ? items[index].place : section.tree.place)
         reader.places.setAddition(at: index, to: path)
     }
+}
+
+extension ScenarioInput {
+    static let keys: KeyTable<ScenarioInput> = KeyTable(
+        ScenarioInput(id: ""),
+        .optional("type", \.type, .choice, "what a value must be"),
+        .optional("description", \.summary, .text, "shown to the operator"),
+        .optional("default", \.defaultValue, .text, "without it, the input is required"),
+        .optional("choices", \.choices, .list(of: .text), "the only values allowed")
+    )
 }
 
 extension Trigger {

@@ -62,6 +62,32 @@ package struct ReasonOptions: ParsableArguments {
     }
 }
 
+/// The values for the inputs of a scenario or a question.
+package struct InputOptions: ParsableArguments {
+    private struct Assignment: ExpressibleByArgument {
+        let name: String
+        let value: String
+
+        init?(argument: String) {
+            let scalars = argument.unicodeScalars
+            guard let sign = scalars.firstIndex(of: "="), sign > scalars.startIndex else { return nil }
+            (name, value) = (String(scalars[..<sign]), String(scalars[sign...].dropFirst()))
+        }
+    }
+
+    @Option(help: ArgumentHelp("A value that the plan asks for; may be repeated.", valueName: "name=value"))
+    private var input: [Assignment] = []
+
+    package init() {}
+
+    package var values: [String: String] { Dictionary(input.map { ($0.name, $0.value) }) { $1 } }
+
+    package func validate() throws {
+        guard let repeated = input.first(where: { values[$0.name] != $0.value }) else { return }
+        throw ValidationError("--input \(repeated.name) is given twice; remove one")
+    }
+}
+
 extension ValidationError {
     package static let malformedName = ValidationError(
         "a name is 1 to 63 letters, digits, '-', '_' or '.', beginning with a letter or digit"

@@ -66,6 +66,8 @@ struct ApplicationPage {
         }
         let isOneClick =
             switch action.command {
+            case .answer(let id, _, _, _)
+            where questions.contains { $0.id == id && ($0.inputs != nil || $0.checklist != nil) }: false
             case .answer, .retry: command == briefing.next.command
             case _: false
             }
@@ -122,7 +124,7 @@ struct ApplicationPage {
         return """
             <section class="side" id="side"><h2>On-call and operator actions</h2><ul class="plain">\
             \(maybe: application.onCall.map { "<li>On call: \(text: $0)</li>" })\(each: rows)\(maybe: last)\
-            <li>\(view.link("Plan", to: view.places.place(of: .plans, id))) · \
+            <li>\(view.link("Plan and runbooks", to: view.places.place(of: .plans, id))) · \
             \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.confirmationLink(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
             """
     }

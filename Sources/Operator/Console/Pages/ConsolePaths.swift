@@ -29,9 +29,11 @@ struct ConsolePaths: Sendable {
     }
 
     /// The confirmation page of an action.
-    func confirmation(of action: String, back: String, written: String? = nil) -> String {
-        let fields = [("order", action), ("back", back)] + (written.map { [("written", $0)] } ?? [])
-        return place(["confirm"]) + "?" + fields.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&")
+    func confirmation(of action: String, inputs: [String: String], back: String, written: String? = nil) -> String {
+        var fields: [(String, String)] = [("order", action), ("back", back)] + InputFields.encoded(inputs)
+        if let written { fields.append(("written", written)) }
+        return place(["confirm"]) + "?"
+            + fields.map { "\(PercentEncoding.encode($0))=\(PercentEncoding.encode($1))" }.joined(separator: "&")
     }
 
     /// The page that shows what a command would print; `nil` if there is none.

@@ -17,11 +17,14 @@ extension Page {
         }
         let acts: HTML =
             #"<div class="acts">\#(each: stuck)\#(view.confirmationLink("Abort", "executions abort \(execution.id)"))</div>"#
+        let undo: HTML =
+            #"<div class="acts">\#(view.confirmationLink("Undo the restore", "executions undo \(execution.id)"))</div>"#
+        let results: [String] = execution.outcome == nil ? [] : RunText.nextSteps(after: execution).map(\.plain)
         let output = progress.output.map { FollowLog.line($0).plain }.joined(separator: "\n")
         let main: HTML = """
             <section><h1 aria-live="polite">\(text: title)</h1><p class="lead">\
             \(view.link(execution.application, to: view.places.place(of: execution.application))) \
-            \(text: ExecutionText.move(of: execution)) (\(text: execution.occasion))</p>\(HTML.list(lines))\
+            \(text: ExecutionText.move(of: execution)) (\(text: execution.occasion))</p>\(HTML.list(lines + results))\(undo, if: execution.canBeUndone)\
             \(acts, if: execution.outcome == nil)</section>\(RunbookBars(execution: execution, view: view).html)\
             <section><h2>What its hooks have printed</h2><pre>\(text: output.isEmpty ? "nothing" : output)</pre></section>
             """

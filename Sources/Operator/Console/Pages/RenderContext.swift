@@ -25,7 +25,9 @@ struct RenderContext: Sendable {
 
     var times: TimeText { TimeText(now: polled.status?.at ?? Timestamp(milliseconds: 0)) }
 
-    func action(_ text: String) throws(CommandFailure) -> ConsoleAction { try ConsoleAction(text, root: root) }
+    func action(_ text: String, inputs: [String: String] = [:]) throws(CommandFailure) -> ConsoleAction {
+        try ConsoleAction(text, inputs: inputs, root: root)
+    }
 
     func link(_ text: some CustomStringConvertible, to place: String) -> HTML {
         #"<a href="\#(text: place)">\#(text: text)</a>"#
@@ -55,15 +57,17 @@ struct RenderContext: Sendable {
             #"<p class="off">This needs the role \#(text: action.command.needs.rawValue); your certificate may only \#(text: role.rawValue).</p>"#
         return """
             <form id="\(text: action.words.joined(separator: "."))" method="post" action="\(text: places.place(["order"]))">\
-            \(each: inputs)\(maybe: fields)\
+            \(each: inputs + InputFields.hidden(action.inputs))\(maybe: fields)\
             <button\(" disabled", if: isDenied || !isAllowed || !polled.acceptsActions)>\(text: action.label)</button>\
             \(lack, if: !isAllowed)</form>
             """
     }
 
     /// A link to the action's confirmation page.
-    func confirmationLink(_ label: String, _ action: String, isButton: Bool = true) -> HTML {
-        let place = places.confirmation(of: action, back: here)
+    func confirmationLink(_ label: String, _ action: String, inputs: [String: String] = [:], isButton: Bool = true)
+        -> HTML
+    {
+        let place = places.confirmation(of: action, inputs: inputs, back: here)
         return #"<a \#(#"class="button" "#, if: isButton)href="\#(text: place)">\#(text: label) …</a>"#
     }
 

@@ -80,6 +80,24 @@ actor ActionDispatcher {
 }
 
 extension Cluster {
+    /// The dry run of a command that starts a runbook in place, with its denials; `nil` for other commands.
+    func dryRun(inPlace command: OperatorCommand) async throws(CommandFailure) -> RunView? {
+        var run = RunRequest(command)
+        run?.dryRun = true
+        var question: OperatorCommand? = run?.command
+        if case .undo(let execution, let reason, _) = command {
+            question = .undo(execution, reason: reason, dryRun: true)
+        }
+        guard let question else { return nil }
+        do throws(CommandFailure) {
+            guard case .run(let view) = try await send(question).body else { throw .otherVersion }
+            return view
+        } catch {
+            guard case .run(let view) = error.view, !view.denials.isEmpty else { throw error }
+            return view
+        }
+    }
+
     /// A denied move is returned with its denials instead of being thrown.
     func dryRun(_ move: MoveRequest) async throws(CommandFailure) -> MoveView {
         var request = move

@@ -124,11 +124,23 @@ final class Console: Sendable {
                 as: "\(name)-days.csv"
             )
         case ("confirm", 1):
-            let action = try view.action(fields["order"] ?? "")
+            let action = try view.action(fields["order"] ?? "", inputs: InputFields.values(in: fields))
+            if let form = try await InputPage(action, back: fields["back"], cluster, view) {
+                return form.page.reply(200, view)
+            }
+            let inPlace = try await cluster.dryRun(inPlace: action.command)
             var dryRun: MoveView?
             if let move = action.move { dryRun = try await cluster.dryRun(move) }
             let changes = try await changes(by: action.command)
-            page = ConfirmationPage(action: action, dryRun: dryRun, changes: changes, fields: fields, view: view).page
+            page =
+                ConfirmationPage(
+                    action: action,
+                    dryRun: dryRun,
+                    inPlace: inPlace,
+                    changes: changes,
+                    fields: fields,
+                    view: view
+                ).page
         case (let first?, let count):
             guard let section = ConsoleSection(rawValue: first), count <= 2 else {
                 throw CommandFailure(.usage, "there is no such page")
@@ -161,7 +173,12 @@ final class Console: Sendable {
         let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
         var (status, problem, again) = (400, "The form is incomplete", view.here)
         do throws(CommandFailure) {
-            let action = try ConsoleAction(fields["order"] ?? "", written: written, root: root)
+            let action = try ConsoleAction(
+                fields["order"] ?? "",
+                written: written,
+                inputs: InputFields.values(in: fields),
+                root: root
+            )
             if let key = fields["key"], key.count == 64 {
                 let outcome = await dispatcher.take(action, key: key, seen: ConfirmedCost(field: fields["seen"]))
                 guard case .withheld(let why) = outcome else {
@@ -169,7 +186,12 @@ final class Console: Sendable {
                 }
                 (status, problem) = (409, why)
                 if action.move != nil {
-                    again = view.places.confirmation(of: action.text, back: view.here, written: written)
+                    again = view.places.confirmation(
+                        of: action.text,
+                        inputs: action.inputs,
+                        back: view.here,
+                        written: written
+                    )
                 }
             }
         } catch {

@@ -16,6 +16,8 @@ struct ConsoleAction: Sendable {
     /// What the command's help says.
     let help: String
     let field: Field?
+    /// The values of `--input`.
+    let inputs: [String: String]
 
     /// The input that the operator provides.
     enum Field: Sendable {
@@ -27,9 +29,12 @@ struct ConsoleAction: Sendable {
     /// - Parameters:
     ///   - text: a command line. Any reason in it is dropped.
     ///   - written: the reason or text, if the command takes one.
+    ///   - inputs: the values of `--input`.
     ///   - root: the `holdfast` command, which parses the text.
     /// - Throws: if it is not a mutating command, or the input is invalid.
-    init(_ text: String, written: String = "WHY", root: any ParsableCommand.Type) throws(CommandFailure) {
+    init(_ text: String, written: String = "WHY", inputs: [String: String] = [:], root: any ParsableCommand.Type)
+        throws(CommandFailure)
+    {
         words = CommandText.words(of: text)
         field =
             switch words.prefix(2) {
@@ -37,12 +42,15 @@ struct ConsoleAction: Sendable {
             case ["incidents", "note"], ["incidents", "hand-over"]: .text
             case _: .reason
             }
-        let rest =
+        self.inputs = inputs
+        var rest: [String] = inputs.sorted(by: <).flatMap { ["--input", "\($0)=\($1)"] }
+        let last: [String] =
             switch field {
             case nil: [String]()
             case .text: written.hasPrefix("-") ? ["--", written] : [written]
             case .reason: written.hasPrefix("-") ? ["--reason=\(written)"] : ["--reason", written]
             }
+        rest += last
         let parsed: any ParsableCommand
         do { parsed = try root.parseAsRoot(words + rest) } catch {
             throw CommandFailure(.usage, root.message(for: error))
@@ -68,7 +76,7 @@ struct ConsoleAction: Sendable {
     /// The button's label. It names the action, and is never "OK".
     var label: String {
         switch command {
-        case .answer(_, let isApproved, _): isApproved ? "Yes, go on" : "No, do not go on"
+        case .answer(_, let isApproved, _, _): isApproved ? "Yes, go on" : "No, do not go on"
         case .retry(_, let step, _): "Retry \(step)"
         case .skip(_, let step, _): "Skip \(step)"
         case .abort(let execution, _): "Abort the runbook \(execution)"
@@ -82,6 +90,9 @@ struct ConsoleAction: Sendable {
         case .undrain(let agent, _, _): "Take \(agent) back into use"
         case .reviewPlan(let application, _): "Record your review of the plan of \(application)"
         case .finishAction(let action, _): "Record that \(action) is done"
+        case .run(let scenario, _, _, _): "Run \(scenario)"
+        case .runWithOptions(let run): run.restoreOnly ? "Restore a copy" : "Run \(run.scenario)"
+        case .undo(let execution, _, _): "Undo the restore of \(execution)"
         case .acknowledge: "Acknowledge"
         case .note: "Add the note"
         case .handOver: "Hand over"

@@ -39,7 +39,7 @@ package struct IncidentReport {
         let ids = Set(executions.map(\.id))
         let items = histories.flatMap { history in
             history.recoveries.filter { ids.contains($0.execution) }.reversed().map { recovery -> Document.Prose in
-                let objective = history.objectives.rto.map {
+                let objective = (recovery.rto ?? history.objectives.rto).map {
                     "; the objective of \($0.text) was \(recovery.took > $0 ? "missed" : "kept")"
                 }
                 return [

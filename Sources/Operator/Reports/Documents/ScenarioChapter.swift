@@ -21,7 +21,20 @@ struct ScenarioChapter {
 
     private var actions: [Document.Prose] {
         let changes = scenario.movesRegion ? [] : scenario.changes.map { [Document.Span.text("The step \($0.text).")] }
-        return [trigger, manualStart].compactMap { $0 } + changes + [[.text(duration)]]
+        let start: [Document.Prose] = [trigger, manualStart].compactMap { $0 } + inputs
+        return start + changes + [[.text(duration + objectives)]]
+    }
+
+    private var inputs: [Document.Prose] {
+        (scenario.inputs ?? []).map { input in
+            let fallback = input.defaultValue.map { "default: \($0)" } ?? "required"
+            return [.code("--input \(input.id)=…"), .text(": \(input.summary ?? input.rule) (\(fallback))")]
+        }
+    }
+
+    private var objectives: String {
+        let own: [(String, Duration?)] = [("RTO", scenario.objectives?.rto), ("RPO", scenario.objectives?.rpo)]
+        return own.compactMap { name, time in time.map { " Its \(name) is \($0.text)." } }.joined()
     }
 
     private var trigger: Document.Prose? {
@@ -49,7 +62,9 @@ struct ScenarioChapter {
 
     private var manualStart: Document.Prose? {
         guard let (command, hasDryRun) = command else { return nil }
-        return ["To start it yourself: ", .code("\(command) --reason \"…\""), "."]
+        return [
+            "To start it yourself: ", .code("\(command)\(scenario.inputs?.requiredOptions ?? "") --reason \"…\""), ".",
+        ]
             + (hasDryRun ? [" Add ", .code("--dry-run"), " to preview it."] : [])
     }
 

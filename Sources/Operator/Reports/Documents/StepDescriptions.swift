@@ -37,7 +37,7 @@ struct StepDescriptions {
             ]
         case .controller(.dnsFailover): return group(of: step).map(redirection)
         case .controller(.httpVerify): return [.code("curl -fI \(ShellText.word(text("url", of: step) ?? ""))")]
-        case .agent, .controller, .activate, .approval, nil: return nil
+        case .agent, .controller, .activate, .approval, .manual, .wait, nil: return nil
         }
     }
 

@@ -113,13 +113,13 @@ package struct CloudWatchMetric: Hashable, Sendable {
     /// The value of the newest period that has one, and when that began; `nil` if none has.
     ///
     /// - Throws: if the response is something else.
-    package func newest(in response: [UInt8]) throws(AWSFailure) -> (at: Timestamp, value: Double)? {
+    package func newest(in response: [UInt8]) throws(AWSFailure) -> (at: Timestamp, value: Double, unit: String?)? {
         guard let result = XMLNode(response)?.first("GetMetricStatisticsResult") else {
             throw AWSFailure("the answer is not one of CloudWatch", isOurs: true)
         }
         let points = result.all("Datapoints").flatMap { $0.all("member") }.compactMap { point in
             point["Timestamp"].flatMap { Timestamp(ofAWS: $0) }.flatMap { time in
-                point[statistic].flatMap { Double($0) }.map { (at: time, value: $0) }
+                point[statistic].flatMap { Double($0) }.map { (at: time, value: $0, unit: point["Unit"]) }
             }
         }
         return points.max { $0.at < $1.at }

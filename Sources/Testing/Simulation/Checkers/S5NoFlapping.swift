@@ -71,7 +71,7 @@ struct AskedFor: Checker {
     private mutating func note(_ record: JournalRecord) -> String? {
         switch record.event {
         case .question(.asked(let question)): questions[question.id] = question.application
-        case .question(.answered(let id, let isApproved, _, _)):
+        case .question(.answered(let id, let isApproved, _, _, _)):
             if isApproved, let application = questions[id] { approved.insert(application) }
         case .failover(.proposalOpened(let proposal)): return judge(proposal)
         default: break

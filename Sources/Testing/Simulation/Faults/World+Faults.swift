@@ -208,7 +208,7 @@ extension World {
             guard case .question(let event) = record.event else { continue }
             switch event {
             case .asked(let question) where question.application == application: open.append(question.id)
-            case .answered(let id, _, _, _), .withdrawn(let id, _): open.removeAll { $0 == id }
+            case .answered(let id, _, _, _, _), .withdrawn(let id, _): open.removeAll { $0 == id }
             case .asked: break
             }
         }

@@ -36,6 +36,9 @@ extension AgentReport {
     /// Without figures, and with short summaries. Everything that decisions need is still there.
     fileprivate var shortened: AgentReport {
         var report = self
+        // Recovery points go first: they are large, and no failover depends on them.
+        for index in report.checks.indices { report.checks[index].latest.recoveryPoints = nil }
+        guard report == self else { return report }
         for index in report.checks.indices {
             report.checks[index].latest.figures = [:]
             report.checks[index].latest.summary = report.checks[index].latest.summary.oneLine(atMost: 64)

@@ -411,6 +411,12 @@ nonisolated struct WireObservation: Sendable {
   /// Measured numbers by name, for example "connect_ms"; at most 32, finite.
   var figures: Dictionary<String,Double> = [:]
 
+  /// What a check of backups can restore: the oldest backup and the newest ones, at most 32.
+  var recoveryPoints: [WireRecoveryPoint] = []
+
+  /// How many more there are.
+  var omittedRecoveryPoints: UInt32 = 0
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum Outcome: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -460,6 +466,44 @@ nonisolated struct WireObservation: Sendable {
   init() {}
 
   fileprivate var _took: SwiftProtobuf.Google_Protobuf_Duration? = nil
+}
+
+/// One backup. Times are milliseconds since 1970, by the agent's clock.
+nonisolated struct WireRecoveryPoint: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var backup: String = String()
+
+  /// Restored by itself, it has every write before this time.
+  var time: Int64 = 0
+
+  /// The latest time to which archived WAL rolls it forward. Left out if it cannot be rolled forward.
+  var until: Int64 {
+    get {_until ?? 0}
+    set {_until = newValue}
+  }
+  /// Returns true if `until` has been explicitly set.
+  var hasUntil: Bool {self._until != nil}
+  /// Clears the value of `until`. Subsequent reads from it will return its default value.
+  mutating func clearUntil() {self._until = nil}
+
+  var bytes: UInt64 {
+    get {_bytes ?? 0}
+    set {_bytes = newValue}
+  }
+  /// Returns true if `bytes` has been explicitly set.
+  var hasBytes: Bool {self._bytes != nil}
+  /// Clears the value of `bytes`. Subsequent reads from it will return its default value.
+  mutating func clearBytes() {self._bytes = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _until: Int64? = nil
+  fileprivate var _bytes: UInt64? = nil
 }
 
 /// The state of the write lease of one application that the agent guards.
@@ -1159,7 +1203,7 @@ nonisolated extension WireCheckReport.Status: SwiftProtobuf._ProtoNameProviding 
 
 nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Observation"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}outcome\0\u{1}summary\0\u{1}took\0\u{1}figures\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}outcome\0\u{1}summary\0\u{1}took\0\u{1}figures\0\u{3}recovery_points\0\u{3}omitted_recovery_points\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1171,6 +1215,8 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 2: try { try decoder.decodeSingularStringField(value: &self.summary) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._took) }()
       case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufDouble>.self, value: &self.figures) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.recoveryPoints) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.omittedRecoveryPoints) }()
       default: break
       }
     }
@@ -1193,6 +1239,12 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.figures.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufDouble>.self, value: self.figures, fieldNumber: 4)
     }
+    if !self.recoveryPoints.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.recoveryPoints, fieldNumber: 5)
+    }
+    if self.omittedRecoveryPoints != 0 {
+      try visitor.visitSingularUInt32Field(value: self.omittedRecoveryPoints, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1201,6 +1253,8 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.summary != rhs.summary {return false}
     if lhs._took != rhs._took {return false}
     if lhs.figures != rhs.figures {return false}
+    if lhs.recoveryPoints != rhs.recoveryPoints {return false}
+    if lhs.omittedRecoveryPoints != rhs.omittedRecoveryPoints {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1208,6 +1262,55 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireObservation.Outcome: SwiftProtobuf._ProtoNameProviding {
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0OUTCOME_UNSPECIFIED\0\u{1}OUTCOME_PASSED\0\u{1}OUTCOME_FAILED\0\u{1}OUTCOME_NOT_RUN\0")
+}
+
+nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".RecoveryPoint"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}backup\0\u{1}time\0\u{1}until\0\u{1}bytes\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.backup) }()
+      case 2: try { try decoder.decodeSingularInt64Field(value: &self.time) }()
+      case 3: try { try decoder.decodeSingularInt64Field(value: &self._until) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self._bytes) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.backup.isEmpty {
+      try visitor.visitSingularStringField(value: self.backup, fieldNumber: 1)
+    }
+    if self.time != 0 {
+      try visitor.visitSingularInt64Field(value: self.time, fieldNumber: 2)
+    }
+    try { if let v = self._until {
+      try visitor.visitSingularInt64Field(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._bytes {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireRecoveryPoint, rhs: WireRecoveryPoint) -> Bool {
+    if lhs.backup != rhs.backup {return false}
+    if lhs.time != rhs.time {return false}
+    if lhs._until != rhs._until {return false}
+    if lhs._bytes != rhs._bytes {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
 }
 
 nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {

@@ -102,14 +102,46 @@ extension WireObservation: WireReadable {
         summary = observation.summary.oneLine()
         took = Google_Protobuf_Duration(max(.zero, observation.took))
         figures = observation.figures.sendable
+        recoveryPoints = observation.recoveryPoints?.points.map(WireRecoveryPoint.init) ?? []
+        omittedRecoveryPoints = UInt32(clamping: observation.recoveryPoints?.omitted ?? 0)
     }
 
     func read() throws(FieldFault) -> Observation {
-        Observation(
+        var observation = Observation(
             outcome: try outcome.read(),
             summary: try Field.text(summary, "summary"),
             took: try Field.requiredDuration(hasTook ? took : nil, "took"),
             figures: try Field.figures(figures, "figures")
+        )
+        if !recoveryPoints.isEmpty {
+            observation.recoveryPoints = RecoveryPointList(
+                recoveryPoints.map(\.point),
+                omitted: Int(omittedRecoveryPoints)
+            )
+        }
+        return observation
+    }
+}
+
+extension WireRecoveryPoint {
+    fileprivate init(_ point: RecoveryPoint) {
+        self.init()
+        backup = point.backup.oneLine()
+        time = point.time.milliseconds
+        if let end = point.until { until = end.milliseconds }
+        if let size = point.bytes { bytes = size }
+    }
+
+    /// Values are clamped, not refused: a file with an odd name or date must not cost its agent the lease.
+    fileprivate var point: RecoveryPoint {
+        func timestamp(_ milliseconds: Int64) -> Timestamp {
+            Timestamp(milliseconds: min(max(milliseconds, 0), 1 << 47))
+        }
+        return RecoveryPoint(
+            backup: backup.oneLine(),
+            time: timestamp(time),
+            until: hasUntil ? timestamp(until) : nil,
+            bytes: hasBytes ? bytes : nil
         )
     }
 }

@@ -140,7 +140,7 @@ extension CheckReport {
         application == older.application && check == older.check && subject == older.subject && status == older.status
             && hasBeenUp == older.hasBeenUp && badFor == nil && older.badFor == nil && latest.outcome == .passed
             && older.latest.outcome == .passed && latest.summary == older.latest.summary
-            && latest.isWarning == older.latest.isWarning
+            && latest.isWarning == older.latest.isWarning && latest.recoveryPoints == older.latest.recoveryPoints
             && !latest.isAboutReplication && !older.latest.isAboutReplication
     }
 }

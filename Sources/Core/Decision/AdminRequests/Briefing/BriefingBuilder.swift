@@ -281,7 +281,8 @@ struct BriefingBuilder {
 
     private func serving() -> Briefing {
         let readiness = recovery.readiness(of: state)
-        let ready = Briefing.Next("to see whether a failover would succeed now", "holdfast ready \(application)")
+        let (noun, verb) = state.plan.isSingleSite ? ("recovery", "recover") : ("failover", "fail over")
+        let ready = Briefing.Next("to see whether a \(noun) would succeed now", "holdfast ready \(application)")
         let faults = faultsOfStandbys + recovery.alerting.hostProblems(of: state)
         var briefing: Briefing
         if let freeze = cluster.freeze(of: application, at: now.wall) {
@@ -290,7 +291,7 @@ struct BriefingBuilder {
         } else if !readiness.obstacles.isEmpty {
             let summary =
                 hasJustMoved
-                ? "it has moved to \(active), and could not fail over again yet" : "it could not fail over if it had to"
+                ? "it has moved to \(active), and could not fail over again yet" : "it could not \(verb) if it had to"
             briefing = make(.repair, summary, next: remedy(among: readiness.obstacles) ?? ready)
             briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair: nothing happens automatically"
         } else if !faults.isEmpty || !openIncidents.isEmpty {
@@ -302,10 +303,10 @@ struct BriefingBuilder {
             briefing.wrong += faults.isEmpty ? incidentLines : []
             briefing.waitsFor = "a repair: nothing happens automatically"
         } else {
-            let summary = readiness.doubt == nil ? "all is well" : "it is not known yet whether it could fail over"
+            let summary = readiness.doubt == nil ? "all is well" : "it is not known yet whether it could \(verb)"
             return make(.nothing, summary, next: ready)
         }
-        briefing.wrong += faults + readiness.obstacles.map { "not ready for a failover: \($0.summary)" }
+        briefing.wrong += faults + readiness.obstacles.map { "not ready for a \(noun): \($0.summary)" }
         return briefing
     }
 

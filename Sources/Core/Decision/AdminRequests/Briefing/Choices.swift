@@ -110,7 +110,7 @@ extension BriefingBuilder {
         let time = recovery.alerting.measuredRunbook(of: state.plan).map {
             "customers are served in about \($0.roundedUp.text)"
         }
-        let allowed = state.plan.objectives.rpo.map { "; the plan allows \($0.text)" } ?? ""
+        let allowed = state.plan.failoverObjectives.rpo.map { "; the plan allows \($0.text)" } ?? ""
         let loss =
             recovery.loss(in: target, state).map {
                 "at most \($0.summary) stay behind in \(active), and are lost unless you fetch them later\(allowed)"
@@ -156,6 +156,9 @@ extension BriefingBuilder {
         case .database(_, .promote): "the database takes no writes unless you have promoted it yourself"
         case .database(_, .fence):
             "writes that the new database has not received are lost, also those that the old one takes from now on"
+        case .backup(.restore): "there is no verified copy, so its switch fails"
+        case .backup(.switchOver), .backup(.undo):
+            "the application starts on the data that is in place, which may be none"
         case _: "the rest runs without what \(step.id) does"
         }
     }

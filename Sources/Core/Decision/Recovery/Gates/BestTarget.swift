@@ -89,7 +89,7 @@ extension Recovery {
             target: asCold(targetState(target, from: source, state), for: intent, state),
             loss: loss(in: target, state, by: scenario),
             gauges: (coldGauges ?? state.plan.gauges(of: .replicationLag)).map(\.id),
-            recoveryPoint: state.plan.objectives.rpo,
+            recoveryPoint: state.plan.objectives(of: scenario).rpo,
             cause: intent.cause,
             now: now.wall,
             otherStandby: otherStandbys(than: target, for: intent.cause, state).first(where: \.isSynchronous),

@@ -61,7 +61,7 @@ extension Recovery {
         let planned = plannedMoveProblems(of: state, to: target)
         let doubt =
             found.contains(where: \.kind.restsOnReports) || !planned.isEmpty ? doubt(about: state, to: target) : nil
-        return ReadinessView(
+        var view = ReadinessView(
             application: state.plan.application,
             active: state.assignment.region,
             target: target,
@@ -70,6 +70,8 @@ extension Recovery {
             notes: notes(about: state) + (doubt == nil ? faults(behind: found, in: target, state) + planned : []),
             since: found.isEmpty ? nil : obstructedSince(state)
         )
+        view.isSingleSite = state.plan.isSingleSite ? true : nil
+        return view
     }
 
     /// Why the agents' reports do not yet show whether a failover would succeed; `nil` if they do.
@@ -93,7 +95,8 @@ extension Recovery {
     /// After a move, agents see the new source and the new standby at different times. The loss may be known after one
     /// sample and unknown again after the next, until each agent has sampled twice.
     private func doubt(afterMoveOf state: ApplicationState) -> String? {
-        guard state.plan.objectives.rpo != nil, let slowest = state.plan.gauges(of: .replicationLag).map(\.every).max(),
+        guard state.plan.failoverObjectives.rpo != nil,
+            let slowest = state.plan.gauges(of: .replicationLag).map(\.every).max(),
             let end = cluster.presentMove(of: state)?.state.endedAt, end <= now.wall
         else { return nil }
         let rest = (slowest + state.plan.detection.reportEvery) * 2 - (now.wall - end)
@@ -129,6 +132,9 @@ extension Recovery {
 
     /// When a failover would succeed, but not begin by itself.
     private func delays(of state: ApplicationState) -> [String] {
+        guard !state.plan.isSingleSite else {
+            return state.plan.checkedBackups.isEmpty ? ["no check watches its backups"] : []
+        }
         let command = state.manualFailoverCommand
         guard let scenario = state.plan.scenarios.first(where: { $0.movesRegion && !$0.when.verdicts.isEmpty }) else {
             return ["no scenario starts one automatically: \(command)"]
@@ -148,6 +154,7 @@ extension Recovery {
 
     /// The first region that a failover could go to, and its obstacles; if the gates deny all, the denials for each.
     func obstacles(toFailoverOf state: ApplicationState) -> (target: RegionID?, found: [FoundObstacle]) {
+        if state.plan.isSingleSite { return (nil, silentStore() + obstacles(toRecoveryInPlaceOf: state)) }
         let cause = FailoverCause.failover(Attribution(by: "", reason: ""))
         let targets = state.plan.targets(from: state.assignment.region)
         let choices = (targets.isEmpty ? [nil] : targets.map(Optional.some)).map { target in

@@ -73,7 +73,11 @@ extension Recovery {
         let header = execution.state.header
         if header.preparing != nil { return !intent.cause.isPlanned }
         guard intent.cause.operatorRequest == nil else { return isPreemptedByOperator(execution, intent.cause, state) }
-        if header.source == header.target { return true }
+        if header.source == header.target {
+            // A restore stops the application on purpose, and the standby has the damaged data (safety contract, 3.7).
+            let isReporting = monitoring.assessment(of: header.source, for: header.application)?.isFullyHeard == true
+            return !(isReporting && isRestoringInPlace(execution.state, state.plan))
+        }
         return header.kind == .manual && header.epoch == state.assignment.epoch && state.movedBy?.isPlanned == true
     }
 

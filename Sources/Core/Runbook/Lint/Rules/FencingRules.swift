@@ -11,7 +11,9 @@ extension FindingCode {
 
 /// What the chosen fencing costs, and whether the agents can do it (safety contract, 3.1).
 struct FencingRule: LintRule {
-    func findings(in context: LintContext) -> [Finding] { [cost(of: context.plan.fencing)] + fences(context) }
+    func findings(in context: LintContext) -> [Finding] {
+        (context.plan.isSingleSite ? [] : [cost(of: context.plan.fencing)]) + fences(context)
+    }
 
     private func cost(of fencing: Fencing) -> Finding {
         let path = PlanPath.root["fencing"]

@@ -87,7 +87,7 @@ struct HookRule: LintRule {
         case .region(.target) where !rehearsed.isEmpty: rehearsed
         case .region(.target) where runbook.scenario.movesRegion: standbys(context)
         case .region(.source), .region(.target): context.plan.regions.filter { $0.role == .active }.map(\.id)
-        case .region(.region), .application, .epoch, .execution, .endpoint, .output, .ending: []
+        case .region(.region), .application, .epoch, .execution, .endpoint, .output, .ending, .input: []
         case nil: use.parameters.text("region").flatMap { context.plan.region(RegionID($0)) }.map { [$0.id] } ?? []
         }
     }

@@ -42,7 +42,7 @@ struct MoveRule: LintRule {
             case .region(.source):
                 let message = "sends clients to the region that has failed; write \"{{target}}\""
                 return Finding(.error, .fixedTarget, at: path, message)
-            case .region(.region), .application, .epoch, .execution, .endpoint, .output, .ending, nil:
+            case .region(.region), .application, .epoch, .execution, .endpoint, .output, .ending, .input, nil:
                 // Another rule refuses what is not a region.
                 guard let name = step.action.with.text("to"),
                     name.contains("{{") || context.plan.region(RegionID(name)) != nil

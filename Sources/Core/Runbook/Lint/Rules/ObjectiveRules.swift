@@ -19,9 +19,14 @@ extension FindingCode {
 struct ObjectiveRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let failovers = context.runbooks.filter { $0.scenario.movesRegion && !context.isPlannedMove($0.scenario) }
-        return objectives(context.plan.objectives) + rpo(failovers, context)
-            + failovers.flatMap { bound(of: $0, context) }
-            + context.runbooks.compactMap { repair(by: $0, context.plan.objectives) }
+        let general: [Finding] =
+            objectives(of: context.plan) + rpo(failovers, context) + failovers.flatMap { bound(of: $0, context) }
+        return general + context.runbooks.compactMap { repair(by: $0, context.plan.objectives(of: $0.scenario)) }
+            + context.runbooks.compactMap { runbook in
+                runbook.scenario.objectives == nil
+                    ? nil
+                    : contradiction(in: context.plan.objectives(of: runbook.scenario), at: runbook.path["objectives"])
+            }
     }
 
     private func repair(by runbook: LintRunbook, _ objectives: Objectives) -> Finding? {
@@ -45,7 +50,8 @@ struct ObjectiveRule: LintRule {
         let commits = failovers.compactMap { FailoverBound(plan: plan, scenario: $0.scenario, roundTrip: roundTrip) }
             .map(\.commitWhenSilent)
         let gauges = plan.gauges(of: .replicationLag).filter { !$0.isAboutBackups }
-        guard let rpo = plan.objectives.rpo, let commit = commits.max(), let every = gauges.map(\.every).max() else {
+        guard let rpo = plan.failoverObjectives.rpo, let commit = commits.max(), let every = gauges.map(\.every).max()
+        else {
             return []
         }
         let counted = every + plan.detection.reportEvery * 2 + roundTrip + commit + plan.maxHold
@@ -58,14 +64,16 @@ struct ObjectiveRule: LintRule {
         return [Finding(.warning, .rpoHoldsFailovers, at: PlanPath.root["objectives"]["rpo"], message)]
     }
 
-    private func objectives(_ objectives: Objectives) -> [Finding] {
-        let path = PlanPath.root["objectives"]
-        var findings: [Finding] = []
-        if let rto = objectives.rto, let longest = objectives.maxTolerableDowntime, rto > longest {
-            let message =
-                "an RTO of \(rto.text) is longer than the maximum tolerable downtime of \(longest.text); shorten it"
-            findings.append(Finding(.error, .rtoUnreachable, at: path["rto"], message))
-        }
+    private func contradiction(in objectives: Objectives, at path: PlanPath) -> Finding? {
+        guard let rto = objectives.rto, let longest = objectives.maxTolerableDowntime, rto > longest else { return nil }
+        let message =
+            "an RTO of \(rto.text) is longer than the maximum tolerable downtime of \(longest.text); shorten it"
+        return Finding(.error, .rtoUnreachable, at: path["rto"], message)
+    }
+
+    private func objectives(of plan: Plan) -> [Finding] {
+        let (objectives, path) = (plan.failoverObjectives, PlanPath.root["objectives"])
+        var findings: [Finding] = [contradiction(in: plan.objectives, at: path)].compactMap(\.self)
         if objectives.rto == nil {
             findings.append(Finding(.note, .noObjective, at: path, "there is no rto, so no recovery counts as late"))
         }
@@ -82,11 +90,12 @@ struct ObjectiveRule: LintRule {
             let message = "there is no upper bound for the time until this scenario moves the application"
             return [Finding(.note, .failoverBound, at: runbook.path, message)]
         }
+        let objectives = plan.objectives(of: scenario)
         let slow =
-            rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
-            ?? shortApprovalTime(bound, runbook, plan.objectives)
+            rto(bound, runbook, objectives) ?? rtoAfterPlannedStop(bound, runbook, objectives)
+            ?? shortApprovalTime(bound, runbook, objectives)
         let rest =
-            bound.timeForOperators(by: plan.objectives).map { "; that leaves operators \($0.text) of the RTO" } ?? ""
+            bound.timeForOperators(by: objectives).map { "; that leaves operators \($0.text) of the RTO" } ?? ""
         return [Finding(.note, .failoverBound, at: runbook.path, text(bound) + rest)] + [slow].compactMap { $0 }
     }
 
@@ -158,11 +167,16 @@ extension Duration {
 struct GaugeRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let gauges = context.plan.gauges(of: .replicationLag)
-        return gauges.flatMap(defects) + (gauges.isEmpty ? unkept(context.plan.objectives) : [])
+        return gauges.flatMap(defects) + (gauges.isEmpty ? unkept(context.plan) : [])
     }
 
-    private func unkept(_ objectives: Objectives) -> [Finding] {
-        guard objectives.rpo != nil else { return [] }
+    private func unkept(_ plan: Plan) -> [Finding] {
+        guard plan.failoverObjectives.rpo != nil else { return [] }
+        guard !plan.isSingleSite else {
+            let message =
+                "no check watches the backups, so the loss of a restore is unknown; add a check that uses backup"
+            return [Finding(.warning, .lossNotMeasured, at: PlanPath.root["objectives"]["rpo"], message)]
+        }
         let message = """
             no check measures how far a standby is behind, so a failover may start although its loss is unknown; \
             add a check postgres.replication, add measures: \(Self.lag) to another check that measures it, or remove the \
@@ -176,10 +190,14 @@ struct GaugeRule: LintRule {
         var findings: [Finding] = []
         if check.uses.kind?.canMeasureLoss != true {
             let message = """
-                \(check.uses) cannot measure that; use postgres.replication, backup, or a hook that prints \
+                \(check.uses) cannot measure that; use postgres.replication, backup, cloudwatch.metric, or a hook that prints \
                 | \(ReplicationFigure.lag.rawValue)=NUMBER
                 """
             findings.append(Finding(.error, .cannotMeasure, at: path["measures"], message))
+        }
+        if check.isLagMetric, check.with.text("statistic") != "Maximum" {
+            let message = "only the worst lag of a period bounds the loss; write statistic: Maximum"
+            findings.append(Finding(.error, .cannotMeasure, at: path["with"], message))
         }
         if !check.from.contains(.local) {
             let message = "only the standby's own region can measure this; write from: [local]"

@@ -7,7 +7,7 @@ extension FindingCode {
     package static let controllerPlacement: FindingCode = "controller-placement"
 }
 
-/// One region serves and at least one can take over.
+/// One region serves, and a scenario that moves the application needs another.
 struct RoleRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let regions = context.plan.regions
@@ -20,8 +20,9 @@ struct RoleRule: LintRule {
                 "exactly one region must be active, but \(present); set role: active for one and standby for the others"
             findings.append(Finding(.error, .activeRegion, at: path, message))
         }
-        if !regions.contains(where: { $0.role == .standby }) {
-            let message = "no region can take over; set role: standby for at least one"
+        if context.plan.isSingleSite, let moving = context.plan.scenarios.first(where: \.movesRegion) {
+            let message =
+                "no region can take over; set role: standby for at least one, or write failover: false in \(moving.id)"
             findings.append(Finding(.error, .noStandby, at: path, message))
         }
         return findings
@@ -52,7 +53,7 @@ struct RegionWithoutAgentsRule: LintRule {
 struct ControllerRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         guard let controllers = context.facts.controllers, !controllers.isEmpty else { return [] }
-        return (controllers.count == 1 ? single(controllers, context) : several(controllers))
+        return (controllers.count == 1 ? single(controllers, context) : several(controllers, context))
             + misplaced(controllers, context)
     }
 
@@ -68,14 +69,19 @@ struct ControllerRule: LintRule {
         }
     }
 
-    private func several(_ controllers: [ControllerID: RegionID]) -> [Finding] {
+    private func several(_ controllers: [ControllerID: RegionID], _ context: LintContext) -> [Finding] {
         let numbers = Dictionary(grouping: controllers.values, by: { $0 }).mapValues(\.count)
         return numbers.sorted { $0.key < $1.key }.filter { $1 * 2 > controllers.count }.map { region, number in
             let message = """
                 \(number) of \(controllers.count) controllers are in \(region), so there is no quorum if it fails; \
                 move some to other regions
                 """
-            return Finding(.error, .controllerPlacement, at: PlanPath.root["regions"][region], message)
+            return Finding(
+                context.plan.isSingleSite ? .warning : .error,
+                .controllerPlacement,
+                at: PlanPath.root["regions"][region],
+                message
+            )
         }
     }
 
@@ -83,7 +89,12 @@ struct ControllerRule: LintRule {
         let path = PlanPath.root["regions"]
         let inside = context.servingRegions.filter { controllers.values.contains($0.id) }.map { region in
             let message = "the only controller is in \(region.id) and would fail with it; move it elsewhere"
-            return Finding(.error, .controllerPlacement, at: path[region.id], message)
+            return Finding(
+                context.plan.isSingleSite ? .warning : .error,
+                .controllerPlacement,
+                at: path[region.id],
+                message
+            )
         }
         let ttl = context.plan.detection.lease.ttl.text
         let cost = context.plan.fencing == .lease ? "customers cannot write after \(ttl), " : ""

@@ -133,3 +133,19 @@ extension TemplatePath {
         if case .endpoint(.source, _) = self { true } else { false }
     }
 }
+
+/// A `wait` step must be able to end.
+struct WaitRule: LintRule {
+    func findings(in context: LintContext) -> [Finding] {
+        context.runbooks.flatMap { $0.steps(StepKind.wait) }.compactMap { step, path in
+            switch WaitCondition(step.action) {
+            case .check(let check) where context.plan.check(check) == nil:
+                let names = context.plan.checks.map(\.id.rawValue)
+                return .unknown(.unknownCheck, "check", check.rawValue, among: names, at: path["with"]["check"])
+            case .duration(let duration) where duration > WaitCondition.longest:
+                return Finding(.error, .tooLong, at: path["with"]["for"], "write at most \(WaitCondition.longest.text)")
+            case .check, .duration, .time, nil: return nil
+            }
+        }
+    }
+}

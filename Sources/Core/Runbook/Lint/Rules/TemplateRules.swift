@@ -41,7 +41,7 @@ extension TemplatePath {
         switch self {
         case .application, .region(.region): return nil
         case .endpoint(.region, let name): return endpoint(name, at: place, context)
-        case .epoch, .execution, .output, .ending, .region(.source), .region(.target), .endpoint(.source, _),
+        case .epoch, .execution, .output, .ending, .input, .region(.source), .region(.target), .endpoint(.source, _),
             .endpoint(.target, _):
             let message = "{{\(self)}} has no value in a check; a check knows application, region and region.endpoints"
             return Finding(.error, .unknownPath, at: place, message)
@@ -69,6 +69,11 @@ extension TemplatePath {
             }
             return step(id, runbook, earlier, at: place)
         case .ending(let id, _): return step(id, runbook, earlier, at: place)
+        case .input(let name):
+            let names = (runbook.scenario.inputs ?? []).map(\.id.rawValue)
+            guard !names.contains(name) else { return nil }
+            let remedy = name.suggestion(among: names) ?? "add it under inputs"
+            return Finding(.error, .unknownPath, at: place, "this scenario has no input \(name); \(remedy)")
         }
     }
 

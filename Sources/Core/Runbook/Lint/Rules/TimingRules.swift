@@ -12,7 +12,7 @@ extension FindingCode {
 /// Every time in a plan must be more than 0.
 struct PositiveTimeRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        (detection(context.plan.detection) + objectives(context.plan.objectives) + checks(context) + steps(context)
+        (detection(context.plan.detection) + objectives(context) + checks(context) + steps(context)
             + context.plan.drills.flatMap { drill in
                 let path = LintContext.drills[drill.id]
                 return [(drill.every, path["every"]), (drill.stay ?? Drill.defaultStay, path["stay"])]
@@ -40,8 +40,12 @@ struct PositiveTimeRule: LintRule {
         ]
     }
 
-    private func objectives(_ objectives: Objectives) -> [PlacedTime] {
-        let path = PlanPath.root["objectives"]
+    private func objectives(_ context: LintContext) -> [PlacedTime] {
+        objectives(context.plan.objectives, at: PlanPath.root["objectives"])
+            + context.runbooks.flatMap { objectives($0.scenario.objectives ?? Objectives(), at: $0.path["objectives"]) }
+    }
+
+    private func objectives(_ objectives: Objectives, at path: PlanPath) -> [PlacedTime] {
         let goals = [
             (objectives.rto, path["rto"]), (objectives.rpo, path["rpo"]),
             (objectives.maxTolerableDowntime, path["max_tolerable_downtime"]),

@@ -104,7 +104,7 @@ struct AutomaticRule: LintRule {
                 """
             findings.append(Finding(.error, .needsApproval, at: path, message))
         }
-        if context.plan.fencing == .none {
+        if context.plan.fencing == .none, !context.plan.isSingleSite {
             let message = "without fencing both regions may write at once; use mode: approval or fencing: lease"
             findings.append(Finding(.error, .needsApproval, at: path, message))
         }

@@ -61,7 +61,8 @@ struct ObjectivesPage {
 
     private var recoveries: HTML {
         guard !history.recoveries.isEmpty else { return "<p>There was no recovery yet.</p>" }
-        let late = history.recoveries.count { one in history.objectives.rto.map { one.took > $0 } ?? false }
+        let late = history.recoveries.count { one in (one.rto ?? history.objectives.rto).map { one.took > $0 } ?? false
+        }
         let points = history.recoveries.reversed().map { Curve.Point(at: $0.began, value: $0.took) }
         let rows = history.recoveries.map { one -> [HTML] in
             let kind = one.drill.map { "drill \($0)" } ?? one.kind.rawValue

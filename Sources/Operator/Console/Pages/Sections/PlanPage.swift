@@ -59,6 +59,14 @@ struct PlanPage {
             """
     }
 
+    /// Those of the plan in force that an operator can run in place.
+    private var runbooks: HTML {
+        let links = record.applied.plan.scenarios.filter { !$0.movesRegion }.map { scenario -> HTML in
+            "<li>\(view.confirmationLink(scenario.title ?? scenario.id.rawValue, "run \(id) \(scenario.id)", isButton: false))</li>"
+        }
+        return links.isEmpty ? "" : #"<h2>Run a scenario</h2><ul class="plain">\#(each: links)</ul>"#
+    }
+
     private var versions: HTML {
         func place(_ query: [String: PlanVersion]) -> String {
             view.places.place(of: .plans, id, query: query.mapValues(\.description))
@@ -81,7 +89,7 @@ struct PlanPage {
             <form class="compare">\(field("From version", "from", other?.version ?? 1))\(field("To version", "version", shown.version))<button>Compare</button></form>
             """
         return """
-            <section class="side"><h2>Versions</h2><ul class="plain">\(each: rows)</ul>\
+            <section class="side">\(runbooks)<h2>Versions</h2><ul class="plain">\(each: rows)</ul>\
             \("<p>Earlier ones: <code>holdfast plan history \(text: id)</code></p>", if: revisions.count > Self.maxCount)\(compare, if: revisions.count > 1)\
             <div class="acts">\(view.confirmationLink("I have reviewed version \(record.applied.version)", "plan review \(id)"))</div></section>
             """

@@ -21,13 +21,15 @@ struct ReadinessPage {
         func sortKey(_ one: ReadinessView) -> (Int, Timestamp, ApplicationID) {
             (one.isReady ? 2 : one.obstacles.isEmpty ? 1 : 0, one.since ?? view.times.now, one.application)
         }
+        let (noun, nouns) =
+            all.contains { $0.isSingleSite == true } ? ("recovery", "recoveries") : ("failover", "failovers")
         let title =
             all.count > 1
-            ? "\(all.count(where: \.isReady)) of \(all.count) failovers would succeed now"
+            ? "\(all.count(where: \.isReady)) of \(all.count) \(nouns) would succeed now"
             : all[0].isReady
-                ? "A failover would succeed now"
+                ? "A \(noun) would succeed now"
                 : all[0].obstacles.isEmpty
-                    ? "It is not known yet whether a failover would succeed" : "A failover would not succeed now"
+                    ? "It is not known yet whether a \(noun) would succeed" : "A \(noun) would not succeed now"
         return Page(
             section: title,
             #"<ul class="rows">\#(each: all.sorted { sortKey($0) < sortKey($1) }.map(row))</ul>"#
@@ -46,7 +48,7 @@ struct ReadinessPage {
         }
         return """
             <li id="ready.\(text: one.application)">\(mark)\(view.link(one.application, to: view.places.place(of: one.application)))\
-            <div><p>\(text: one.active) → \(text: one.target?.rawValue ?? "no region")\(proof(of: one), if: one.isReady)</p>\
+            <div><p>\(text: one.route)\(proof(of: one), if: one.isReady && one.target != nil)</p>\
             \(each: obstacles + notes)</div>\
             <span class="soft">\(text: one.since.map { "for \(TimeText.short(view.times.now - $0))" } ?? "")</span></li>
             """

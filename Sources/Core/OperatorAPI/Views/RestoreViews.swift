@@ -1,0 +1,58 @@
+import Domain
+
+/// What can be restored from one set of backups in one region.
+package struct BackupSetView: Hashable, Codable, Sendable {
+    /// A successful restore.
+    package struct Test: Hashable, Codable, Sendable {
+        /// `nil` if the step did not record which backup it was.
+        package var backup: String?
+        package var at: Timestamp
+        package var execution: ExecutionID
+
+        package init(backup: String?, at time: Timestamp, execution: ExecutionID) {
+            (self.backup, at, self.execution) = (backup, time, execution)
+        }
+    }
+
+    package var application: ApplicationID
+    package var region: RegionID
+    package var name: BackupName
+    /// The agent that has listed them, and when; `nil` if none has.
+    package var agent: AgentID?
+    package var listedAt: Timestamp?
+    /// Why their check does not pass.
+    package var problem: String?
+    /// Oldest first.
+    package var points: [RecoveryPoint] = []
+    /// How many more there are between the oldest and the next.
+    package var omitted: Int = 0
+    /// The last test of the set, and that of each listed backup; newest first.
+    package var tests: [Test] = []
+
+    package init(application: ApplicationID, region: RegionID, name: BackupName) {
+        (self.application, self.region, self.name) = (application, region, name)
+    }
+}
+
+/// What a scenario would restore from one set of backups.
+package struct PlannedRestoreView: Hashable, Codable, Sendable {
+    package var name: BackupName
+    /// The backup that it starts from; `nil` if only the agent knows.
+    package var backup: String?
+    /// The restored data has every write before this time; `nil` if that is unknown.
+    package var reaches: Timestamp?
+    /// From then until now; `nil` if that is unknown, or if production does not change.
+    package var loss: Duration?
+    package var replacesProduction: Bool
+
+    package init(name: BackupName, replacesProduction: Bool) {
+        (self.name, self.replacesProduction) = (name, replacesProduction)
+    }
+
+    package var summary: String {
+        let point = reaches.map { "to \($0)" } ?? "to an unknown recovery point"
+        let what = "\(name) \(point)\(backup.map { ", from \($0)" } ?? "")"
+        guard replacesProduction else { return "\(what), beside the original" }
+        return "\(what); production loses every later write\(loss.map { " (\($0.roundedText) so far)" } ?? "")"
+    }
+}

@@ -1,0 +1,110 @@
+import Domain
+
+// The runbooks that derive from a scenario that restores: its first half, and its reversal.
+extension [Step] {
+    /// The steps that restore copies, with all that they need.
+    package var untilRestored: [Step] {
+        let restores: [StepID] = filter { $0.action.backupAction == .restore }.map(\.id)
+        let needed: Set<StepID> = StepGraph(self).upstream(of: restores).union(restores)
+        return filter { needed.contains($0.id) }
+    }
+
+    /// Whether a step exchanges production data and a restored copy.
+    package var switchesData: Bool { contains { $0.action.backupAction?.changesProduction == true } }
+}
+
+extension Action {
+    /// The backups that it acts on.
+    package var backup: BackupName? { backupAction == nil ? nil : with["backup"]?.scalarText.map { BackupName($0) } }
+
+    /// The value of a parameter; `nil` if it is absent, or depends on a step that has not ended.
+    package func text(_ name: String, in scope: TemplateScope) -> String? {
+        try? with[name]?.rendered(in: scope).scalarText
+    }
+
+    /// Whether it is known to leave production as it is.
+    package var sparesProduction: Bool {
+        backupAction?.changesProduction == false || uses.kind == .approval || uses.kind == .wait
+            || controllerStep == .notify
+    }
+}
+
+extension ExecutionState {
+    /// Whether it has begun a step that may affect production.
+    package var hasTouchedProduction: Bool {
+        steps.contains { $0.attempt > 0 && !$0.step.action.sparesProduction }
+    }
+
+    /// The same runbook with `backup.undo` in place of each `backup.switch` that has begun, so that the plan's own steps
+    /// stop the writers, start them and rebuild the standbys. `nil` if no switch has begun.
+    package var reversal: (runbook: [Step], done: [PreparedStep])? {
+        guard steps.contains(where: \.hasBegunSwitch) else { return nil }
+        let graph = StepGraph(steps.map { Step(id: $0.step.nameInPlan, action: $0.step.action, needs: $0.step.needs) })
+        let earlier: [PreparedStep] = preparedSteps
+        var (runbook, done) = ([Step](), [PreparedStep]())
+        for progress in steps {
+            var step = progress.step
+            // A step that is done from the start no longer orders those before and after it.
+            step.needs = graph.upstream(of: step.nameInPlan).sorted()
+            if step.onFailure == .compensate { step.onFailure = .stop }
+            if progress.hasBegunSwitch {
+                let copy: Parameter = step.action.with[BackupAction.copy] ?? .text(header.id.rawValue)
+                step.action.with[BackupAction.copy] = (try? copy.rendered(in: header.scope)) ?? copy
+                step.action.uses = Use(.agent(.backup(.undo)))
+                // Only that agent has the original.
+                (step.agent, step.condition) = (progress.agent, nil)
+            } else if step.action.backupAction != nil || step.action.uses.kind == .approval {
+                let unneeded = PreparedStep(
+                    step: step.id,
+                    ending: .passedOver(reason: "not needed to undo"),
+                    endedAt: nil
+                )
+                done.append(earlier.first { $0.step == step.id && hasSucceeded(step.id) } ?? unneeded)
+            }
+            runbook.append(step)
+        }
+        return (runbook, done)
+    }
+}
+
+extension StepProgress {
+    fileprivate var hasBegunSwitch: Bool { step.action.backupAction == .switchOver && attempt > 0 }
+}
+
+extension Plan {
+    /// The backups that a check watches.
+    package var checkedBackups: [BackupName] { checks.compactMap(\.backup).unique }
+
+    /// Whether the scenario replaces the active region's data with a backup.
+    package func replacesProductionData(in scenario: Scenario) -> Bool {
+        !scenario.movesRegion && (scenario.runbook.switchesData || scenario.restores?.isEmpty == false)
+    }
+
+    /// The backups that a scenario's hooks are presumed to restore, if it does not say. Where nothing but backups
+    /// protects the data, hooks that only an operator starts, and that are too disruptive to drill, usually do.
+    package func presumedRestores(of scenario: Scenario) -> [BackupName] {
+        guard scenario.restores == nil, scenario.when.verdicts.isEmpty,
+            !drills.contains(where: { $0.scenario == scenario.id }), !scenarios.contains(where: \.movesRegion),
+            scenario.runbook.contains(where: { $0.action.agentStep == .hook }),
+            scenario.runbook.allSatisfy({ $0.action.backupAction == nil })
+        else { return [] }
+        return gauges(of: .replicationLag).compactMap(\.backup).unique
+    }
+
+    /// Whether a controller from before ``JournalKinds/restores`` would ignore or misread a part of it.
+    package var needsRestoreKinds: Bool {
+        let steps: [Step] = scenarios.flatMap(\.runbook)
+        let actions: [Action] = steps.map(\.action) + steps.compactMap(\.compensation)
+        if isSingleSite || hasColdStandby || checks.contains(where: \.isLagMetric) { return true }
+        if scenarios.contains(where: { $0.inputs != nil || $0.objectives != nil || $0.restores != nil }) { return true }
+        if steps.contains(where: { $0.action.asksOperator && !$0.outputs.isEmpty }) { return true }
+        return actions.contains {
+            $0.uses.kind == .manual || $0.uses.kind == .wait || $0.backupAction ?? .test != .test
+        }
+    }
+}
+
+extension CheckDefinition {
+    /// The backups that it watches.
+    package var backup: BackupName? { isAboutBackups ? with.text("backup").map { BackupName($0) } : nil }
+}

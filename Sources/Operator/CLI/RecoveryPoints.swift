@@ -1,0 +1,26 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast recovery-points`.
+struct RecoveryPointsCommand: RunnableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "recovery-points",
+        abstract: "Lists the backups and time ranges that can be restored in each region.",
+        discussion: """
+            Use it before a restore. It shows what the plan's backup checks have last found, and when each backup was \
+            last restored successfully. Pass a backup or a time to the plan's restore scenario with holdfast run --input.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan; by default all.") var application: ApplicationID?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let sets = try await connection.cluster(in: environment).ask(.recoveryPoints(application))
+        try output.show(sets, in: environment, as: RecoveryPointText.lines(sets, TimeText(now: environment.now)))
+    }
+}

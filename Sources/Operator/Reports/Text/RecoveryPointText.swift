@@ -1,0 +1,45 @@
+import Client
+import Domain
+import OperatorAPI
+
+/// Renders recovery points as text. Times are exact, so that they can be pasted into `--input`.
+package enum RecoveryPointText {
+    package static func lines(_ sets: [BackupSetView], _ times: TimeText) -> [StyledText] {
+        guard !sets.isEmpty else { return [StyledText("no check watches backups; add one with uses: backup", .faint)] }
+        return Array(sets.map { lines(of: $0, times) }.joined(separator: [StyledText()]))
+    }
+
+    private static func lines(of set: BackupSetView, _ times: TimeText) -> [StyledText] {
+        var facts: String = " · " + (set.tests.first.map { "last tested \(times.relative($0.at))" } ?? "never tested")
+        if let agent = set.agent, let time = set.listedAt { facts += " · listed by \(agent) \(times.relative(time))" }
+        var lines: [StyledText] = [
+            StyledText("\(set.application): \(set.name) in \(set.region)", .strong) + StyledText(facts, .faint)
+        ]
+        if let problem = set.problem { lines.append(StyledText("✗ ", .bad) + StyledText(problem)) }
+        guard !set.points.isEmpty else { return lines + [StyledText("no recovery points are reported", .faint)] }
+        var table = Table("BACKUP", "TIME", "ANY TIME UNTIL", "SIZE", "TESTED")
+        for point in set.points.reversed() {
+            let test = set.tests.first { $0.backup == point.backup }
+            table.add(
+                StyledText(point.backup),
+                StyledText(point.time.description),
+                StyledText(point.until?.description ?? "–"),
+                StyledText(point.bytes.map(size) ?? "–"),
+                test.map { StyledText("\(times.relative($0.at)) (\($0.execution))") } ?? StyledText("never", .faint)
+            )
+        }
+        lines += table.lines()
+        guard set.omitted > 0 else { return lines }
+        return lines + [
+            StyledText("\(set.omitted) more; on the agent's host: holdfast-agent backup list \(set.name)", .faint)
+        ]
+    }
+
+    private static func size(_ bytes: UInt64) -> String {
+        let units: [(String, UInt64)] = [
+            ("TB", 1_000_000_000_000), ("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1000),
+        ]
+        guard let (name, unit) = units.first(where: { bytes >= $1 }) else { return "\(bytes) B" }
+        return "\(bytes / unit).\(bytes % unit / (unit / 10)) \(name)"
+    }
+}
