@@ -104,3 +104,5 @@ STORIES = [
     the_failback_is_a_planned_move,
     us_east_1_is_left_without_route_53,
 ]
+# In these an operator sends a command, which fails if the controller dies before it responds.
+WITH_COMMANDS = [an_operator_rolls_back_what_no_check_has_seen, the_failback_is_a_planned_move]

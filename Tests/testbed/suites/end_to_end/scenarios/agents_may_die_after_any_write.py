@@ -1,5 +1,9 @@
 """The example plan for AWS once more, while agents die whenever they have noted something about a step: what comes of it is the same."""
 
+import re
+import threading
+import time
+
 from testbed.clusters.printshop.aws_incidents import STORIES, us_east_1_is_left_without_route_53
 from testbed.clusters.printshop.deaths import Deaths
 from testbed.clusters.printshop.print_on_demand import begin
@@ -12,6 +16,7 @@ SECONDS = 400
 def run(world: World) -> None:
     shop = begin(world)
     agents = [agent for region in SERVING for agent in region.agents]
+    threading.Thread(target=retry_steps_in_doubt, args=[world], daemon=True).start()
     count = 0
     for story in STORIES:
         # In a lost region, agents stay dead.
@@ -21,3 +26,12 @@ def run(world: World) -> None:
         count += deaths.count
     world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
     print(f"agents died {count} times")
+
+
+def retry_steps_in_doubt(world: World) -> None:
+    """Holdfast never repeats an interrupted hook; the operator knows that this plan's hooks are safe to repeat."""
+    while True:
+        status = world.cluster.tool.try_once("status").text
+        if "is in doubt" in status and (retry := re.search(r"holdfast (executions retry \S+ \S+)", status)):
+            world.order(*retry[1].split())
+        time.sleep(1)

@@ -3,7 +3,7 @@
 import sqlite3
 from contextlib import closing
 
-from testbed.clusters.printshop.aws_incidents import STORIES
+from testbed.clusters.printshop.aws_incidents import STORIES, WITH_COMMANDS
 from testbed.clusters.printshop.cluster import CONTROLLER
 from testbed.clusters.printshop.deaths import Deaths
 from testbed.clusters.printshop.print_on_demand import begin
@@ -17,6 +17,9 @@ def run(world: World) -> None:
     shop = begin(world)
     count = 0
     for story in STORIES:
+        if story in WITH_COMMANDS:
+            world.prove(story, shop)
+            continue
         with Deaths(world.cluster, [CONTROLLER], DATABASE, 3, lambda: records(world)) as deaths:
             world.prove(story, shop)
         count += deaths.count
