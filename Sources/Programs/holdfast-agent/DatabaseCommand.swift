@@ -95,9 +95,18 @@ struct RejoinCommand: AsyncParsableCommand {
 
     func run() async throws {
         do {
-            try await options.run { _ in .rejoin(keeping: keep) }
+            try await rejoin()
         } catch let refusal as RejoinRefusal {
             try end(with: refusal)
+        }
+    }
+
+    /// After a restore, the operator has already accepted that the standby's later transactions are set aside.
+    private func rejoin() async throws {
+        do {
+            try await options.run { _ in .rejoin(keeping: keep) }
+        } catch let refusal as RejoinRefusal where ProcessInfo.processInfo.environment["HOLDFAST_RESTORED"] == "true" {
+            try await options.run { _ in .rejoin(keeping: refusal.answer) }
         }
     }
 

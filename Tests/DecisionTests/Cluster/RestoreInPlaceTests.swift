@@ -134,6 +134,26 @@ import Testing
         #expect(cluster.ask(.undo("app-1", reason: "again", dryRun: false))?.outcome == .refused)
     }
 
+    @Test func onlyTheAgentThatHasTheCopySwitches() throws {
+        let cluster = Self.cluster(Self.plan { $0.runbook[1].action = Action(uses: "wait", with: ["for": "10s"]) })
+        cluster.introduce("a2") { $0.hooks += Self.hooks }
+        try Self.run(cluster)
+        #expect(Self.ran(cluster) == ["backup.restore.main"])
+        cluster.kill(agent: "a1")
+        cluster.run(for: .seconds(30))
+        #expect(Self.ran(cluster).isEmpty && cluster.controller.cluster.executions["app-1"]?.halt?.step.id == "switch")
+    }
+
+    @Test(arguments: [("start", "true"), ("restore", nil)] as [(StepID, String?)])
+    func onlyARejoinAfterTheSwitchSetsTransactionsAside(after: StepID, restored: String?) throws {
+        let rejoin = Action(uses: "postgres.rejoin", with: ["region": "b", "database": "main"])
+        let cluster = Self.cluster(Self.plan { $0.runbook.append(Step(id: "rejoin", action: rejoin, needs: [after])) })
+        cluster.introduce("b1") { $0.hooks += DatabaseAction.rejoin.hooks(for: "main") }
+        cluster.run(for: .seconds(2))
+        try Self.run(cluster)
+        #expect(Self.ran(cluster).count == 5 && cluster.agents["b1"]?.hookParameters["restored"] == restored)
+    }
+
     @Test func stoppingTheApplicationStartsNoFailoverButLosingTheRegionDoes() throws {
         let cluster = Self.cluster(Self.plan { $0.runbook[3].action = Action(uses: "wait", with: ["for": "1h"]) })
         try Self.run(cluster)

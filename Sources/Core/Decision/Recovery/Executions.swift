@@ -46,6 +46,7 @@ extension Recovery {
             from: inputs ?? (order ?? preparing?.operatorRequest)?.inputs ?? [:]
         )
         header.runbook = pinningRecoveryPoints(of: header, state.plan)
+        if source == target { header.runbook = header.runbook.confirmingRejoins }
         let (execution, outcome) = Execution.start(header, hookAgents: hookAgents(for: application), at: now)
         adopt(execution, outcome)
         return header.id

@@ -15,7 +15,7 @@ extension ApplicationState {
         return "the last rehearsal of \(region) took \(last.took.roundedText), longer than the RTO of \(rto.text)"
     }
 
-    private func rto(ofBuilding region: RegionID) -> Duration? { plan.objectives.rto }
+    private func rto(ofBuilding region: RegionID) -> Duration? { plan.failoverObjectives.rto }
 
     /// What is known about building each dormant region, unless that is an obstacle.
     var rehearsalNotes: [String] {

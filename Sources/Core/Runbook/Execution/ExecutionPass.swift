@@ -86,7 +86,8 @@ extension ExecutionPass {
                 return record(.execution(.stepPassedOver(execution: header.id, step: progress.step.id, reason: unmet)))
             }
             var request = try makeStepRequest(of: progress, attempt: attempt, isCompensation: isCompensation)
-            let agent = execution.hookAgents.agent(for: request.action, only: progress.step.agent)
+            request.onlyAgent = state.requiredAgent(for: progress.step)
+            let agent = execution.hookAgents.agent(for: request.action, only: request.onlyAgent)
             if agent == nil, !isCompensation, let own = request.onlyAgent, isDoneByOthers(progress, request.action) {
                 let absence = "\(own) is not connected"
                 return record(

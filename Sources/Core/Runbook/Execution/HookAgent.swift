@@ -115,13 +115,14 @@ extension ExecutionPass {
     /// Until when the attempt waits for an agent that may be about to return; `nil` if one that can do it is connected.
     func awaitedUntil(_ next: UpcomingTry, of progress: StepProgress) -> Instant? {
         let (step, agents) = (progress.step, execution.hookAgents)
+        let required: AgentID? = state.requiredAgent(for: step)
         guard let action = next.isCompensation ? step.compensation : step.action, action.hook != nil,
-            let rendered = try? action.rendered(in: scope), agents.agent(for: rendered, only: step.agent) == nil
+            let rendered = try? action.rendered(in: scope), agents.agent(for: rendered, only: required) == nil
         else { return nil }
-        guard let own = step.agent else { return agents.awaitedUntil(for: rendered) }
+        guard let own = required else { return agents.awaitedUntil(for: rendered) }
         // The first agent that returns is enough.
         let parts = state.parts(of: step.nameInPlan).compactMap(\.step.agent)
-        let awaited = isDoneByOthers(progress, rendered) ? [own] : parts
+        let awaited = isDoneByOthers(progress, rendered) ? [own] : parts + [own]
         return agents.filter { awaited.contains($0.id) }.awaitedUntil(for: rendered)
     }
 

@@ -9,6 +9,19 @@ extension [Step] {
         return filter { needed.contains($0.id) }
     }
 
+    /// Marks the rejoins that follow a switch. What only a standby has is then the loss that the operator has accepted.
+    package var confirmingRejoins: [Step] {
+        let graph = StepGraph(map { Step(id: $0.nameInPlan, action: $0.action, needs: $0.needs) })
+        let later: Set<StepID> = graph.downstream(
+            of: filter { $0.action.backupAction?.changesProduction == true }.map(\.id)
+        )
+        return map { step in
+            var step = step
+            if step.action.databaseAction == .rejoin, later.contains(step.id) { step.action.with["restored"] = true }
+            return step
+        }
+    }
+
     /// Whether a step exchanges production data and a restored copy.
     package var switchesData: Bool { contains { $0.action.backupAction?.changesProduction == true } }
 }
@@ -22,6 +35,10 @@ extension Action {
         try? with[name]?.rendered(in: scope).scalarText
     }
 
+    func hasSameCopy(as other: Action) -> Bool {
+        ["region", "backup", BackupAction.copy].allSatisfy { with[$0] == other.with[$0] }
+    }
+
     /// Whether it is known to leave production as it is.
     package var sparesProduction: Bool {
         backupAction?.changesProduction == false || uses.kind == .approval || uses.kind == .wait
@@ -33,6 +50,15 @@ extension ExecutionState {
     /// Whether it has begun a step that may affect production.
     package var hasTouchedProduction: Bool {
         steps.contains { $0.attempt > 0 && !$0.step.action.sparesProduction }
+    }
+
+    /// The only agent that may run the step. A restored copy is known only to the agent that has restored it.
+    func requiredAgent(for step: Step) -> AgentID? {
+        guard step.agent == nil, [.switchOver, .undo, .discard].contains(step.action.backupAction) else {
+            return step.agent
+        }
+        return steps.first { $0.step.action.backupAction == .restore && $0.step.action.hasSameCopy(as: step.action) }?
+            .agent
     }
 
     /// The same runbook with `backup.undo` in place of each `backup.switch` that has begun, so that the plan's own steps

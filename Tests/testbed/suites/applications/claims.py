@@ -6,7 +6,9 @@
 import re
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
+from typing import TypeVar
 
 from testbed.clients import dns
 from testbed.clusters.systemd import DESK, EAST
@@ -151,7 +153,8 @@ class Trial:
             expect(writers == route, f"{load.application.name} changes its writer only by moves: {[one.address for one in writers]}")
 
 
-CLAIMS = [
+AnyTrial = TypeVar("AnyTrial", bound=Trial)
+CLAIMS: list[Callable[[Trial], None]] = [
     Trial.the_commands_of_the_guide_guard_it, Trial.a_drill_loses_nothing_and_pages_no_one,
     Trial.a_partition_that_clients_cross_leaves_one_writer, Trial.a_failback_loses_nothing_and_pages_no_one,
     Trial.a_power_cut_loses_no_more_than_announced, Trial.a_failback_loses_nothing_and_pages_no_one,
@@ -159,15 +162,15 @@ CLAIMS = [
 ]
 
 
-def main() -> int:
+def main(make: Callable[[Path], AnyTrial], claims: list[Callable[[AnyTrial], None]]) -> int:
     binaries, work, logs = map(Path, sys.argv[1:4])
     # What systemd-nspawn keeps in /run, and the disks of the hosts, are gone with this process.
     for place in "/run", work:
         run("mount", "-t", "tmpfs", "tmpfs", place)
     make_image(work, binaries)
-    trial = Trial(ApplicationCluster(work, *sys.argv[4:6]))
+    trial = make(work)
     try:
-        prove(trial, CLAIMS, trial.expect_one_writer)
+        prove(trial, claims, trial.expect_one_writer)
         return 0
     except Failure as failure:
         print(f"deploy/applications: {failure}", file=sys.stderr)
@@ -179,4 +182,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(lambda work: Trial(ApplicationCluster(work, *sys.argv[4:6])), CLAIMS))

@@ -37,7 +37,12 @@ struct ColdRegionRule: LintRule {
             let name: String = step.action.with.text("backup") ?? "NAME"
             let message: String =
                 "the loss of this restore is unknown; restore the latest point, and have a check {uses: backup, with: {backup: \(name)}}"
-            return Finding(plan.objectives.rpo == nil ? .warning : .error, .lossNotMeasured, at: path["with"], message)
+            return Finding(
+                plan.failoverObjectives.rpo == nil ? .warning : .error,
+                .lossNotMeasured,
+                at: path["with"],
+                message
+            )
         }
     }
 

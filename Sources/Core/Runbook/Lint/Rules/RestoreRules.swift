@@ -65,9 +65,7 @@ struct RestoreRule: LintRule {
                 let upstream = runbook.graph.upstream(of: step.id)
                 let isRestored = runbook.steps(.backup(.restore)).contains { restore, _ in
                     upstream.contains(restore.id)
-                        && ["region", "backup", BackupAction.copy].allSatisfy {
-                            restore.action.with[$0] == step.action.with[$0]
-                        }
+                        && restore.action.hasSameCopy(as: step.action)
                 }
                 guard !isRestored else { return nil }
                 let message =
