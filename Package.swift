@@ -166,8 +166,16 @@ let drivers: [Target] = [
         ],
         small
     ),
+    // Directories of files, from tar and restic.
+    library("Drivers/FileDriver", ["AgentFile", "CLinux", "Domain", "Driver", "Host", "Ports"], small),
+    // Backups of any other store, behind an operator's program.
+    library("Drivers/CommandDriver", ["AgentFile", "Domain", "Driver", "Host", "Ports"], small),
     // Chooses the driver for a database or a set of backups.
-    library("Drivers/DriverFactory", ["AgentFile", "Domain", "Driver", "HTTP", "PostgresDriver", "RDSDriver"], small),
+    library(
+        "Drivers/DriverFactory",
+        ["AgentFile", "CommandDriver", "Domain", "Driver", "FileDriver", "HTTP", "PostgresDriver", "RDSDriver"],
+        small
+    ),
     // systemd units, Lambda, CloudFront, S3 content and CloudFormation.
     library(
         "Drivers/ServiceDriver",
@@ -404,6 +412,14 @@ let testing: [Target] = [
         "AgentProgramTests",
         ["AgentState", "Domain", "Host", "Ports", "RDSDriver", "TestSupport"],
         exclude: ["supervisor.py", "writer.py"]
+    ),
+    // Runs the agent's program on tar, restic and MariaDB.
+    suite(
+        "RestoreTests",
+        [
+            "AgentFile", "AgentState", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "Hooks", "Host",
+            "TestSupport",
+        ]
     ),
     suite(
         "ProvidersTests",

@@ -18,8 +18,8 @@ struct BackupConfigurationTests {
 
     @Test(
         arguments: [
-            ("{names: x}", "backups.main: write one of directory, s3 or rds"),
-            ("{directory: /x, s3: {bucket: acme}}", "backups.main: write one of directory, s3 or rds"),
+            ("{names: x}", "backups.main: write one of directory, s3, "),
+            ("{directory: /x, s3: {bucket: acme}}", "backups.main: write one of directory, s3, "),
             ("{s3: {bucket: acme}, log: wal}", "backups.main.log: is a directory; "),
             ("{s3: {bucket: acme, prefix: a, log: /a/}}", "backups.main.s3.log: is where the backups are; "),
             ("{s3: {bucket: 's3://acme/main'}}", "backups.main.s3.bucket: write its name only"),
@@ -28,6 +28,14 @@ struct BackupConfigurationTests {
             ("{s3: {bucket: acme, credentials_file: none}}", "/none: No such file"),
             ("{rds: {instance: acme}}", "backups.main.rds.region: write where the backups are"),
             ("{rds: {instance: acme, region: x}, log: wal}", "backups.main: names, log and restore are for files"),
+            ("{files: {path: /x}}", "backups.main.files: write one of tar or restic"),
+            ("{files: {path: /, tar: {directory: /y}}}", "backups.main.files.path: write a directory below /"),
+            ("{files: {path: /x, tar: {directory: /x/y}}}", "backups.main.files.path: contains the backups"),
+            ("{files: {path: /x, root: ../z, tar: {directory: /y}}}", "backups.main.files.root: write a directory"),
+            ("{files: {path: /x, restic: {repository: y, password_file: z}}}", "repository: write an absolute path"),
+            ("{command: {run: []}}", "backups.main.command.run: write the program"),
+            ("{command: {run: [x], environment: {HOLDFAST_COPY: y}}}", "the prefix HOLDFAST_ is reserved"),
+            ("{command: {run: [x]}, log: wal}", "backups.main: names, log and restore are for PostgreSQL"),
         ]
     )
     func invalidConfigurationIsRefusedInOneLine(backup: String, message: String) throws {

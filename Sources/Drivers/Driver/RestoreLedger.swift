@@ -59,7 +59,7 @@ package struct RestoreLedger: Sendable {
 
     package init(of backup: BackupName, in directories: AgentDirectories) {
         self.backup = backup
-        directory = "\(directories.state)/restores"
+        directory = directories.restores
     }
 
     /// All copies, the oldest first.
@@ -108,6 +108,11 @@ package struct RestoreLedger: Sendable {
 
     /// Keeps the file well below the 1 MiB that is read of it.
     private static let maxRecords: Int = 64
+}
+
+extension AgentDirectories {
+    /// The ledgers and locks of restores.
+    var restores: String { "\(state)/restores" }
 }
 
 extension [RestoreRecord] {

@@ -15,4 +15,9 @@ package struct RestoreProgress: CustomStringConvertible {
         let remaining = max(elapsed * ((1 - fraction) / fraction), .seconds(1))
         description = "\(phase): \(Int(fraction * 100)) %, about \(remaining.rough) remaining"
     }
+
+    /// The pause before the next line. It grows, because the output of a hook is limited.
+    package static func interval(after elapsed: Duration) -> Duration {
+        min(max(elapsed / 20, .seconds(5)), .seconds(60))
+    }
 }

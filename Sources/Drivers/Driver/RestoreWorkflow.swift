@@ -96,7 +96,7 @@ package struct RestoreWorkflow: Sendable {
             let state: String = "\(old.phase), restored to \(old.reaches)"
             throw PortError(.rejected, "\(subject) exists already (\(state)); choose another name, or discard it")
         }
-        let selection: RecoveryTarget.Selection = try await driver.select(target, of: backup)
+        let selection: RecoveryTarget.Selection = try target.select(from: await driver.recoveryPoints(), of: backup)
         if let notBefore, selection.reaches < notBefore {
             let problem: String =
                 "\(backup) can be restored only to \(selection.reaches), but \(notBefore) was announced"

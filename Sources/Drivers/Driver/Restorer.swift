@@ -34,13 +34,9 @@ package protocol Restorer: Sendable {
     func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError)
 }
 
-extension Restorer {
-    /// What the target selects from the current recovery points.
-    func select(_ target: RecoveryTarget, of backup: BackupName) async throws(PortError) -> RecoveryTarget.Selection {
-        let points: [RecoveryPoint] = try await recoveryPoints()
-        do { return try target.select(from: points) } catch {
-            throw PortError(.rejected, "\(backup): \(error.message)")
-        }
+extension RecoveryTarget {
+    func select(from points: [RecoveryPoint], of backup: BackupName) throws(PortError) -> Selection {
+        do { return try select(from: points) } catch { throw PortError(.rejected, "\(backup): \(error.message)") }
     }
 }
 

@@ -1,6 +1,9 @@
 import AgentFile
+import CommandDriver
 import Domain
 import Driver
+import FileDriver
+import FoundationEssentials
 import HTTP
 import PostgresDriver
 import RDSDriver
@@ -26,6 +29,9 @@ extension DatabaseDefinition {
 extension BackupDefinition {
     /// The driver for these backups, which have `name` in agent.yaml.
     package func makeDriver(named name: BackupName, over web: WebClient = WebClient()) -> any BackupDriver {
+        let environment: [String: String] = ProcessInfo.processInfo.environment
+        if let files, let driver = FileBackups(files, named: name, environment: environment) { return driver }
+        if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }
         return PostgresBackups(self, named: name, over: web)
     }

@@ -9,6 +9,9 @@ package struct BackupDefinition: Sendable, Codable {
     package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
     /// The automated backups of an Amazon RDS instance. They are not files, and need none of the settings below.
     package var rds: RDS?
+    /// Backups of a directory of files, and of any other store. They need none of the settings below either.
+    package var files: FileBackupDefinition?
+    package var command: CommandBackupDefinition?
     /// Which entries count, with `*` and `?` (glob(7)); `nil` for all.
     package var names: String?
     /// The directory to which the backed up server archives its WAL; `nil` if it does not. For a bucket, `s3` says it.
@@ -21,16 +24,27 @@ package struct BackupDefinition: Sendable, Codable {
 
 extension BackupDefinition {
     /// The steps that these settings allow.
-    package var actions: [BackupAction] { rds != nil || restore != nil ? BackupAction.allCases : [.test] }
+    package var actions: [BackupAction] {
+        guard rds != nil || files != nil || command != nil || restore != nil else { return [.test] }
+        return command?.switches == false ? [.test, .restore, .discard] : BackupAction.allCases
+    }
+
+    /// Suffixes that backup and copy programs give to unfinished files.
+    package static let unfinishedSuffixes: [String] = [".tmp", ".part", ".partial", ".new"]
 
     /// Refuses settings that contradict each other, or that name no place.
     ///
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     package func validate(at key: String) throws(PortError) {
-        guard [directory != nil, s3 != nil, rds != nil].count(where: { $0 }) == 1 else {
-            throw PortError(.rejected, "\(key): write one of directory, s3 or rds")
+        guard [directory != nil, s3 != nil, rds != nil, files != nil, command != nil].count(where: { $0 }) == 1 else {
+            throw PortError(.rejected, "\(key): write one of directory, s3, rds, files or command")
         }
+        if files != nil || command != nil, names != nil || log != nil || restore != nil {
+            throw PortError(.rejected, "\(key): names, log and restore are for PostgreSQL; remove them")
+        }
+        try files?.validate(at: "\(key).files")
+        try command?.validate(at: "\(key).command")
         if let rds {
             guard names == nil, log == nil, restore == nil else {
                 throw PortError(.rejected, "\(key): names, log and restore are for files; remove them beside rds")

@@ -1,0 +1,134 @@
+import AgentFile
+import Domain
+import Driver
+import Host
+import Ports
+
+/// Backups behind an operator's program. `deploy/guide/restore-commands.md` specifies the contract.
+package struct CommandBackups: ListedBackupDriver {
+    private enum Verb: String {
+        case list, check, restore, verify, undo, discard
+        case switchOver = "switch"
+    }
+
+    package let name: BackupName
+    package let inspections: BackupInspections = BackupInspections()
+    private let definition: CommandBackupDefinition
+    private let environment: [String: String]
+
+    package init(_ definition: CommandBackupDefinition, named name: BackupName, environment: [String: String]) {
+        self.definition = definition
+        self.name = name
+        self.environment = environment
+    }
+
+    package var restoreDefect: String? {
+        let variables: [String: String] = environment.merging(definition.environment ?? [:]) { $1 }
+        return Command(definition.run.words, user: definition.user).defect(in: variables).map { "\(key): \($0)" }
+    }
+
+    package func list(within limit: Duration) async throws(PortError) -> [RecoveryPoint] {
+        try await run(.list, [:], within: limit).points
+    }
+
+    package func inspect(_ point: RecoveryPoint, isForCheck _: Bool) async throws(PortError) -> BackupContents {
+        let outputs: [String: String] = try await run(.check, ["BACKUP": point.backup]).outputs
+        let bytes: UInt64? = outputs["bytes"].flatMap { UInt64($0) }
+        if let text = outputs["bytes"], bytes == nil {
+            throw PortError(.unavailable, "\(key): check printed bytes=\(text); print a whole number")
+        }
+        return BackupContents(bytes: bytes, details: outputs)
+    }
+
+    package func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy {
+        let point: RecoveryPoint = request.selection.point
+        let contents: BackupContents = try await contents(of: point)
+        try await discard(nil, context)
+        if let directory = contents.details["directory"] {
+            try FreeSpace(path: directory).require(Int64(clamping: contents.bytes ?? 0))
+        }
+        let until: String = request.selection.reaches > point.time ? request.selection.reaches.description : ""
+        let outputs: [String: String] = try await run(
+            .restore,
+            on: nil,
+            context,
+            ["BACKUP": point.backup, "UNTIL": until]
+        )
+        guard let connection = outputs["connection"], !connection.isEmpty else {
+            throw PortError(.rejected, "\(key): restore did not say where the copy is; print ::output connection=…")
+        }
+        let copy: RestoredCopy = RestoredCopy(connection: connection)
+        for query in [""] + request.queries {
+            do throws(PortError) { _ = try await run(.verify, on: copy, context, ["QUERY": query]) } catch {
+                throw PortError(
+                    .rejected,
+                    query.isEmpty ? error.message : "the copy fails the query \(query): \(error)"
+                )
+            }
+        }
+        return copy
+    }
+
+    package func switchOver(to copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> [String:
+        String]
+    {
+        try await run(.switchOver, on: copy, context)
+    }
+
+    package func undoSwitch(to copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> [String:
+        String]
+    {
+        try await run(.undo, on: copy, context)
+    }
+
+    package func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError) {
+        _ = try await run(.discard, on: copy, context)
+    }
+
+    private var key: String { "backups.\(name).command" }
+
+    private func run(
+        _ verb: Verb,
+        on copy: RestoredCopy?,
+        _ context: RestoreContext,
+        _ variables: [String: String] = [:]
+    ) async throws(PortError) -> [String: String] {
+        let all: [String: String] = variables.merging(["COPY": context.copy, "CONNECTION": copy?.connection ?? ""]) {
+            $1
+        }
+        do throws(PortError) { return try await run(verb, all, print: context.print).outputs } catch {
+            // A restore always starts over, so what a failed one has left is of no use.
+            throw PortError(verb == .restore ? .rejected : .outcomeUnknown, error.message)
+        }
+    }
+
+    private func run(
+        _ verb: Verb,
+        _ variables: [String: String],
+        within limit: Duration = CommandLimits.day,
+        print: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws(PortError) -> CommandResponse {
+        var environment: [String: String] = definition.environment ?? [:]
+        environment["HOLDFAST_BACKUP_SET"] = name.rawValue
+        for (variable, value) in variables { environment["HOLDFAST_\(variable)"] = value }
+        let command: Command = Command(
+            definition.run.words + [verb.rawValue],
+            environment: environment,
+            user: definition.user
+        )
+        let tool: BackupTool = BackupTool(
+            command,
+            named: "\(key): \(verb.rawValue)",
+            within: limit,
+            errorCodes: [Self.dataError: .damaged]
+        )
+        let response: CommandResponse = try await tool.reduce(into: CommandResponse(print: print)) { $0.read($1) }
+        if let mistake = response.mistake {
+            throw PortError(.unavailable, "\(key): \(verb.rawValue) printed \(mistake)")
+        }
+        return response
+    }
+
+    /// `EX_DATAERR` of sysexits.h: unlike 1 or 2, a script does not return it by accident.
+    private static let dataError: Int32 = 65
+}

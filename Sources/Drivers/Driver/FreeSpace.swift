@@ -1,0 +1,49 @@
+import Glibc
+import Host
+import Ports
+
+/// The free space of a shared file system. A tenth of the file system must stay free.
+package struct FreeSpace: Sendable {
+    private let path: String
+
+    package init(path: String) { self.path = path }
+
+    /// - Throws: ``PortError/Code/rejected`` when less than that would stay free after so many bytes.
+    package func require(_ bytes: Int64 = 0) throws(PortError) {
+        var status = statvfs()
+        guard statvfs(path, &status) == 0 else {
+            throw PortError(.rejected, "the free space of \(path) cannot be read: \(errorText(errno))")
+        }
+        let block = Int64(status.f_frsize)
+        let (free, kept) = (Int64(status.f_bavail) * block, Int64(status.f_blocks) * block / 10)
+        guard free - kept < bytes else { return }
+        let need = bytes > 0 ? "\(bytes.asSize) are needed there and " : ""
+        throw PortError(.rejected, "\(path) has \(free.asSize) free: \(need)\(kept.asSize) must stay free")
+    }
+
+    /// Does the work, and stops it when it uses too much space.
+    package func bound<Value: Sendable>(_ work: @escaping @Sendable () async throws(PortError) -> Value)
+        async throws(PortError) -> Value
+    {
+        let result = await withTaskGroup(of: Result<Value, PortError>.self) { group in
+            group.addTask {
+                do throws(PortError) { return .success(try await work()) } catch { return .failure(error) }
+            }
+            group.addTask { .failure(await exhaustion()) }
+            let first = await group.next() ?? .failure(Self.stopped)
+            group.cancelAll()
+            return first
+        }
+        return try result.get()
+    }
+
+    /// Why it cannot continue.
+    private func exhaustion() async -> PortError {
+        while (try? await Task.sleep(for: .seconds(1))) != nil {
+            do throws(PortError) { try require() } catch { return error }
+        }
+        return Self.stopped
+    }
+
+    private static let stopped: PortError = PortError(.rejected, "it was stopped")
+}
