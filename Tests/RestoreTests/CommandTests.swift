@@ -87,6 +87,14 @@ struct CommandTests {
         #expect(problems.map { $0.hasPrefix(problem) } == [true], "\(problems)")
     }
 
+    @Test func commandWithoutSwitchIsNeverAskedToSwitch() async throws {
+        try host.configure("{command: {run: [./store], switches: false}}")
+        try store("switch) true")
+        try await host.succeed("restore")
+        await host.fail("switch", with: "allows no switch")
+        #expect(try host.phases == [.verified])
+    }
+
     @Test func slowVerificationRunsOnceAcrossChecks() async throws {
         try store("check) until [ -e go ]; do sleep 0.05; done; echo bad checksum; exit 65")
         let driver: any BackupDriver = try host.definition.makeDriver(named: "main")

@@ -79,6 +79,7 @@ struct FileTests {
         #expect(defects.mapValues { $0.contains("is a mount point") } == ["backup.switch.main": true])
         try await host.succeed("restore --copy a")
         await host.fail("switch", with: "is a mount point")
+        #expect(try host.phases == [.verified])
         try host.configure("{files: {path: data/below, tar: {directory: backups}}}")
         await host.fail("restore", with: "are needed there")
         #expect(try await host.sh("ls -A data") == "")

@@ -131,6 +131,8 @@ struct WorkflowTests {
     @Test(arguments: [
         ("{command: {run: [x]}}", 48, 5, 5), ("{command: {run: [x]}}", 49, 5, 1), ("{command: {run: [x]}}", 4, 4, 1),
         ("{command: {run: [x], switches: false}}", 4, 5, 3), ("{directory: x}", 4, 5, 1),
+        ("{directory: x, restore: {scratch: y, programs: z}}", 4, 5, 3),
+        ("{pgbackrest: {stanza: x}, restore: {scratch: y, programs: z, replaces: main}}", 4, 5, 5),
     ])
     func hooksStayWithinSettingsAndProtocolLimits(backup: String, nameLength: Int, limit: Int, count: Int) throws {
         let host: RestoreHost = try RestoreHost()

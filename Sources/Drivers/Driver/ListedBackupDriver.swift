@@ -4,7 +4,7 @@ import Host
 import Ports
 
 /// A driver that can list its backups and read each one. Its check, recovery points and restore test follow from that.
-package protocol ListedBackupDriver: BackupDriver, Restorer {
+package protocol ListedBackupDriver: BackupDriver {
     /// Its name in agent.yaml.
     var name: BackupName { get }
     var inspections: BackupInspections { get }

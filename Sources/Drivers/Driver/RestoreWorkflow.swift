@@ -16,12 +16,12 @@ package enum RestoreOperation: Hashable, Sendable {
 /// ``RestoreRecord/Phase``, and records each before the driver acts (rule S4).
 package struct RestoreWorkflow: Sendable {
     private let backup: BackupName
-    private let driver: any Restorer
+    private let driver: any BackupDriver
     private let context: RestoreContext
     private let ledger: RestoreLedger
 
     /// - Throws: ``PortError/Code/rejected`` if the name of the copy is invalid.
-    package init(of backup: BackupName, driver: any Restorer, context: RestoreContext) throws(PortError) {
+    package init(of backup: BackupName, driver: any BackupDriver, context: RestoreContext) throws(PortError) {
         // Long enough for any execution ID.
         guard context.copy.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,83}/) != nil else {
             let rule: String = "use at most 84 letters, digits, '-', '_' or '.', beginning with a letter or digit"
@@ -142,6 +142,7 @@ package struct RestoreWorkflow: Sendable {
         }
         if record.phase == .verified {
             try requireNoInterruptedSwitch()
+            if let defect = driver.switchDefect { throw PortError(.rejected, defect) }
             record.switchNumber = (try ledger.records().lastSwitched?.switchNumber ?? 0) + 1
             try advance(&record, to: .switching)
         }

@@ -27,12 +27,28 @@ extension DatabaseDefinition {
 }
 
 extension BackupDefinition {
-    /// The driver for these backups, which have `name` in agent.yaml.
-    package func makeDriver(named name: BackupName, over web: WebClient = WebClient()) -> any BackupDriver {
+    /// The driver for these backups, which have `name` in agent.yaml. Restores need its `databases`; checks do not.
+    package func makeDriver(
+        named name: BackupName,
+        databases: [DatabaseName: DatabaseDefinition] = [:],
+        over web: WebClient = WebClient()
+    ) -> any BackupDriver {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         if let files, let driver = FileBackups(files, named: name, environment: environment) { return driver }
         if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }
-        return PostgresBackups(self, named: name, over: web)
+        let replaced: (name: DatabaseName, definition: DatabaseDefinition)? = restore?.replaces.flatMap { name in
+            databases[name].map { (name, $0) }
+        }
+        if let pgbackrest {
+            return PostgresBackups(
+                pgbackrest,
+                restore: restore,
+                named: name,
+                replacing: replaced,
+                environment: environment
+            )
+        }
+        return PostgresBackups(self, named: name, over: web, replacing: replaced, environment: environment)
     }
 }

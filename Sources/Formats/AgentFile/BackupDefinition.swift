@@ -7,6 +7,7 @@ package struct BackupDefinition: Sendable, Codable {
     /// Exactly one of these says where they are kept. Every entry there is one backup.
     package var directory: ConfiguredPath?
     package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
+    package var pgbackrest: PgBackRestDefinition?
     /// The automated backups of an Amazon RDS instance. They are not files, and need none of the settings below.
     package var rds: RDS?
     /// Backups of a directory of files, and of any other store. They need none of the settings below either.
@@ -16,7 +17,7 @@ package struct BackupDefinition: Sendable, Codable {
     package var names: String?
     /// The directory to which the backed up server archives its WAL; `nil` if it does not. For a bucket, `s3` says it.
     package var log: ConfiguredPath?
-    /// How to test a restore; `nil` if that is not configured.
+    /// How to restore PostgreSQL; `nil` if that is not configured.
     package var restore: RestoreDefinition?
 
     package typealias RDS = SideBySide<RDSBackupDefinition, AWSServiceDefinition>
@@ -26,7 +27,8 @@ extension BackupDefinition {
     /// The steps that these settings allow.
     package var actions: [BackupAction] {
         guard rds != nil || files != nil || command != nil || restore != nil else { return [.test] }
-        return command?.switches == false ? [.test, .restore, .discard] : BackupAction.allCases
+        let switches: Bool = restore.map { $0.replaces != nil } ?? command?.switches ?? true
+        return switches ? BackupAction.allCases : [.test, .restore, .discard]
     }
 
     /// Suffixes that backup and copy programs give to unfinished files.
@@ -37,12 +39,17 @@ extension BackupDefinition {
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     package func validate(at key: String) throws(PortError) {
-        guard [directory != nil, s3 != nil, rds != nil, files != nil, command != nil].count(where: { $0 }) == 1 else {
-            throw PortError(.rejected, "\(key): write one of directory, s3, rds, files or command")
+        let sources: [Any?] = [directory, s3, pgbackrest, rds, files, command]
+        guard sources.count(where: { $0 != nil }) == 1 else {
+            throw PortError(.rejected, "\(key): write one of directory, s3, pgbackrest, rds, files or command")
         }
         if files != nil || command != nil, names != nil || log != nil || restore != nil {
             throw PortError(.rejected, "\(key): names, log and restore are for PostgreSQL; remove them")
         }
+        if pgbackrest != nil, names != nil || log != nil {
+            throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
+        }
+        try pgbackrest?.validate(at: "\(key).pgbackrest")
         try files?.validate(at: "\(key).files")
         try command?.validate(at: "\(key).command")
         if let rds {

@@ -95,7 +95,7 @@ package struct BuiltinActions: Sendable {
         for (name, backup) in backups where backup.actions.contains(.restore) {
             let web: WebClient = WebClient()
             defer { web.close() }
-            let driver: any BackupDriver = backup.makeDriver(named: name, over: web)
+            let driver: any BackupDriver = backup.makeDriver(named: name, databases: databases, over: web)
             let defect: String? = await DedicatedThread.run { driver.restoreDefect }
             for action in [BackupAction.test, .restore] { defects[action.hook(for: name)] = defect }
             guard backup.actions.contains(.switchOver) else { continue }

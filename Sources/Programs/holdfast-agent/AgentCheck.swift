@@ -141,6 +141,12 @@ struct AgentCheck {
             var findings: [SetupFinding] = []
             for (name, backup) in try file.backupDefinitions.sorted(by: { $0.key < $1.key }) {
                 findings += await backup.findings(of: name)
+                guard backup.actions.contains(.switchOver) else { continue }
+                let driver: any BackupDriver = backup.makeDriver(
+                    named: name,
+                    databases: (try? file.databaseDefinitions) ?? [:]
+                )
+                if let defect = driver.switchDefect { findings.append(.warning(defect)) }
             }
             for (name, parameter) in try file.parameterDefinitions.sorted(by: { $0.key < $1.key }) {
                 findings.append(await parameter.finding(named: name))

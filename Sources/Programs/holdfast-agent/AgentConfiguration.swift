@@ -125,6 +125,13 @@ extension AgentConfiguration {
                 let key = "backups.\(name)"
                 try require([BackupAction.test.hook(for: name)], at: key)
                 try backup.validate(at: key)
+                if let replaced = backup.restore?.replaces, resources.databases?[replaced]?.server == nil {
+                    let problem: String =
+                        resources.databases?[replaced] == nil
+                        ? "there is no database \(replaced); define it under databases"
+                        : "a switch must stop and start \(replaced); add databases.\(replaced).server"
+                    throw PortError(.rejected, "\(key).restore.replaces: \(problem)")
+                }
             }
             return backups
         }

@@ -40,7 +40,7 @@ struct BackupListCommand: AsyncParsableCommand {
         }
         show(copies, under: ["COPY", "PHASE", "BACKUP", "REACHES", "KEPT AT"], ifEmpty: "no restored copies")
         StepOutput.say("")
-        let points: [RecoveryPoint] = try await driver.restorer().recoveryPoints().sorted { $0.time < $1.time }
+        let points: [RecoveryPoint] = try await driver.recoveryPoints().sorted { $0.time < $1.time }
         let rows: [[String]] = points.map {
             [$0.backup, "\($0.time)", $0.until?.description ?? "-", $0.bytes.map { Int64(clamping: $0).asSize } ?? "-"]
         }
@@ -143,16 +143,24 @@ struct BackupOptions: ParsableArguments {
     @Option(help: "The configuration file.")
     var config: String = AgentConfiguration.defaultPath
 
-    func load() throws(PortError) -> (driver: any BackupDriver, directories: AgentDirectories) {
+    func load(toSwitch: Bool = false) throws(PortError) -> (driver: any BackupDriver, directories: AgentDirectories) {
         // The command finishes, and cleans up, even when its output is no longer read.
         signal(SIGPIPE, SIG_IGN)
-        let (definitions, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
-            (try file.backupDefinitions, file.fencing.directories)
+        let (definitions, databases, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
+            let backups: [BackupName: BackupDefinition] = try file.backupDefinitions
+            let databases: [DatabaseName: DatabaseDefinition] =
+                backups[backup]?.restore?.replaces == nil ? [:] : try file.databaseDefinitions
+            return (backups, databases, file.fencing.directories)
         }
         guard let definition = definitions[backup] else {
             throw PortError(.rejected, "\(config) defines no backups \(backup)")
         }
-        return (definition.makeDriver(named: backup), directories)
+        if toSwitch, !definition.actions.contains(.switchOver) {
+            let setting: String =
+                definition.command == nil ? "restore.replaces, and restore again" : "command.switches to true"
+            throw PortError(.rejected, "\(config) allows no switch for \(backup); set backups.\(backup).\(setting)")
+        }
+        return (definition.makeDriver(named: backup, databases: databases), directories)
     }
 }
 
@@ -172,14 +180,14 @@ struct CopyOptions: ParsableArguments {
     }
 
     private func makeWorkflow(for operation: RestoreOperation) throws -> RestoreWorkflow {
-        let (driver, directories) = try options.load()
+        let (driver, directories) = try options.load(toSwitch: operation == .switchOver)
         let origin: HookOrigin? = HookOrigin(ProcessInfo.processInfo.environment)
         let ledger: RestoreLedger = RestoreLedger(of: options.backup, in: directories)
         let named: String? = copy ?? stepParameter(BackupAction.copy) ?? origin?.execution.rawValue
         let name: String = try named ?? operation.defaultCopy(among: ledger.records(), at: SystemTime().wall)
         return try RestoreWorkflow(
             of: options.backup,
-            driver: driver.restorer(),
+            driver: driver,
             context: RestoreContext(copy: name, directories: directories, origin: origin, print: StepOutput.say)
         )
     }
@@ -199,15 +207,6 @@ struct QueryOptions: ParsableArguments {
 /// A parameter of the runbook step that this process runs for.
 private func stepParameter(_ name: String) -> String? {
     ProcessInfo.processInfo.environment["HOLDFAST_\(name.uppercased())"]
-}
-
-extension BackupDriver {
-    fileprivate func restorer() throws(PortError) -> any Restorer {
-        guard let restorer = self as? any Restorer else {
-            throw PortError(.rejected, "these backups cannot be restored")
-        }
-        return restorer
-    }
 }
 
 extension BackupName: ExpressibleByArgument {}
