@@ -52,7 +52,14 @@ struct SourceContractTests {
         #expect(try await crashes(of: "discard --copy a --delete-kept", in: .discarding, on: host) > 0)
         #expect(try host.copies == [])
 
-        // Half a switch can be reversed too.
+        // Half an undo and half a switch can be reversed too.
+        try await host.succeed("restore --copy b")
+        try await host.succeed("switch --copy b")
+        #expect(try await host.crash("undo --copy b"))
+        try await host.succeed("switch --copy b")
+        #expect(try await host.sh(source.read) == "second")
+        try await host.succeed("undo --copy b")
+        try await host.succeed("discard --copy b --delete-kept")
         try await host.succeed("restore --copy b")
         #expect(try await host.crash("switch --copy b"))
         try await host.succeed("undo --copy b")

@@ -80,6 +80,8 @@ struct WorkflowTests {
             for command in ["switch --copy a", "switch --copy b"] { try await host.succeed(command) }
             await host.fail("undo --copy a", with: "has been replaced by b")
             await host.fail("discard --copy b", step, with: "has been in production")
+            #expect(try await host.crash("undo"))
+            await host.fail("switch --copy b", step, with: "only a verified copy")
             for _ in 1...2 { try await host.succeed("undo") }
             #expect(host.scratch.text("data/value") == "day1\n")
             await host.fail("switch --copy b", with: "only a verified copy")

@@ -3,7 +3,7 @@ import Domain
 import Ports
 
 /// One set of backups of agent.yaml. `DriverFactory` chooses the implementation.
-package protocol BackupDriver: Restorer {
+package protocol BackupDriver: Restorer, Sendable {
     /// Compares the backups with the limits, or says why that is not possible. Always returns within `limit`.
     func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault>
 

@@ -15,7 +15,7 @@ package struct RestoreRecord: Hashable, Codable, Sendable {
         case switching
         /// It has replaced the original, which is kept. Next: `undoing` or `finalizing`.
         case switched
-        /// Either may be in production. Next: `undone`.
+        /// Either may be in production. Next: `undone`, or `switching` if an operator gives up the undo.
         case undoing
         /// The original is back, and the copy is kept. Next: `discarding`.
         case undone

@@ -136,7 +136,9 @@ package struct RestoreWorkflow: Sendable {
 
     private func switchOver() async throws(PortError) {
         var record: RestoreRecord = try existingRecord()
-        guard let copy = record.copy, record.phase == .verified || record.phase == .switching else {
+        // An undo whose original is unusable would otherwise block every later switch. A retried step must not do this.
+        let abandonsUndo: Bool = record.phase == .undoing && context.origin == nil
+        guard let copy = record.copy, record.phase == .verified || record.phase == .switching || abandonsUndo else {
             let rule: String = "only a verified copy can be put into production: restore again"
             throw PortError(.rejected, "\(subject) is in the phase \(record.phase); \(rule)")
         }
@@ -144,8 +146,8 @@ package struct RestoreWorkflow: Sendable {
             try requireNoInterruptedSwitch()
             if let defect = driver.switchDefect { throw PortError(.rejected, defect) }
             record.switchNumber = (try ledger.records().lastSwitched?.switchNumber ?? 0) + 1
-            try advance(&record, to: .switching)
         }
+        try advance(&record, to: .switching)
         record.outputs = try await driver.switchOver(to: copy, context)
         try advance(&record, to: .switched)
     }
@@ -190,7 +192,9 @@ package struct RestoreWorkflow: Sendable {
     private func requireNoInterruptedSwitch() throws(PortError) {
         guard let open = try newestSwitch(), open.phase == .switching || open.phase == .undoing else { return }
         let action: BackupAction = open.phase == .switching ? .switchOver : .undo
-        let remedy: String = "finish it first: \(command(action, copy: open.name))"
+        let reverse: BackupAction = open.phase == .switching ? .undo : .switchOver
+        let remedy: String =
+            "finish it with \(command(action, copy: open.name)), or reverse it with \(reverse.rawValue)"
         throw PortError(.rejected, "the \(action.rawValue) of copy \(open.name) of \(backup) is incomplete; \(remedy)")
     }
 

@@ -6,7 +6,7 @@ import Ports
 ///
 /// The process may be killed at any point. The same call is then made again, and must finish the work. Only
 /// ``discard(_:_:)`` deletes data that has been in production. The caller holds a lock on the set of backups.
-package protocol Restorer: Sendable {
+package protocol Restorer {
     /// All backups that can be restored now.
     func recoveryPoints() async throws(PortError) -> [RecoveryPoint]
 
