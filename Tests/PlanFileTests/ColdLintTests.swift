@@ -57,6 +57,7 @@ import Testing
         ("{web: \"https://{{", "{api: \"https://{{", "unknown-endpoint"),
         ("{backup: main}", "{backup: other}", "loss-not-measured"),
         (", backup: main", ", backup: main, to: base-1", "loss-not-measured"),
+        ("hook, with: {region: west, hook: build}", "wait, with: {check: web}", "bad-cold-region"),
         ("rehearses: west", "rehearses: east", "bad-rehearsal"),
         (", rehearses: west", "", "bad-rehearsal"),
         ("drills:", "drills:\n  other: {scenario: rehearse, every: 7d}", "bad-rehearsal"),

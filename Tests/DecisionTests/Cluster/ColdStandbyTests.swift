@@ -147,6 +147,7 @@ import Testing
             witness: hooks.filter { hasFiles || $0 != BackupAction.test.hook(for: "files") }
         )
         #expect(hasFiles ? obstacles(cluster) == "" : obstacles(cluster).contains("the loss is unknown"))
+        #expect(cluster.controller.layers.monitoring.result(of: "main", in: "b", plan)?.agent == "c1")
     }
 
     @Test func controllerThatWouldHearNoOtherRegionAbstains() {

@@ -112,7 +112,7 @@ extension ApplicationState {
             if isLocal, gauges.contains(check), check.isAboutBackups || isRunner || isDormant(region) {
                 return Assignments.Part(check: assigned, hook: check.requiredHook, isOnlyForOwners: true)
             }
-            let needsApplication: Bool = !isLocal || !check.isAboutPrecautions && check.uses.kind != .steering
+            let needsApplication: Bool = !isLocal || !check.needsNoApplication
             guard !needsApplication || !isDormant(assigned.subject) else { return nil }
             return Assignments.Part(
                 check: assigned,

@@ -37,7 +37,10 @@ extension Monitoring {
 
     /// The result of the first agent that has checked these backups, which is also the one that restores them.
     func result(of backup: BackupName, in region: RegionID, _ plan: Plan) -> CheckResult? {
-        let all = results(about: region, of: plan) { $0.backup == backup }
+        guard let planned = plan.region(region), let check = plan.checks.first(where: { $0.backup == backup }) else {
+            return nil
+        }
+        let all = results(about: site(of: check, for: planned), of: plan) { $0.backup == backup }
         return all.first { $0.report.latest.outcome != .notRun } ?? all.first
     }
 

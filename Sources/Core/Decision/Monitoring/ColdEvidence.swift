@@ -39,11 +39,12 @@ extension Monitoring {
     }
 
     /// The region whose agents would restore what the check measures.
-    private func site(of check: CheckDefinition, for region: PlannedRegion) -> RegionID {
+    func site(of check: CheckDefinition, for region: PlannedRegion) -> RegionID {
+        guard let witness = region.runFrom else { return region.id }
         let isOwn: Bool = agentsInService(in: region.id).contains { agent in
             check.requiredHook.flatMap { agent.hello?.hooks.contains($0) } ?? true
         }
-        return isOwn ? region.id : region.runFrom ?? region.id
+        return isOwn ? region.id : witness
     }
 
     /// Unlike a replica's position, an earlier sample of backups proves nothing once they are gone or unreadable.

@@ -57,9 +57,10 @@ extension Plan {
 }
 
 extension Scenario {
-    /// The names of the backups that its runbook restores.
+    /// The names of the backups that its runbook restores, by built-in steps or by hooks.
     var restoredBackups: [String] {
         runbook.filter { $0.action.backupAction == .restore }.compactMap { $0.action.with.text("backup") }
+            + (restores ?? []).map(\.rawValue)
     }
 }
 
@@ -70,6 +71,9 @@ extension CheckDefinition {
             if case .endpoint(.region, let name) = path { name } else { nil }
         }
     }
+
+    /// Whether it says something about a region in which the application is not running.
+    package var needsNoApplication: Bool { isAboutPrecautions || uses.kind == .steering }
 
     /// The hook without which an agent cannot run it; `nil` if any agent can.
     package var requiredHook: HookName? {

@@ -13,6 +13,7 @@ struct ColdRegionRule: LintRule {
         }
         return context.plan.regions.compactMap { placement(of: $0, context.plan) }
             + moves.flatMap { loss(by: $0, context.plan) + verification(in: $0) }
+            + (moves + context.rehearsals).flatMap { earlyWaits(in: $0, context.plan) }
     }
 
     private func placement(of region: PlannedRegion, _ plan: Plan) -> Finding? {
@@ -43,6 +44,19 @@ struct ColdRegionRule: LintRule {
                 at: path["with"],
                 message
             )
+        }
+    }
+
+    private func earlyWaits(in runbook: LintRunbook, _ plan: Plan) -> [Finding] {
+        let activated: Set<StepID> = runbook.graph.downstream(of: runbook.steps(.activate).map(\.step.id))
+        return runbook.steps.compactMap { step, path in
+            guard case .check(let id)? = WaitCondition(step.action), !activated.contains(step.id),
+                let check = plan.check(id),
+                !check.needsNoApplication, !plan.coldGauges.contains(check)
+            else { return nil }
+            let message: String =
+                "the check \(id) does not run in a cold region before it is activated; use http.verify with retry"
+            return Finding(.error, .badColdRegion, at: path["with"], message)
         }
     }
 
