@@ -11,7 +11,7 @@ regions:
   eu-west-1: {role: witness}
 
 checks:
-  web: {uses: http, with: {url: "{{region.endpoints.web}}/api/healthz"}, critical: true, from: [local, vantage], every: 2s, timeout: 2s}
+  web: {uses: http, with: {url: "{{region.endpoints.web}}/api/healthz"}, critical: true, from: [local, vantage]}
   db: {uses: postgres, with: {database: main}}
   database-backups: {uses: backup, with: {backup: main}}
   file-backups: {uses: backup, with: {backup: files}}

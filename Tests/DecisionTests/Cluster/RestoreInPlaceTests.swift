@@ -161,6 +161,9 @@ import Testing
         cluster.serving = ["b"]
         cluster.run(for: .seconds(60))
         #expect(cluster.epoch == 1 && cluster.controller.cluster.executions["app-1"]?.ending == nil)
+        _ = cluster.ask(.abort("app-1", reason: "to undo it"))
+        cluster.run(for: .seconds(30))
+        #expect(cluster.epoch == 1)
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
     }
@@ -179,6 +182,47 @@ import Testing
             cluster.controller.cluster.questions.values.contains { $0.question.text.contains("from old") } == isOffered
         )
         #expect(cluster.pages.count { $0.title.contains("restore is held") } == (isOffered ? 0 : 1))
+    }
+
+    /// The standby has a replica, and restores its files in a failover.
+    private static func warmStandby() -> Cluster {
+        var plan = Plan.measured().adding("backups", "backup", with: ["backup": "main"])
+        plan.scenarios[0].runbook[0].action = Action(
+            uses: "backup.restore",
+            with: ["region": "{{target}}", "backup": "main"]
+        )
+        let cluster = cluster(plan)
+        cluster.gauges = ["b": 1]
+        return cluster
+    }
+
+    @Test func aWarmStandbysLossIncludesTheBackupsThatItRestores() {
+        let cluster = Self.warmStandby()
+        cluster.backups.loss = 86_400
+        cluster.run(for: .seconds(5))
+        cluster.kill("a")
+        cluster.run(for: .seconds(30))
+        #expect(cluster.epoch == 1)
+        cluster.backups.loss = 60
+        #expect(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
+    }
+
+    @Test func finishingAMoveKeepsItsCopyAndAnnouncedPoint() {
+        let cluster = Self.warmStandby()
+        let announced = cluster.backups.points[0].latest.description
+        cluster.agents["b1"]?.hookEnding = .failed(exitCode: 1, summary: "the WAL is gone")
+        cluster.run(for: .seconds(5))
+        cluster.kill("a")
+        cluster.run(for: .seconds(30))
+        cluster.backups.points[0].until = nil
+        _ = cluster.ask(.abort("app-1", reason: "stuck"))
+        cluster.run(for: .seconds(5))
+        _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "finish")))
+        cluster.run(for: .seconds(5))
+        #expect(
+            cluster.agents["b1"]?.hookParameters["copy"] == "app-1"
+                && cluster.agents["b1"]?.hookParameters["not_before"] == announced
+        )
     }
 
     private static func singleSite(restores: [BackupName]?) -> Plan {

@@ -16,8 +16,10 @@ extension Monitoring {
     private func results(about region: RegionID, of plan: Plan, where isMeant: (CheckDefinition) -> Bool)
         -> [CheckResult]
     {
-        let checks: [CheckID] = plan.checks.filter(isMeant).map(\.id)
-        let heard = agents(of: plan).filter {
+        let meant: [CheckDefinition] = plan.checks.filter(isMeant)
+        let checks: [CheckID] = meant.map(\.id)
+        let regions: [RegionID] = meant.contains { $0.from.contains(.vantage) } ? plan.regions.map(\.id) : [region]
+        let heard = agents.all(in: regions).filter {
             !$0.isDrained && $0.isHeard(within: plan.detection.silenceAfter, at: now.instant)
         }
         return heard.flatMap { agent in

@@ -165,11 +165,25 @@ extension Monitoring {
         mayWriteFor: Duration,
         at now: Instant
     ) -> LossEstimate? {
-        if let region = state.plan.region(target), region.isCold {
-            let scenario: Scenario? = scenario ?? state.plan.scenarios(movingTo: target).first
-            return scenario.flatMap { loss(building: region, by: $0, state, mayWriteFor: mayWriteFor, at: now) }
+        let scenario: Scenario? = scenario ?? state.plan.scenarios(movingTo: target).first
+        guard let region = state.plan.region(target), let scenario, region.isCold || !scenario.restoredBackups.isEmpty
+        else {
+            return gaugedLoss(in: target, of: state, mayWriteFor: mayWriteFor, at: now)
         }
-        return LossEstimate(
+        guard let restored = loss(building: region, by: scenario, state, mayWriteFor: mayWriteFor, at: now) else {
+            return nil
+        }
+        guard !region.isCold else { return restored }
+        // A warm standby may restore files beside its replica. The older of the two counts.
+        return gaugedLoss(in: target, of: state, mayWriteFor: mayWriteFor, at: now).map {
+            $0.loss > restored.loss ? $0 : restored
+        }
+    }
+
+    private func gaugedLoss(in target: RegionID, of state: ApplicationState, mayWriteFor: Duration, at now: Instant)
+        -> LossEstimate?
+    {
+        LossEstimate(
             of: state.plan.application,
             by: state.plan.gauges(of: .replicationLag).map(\.id),
             from: state.assignment.region,

@@ -134,6 +134,7 @@ extension Recovery {
         executions.wakes[execution.id] = nil
         if header.kind == .drill, let drill = header.drill { return conclude(drill, ending, of: execution) }
         if header.preparing != nil { return conclude(preparation: execution, ending) }
+        if header.isRestoreOnly { return settle(.execution(header.id, header.application), "\(header.id) has ended") }
         switch ending {
         case .succeeded, .succeededWithFailures:
             for alike in executions(alike: header) {

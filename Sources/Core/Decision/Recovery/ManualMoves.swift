@@ -142,6 +142,10 @@ extension Recovery {
         (view.loss, view.waitsForLastWrite) = (nil, nil)
         let what = "\(scenario.id) again, to finish the move to \(region)"
         guard !moveRequest.dryRun else { return answer(request, .done, "would run \(what)", body: .move(view)) }
+        scenario.runbook = scenario.runbook.resumingRestores(
+            of: move,
+            keepsRecoveryPoints: !moveRequest.overrides.contains(.unknownLoss)
+        )
         var passedOver: [PreparedStep] = []
         if move.isRollback { (scenario, passedOver) = scenario.rollingBack(from: move.source, at: now.wall) }
         let prepared = passedOver + (cluster.executions[move.id]?.state.promotions(in: scenario.runbook) ?? [])

@@ -10,12 +10,11 @@ extension ApplicationState {
 
     /// Says so if the last rehearsal built the region, but too slowly.
     func missedRTO(in region: RegionID) -> String? {
-        guard let last = lastRehearsal(of: region), last.hasPassed, let rto = rto(ofBuilding: region), last.took > rto
+        guard let last = lastRehearsal(of: region), last.hasPassed, let rto = plan.failoverObjectives.rto,
+            last.took > rto
         else { return nil }
         return "the last rehearsal of \(region) took \(last.took.roundedText), longer than the RTO of \(rto.text)"
     }
-
-    private func rto(ofBuilding region: RegionID) -> Duration? { plan.failoverObjectives.rto }
 
     /// What is known about building each dormant region, unless that is an obstacle.
     var rehearsalNotes: [String] {
@@ -24,7 +23,7 @@ extension ApplicationState {
                 return "\(region) is cold, and no drill rehearses it: whether it can be built is untested"
             }
             guard let last = lastRehearsal(of: region), last.hasPassed, missedRTO(in: region) == nil else { return nil }
-            let objective: String = rto(ofBuilding: region).map { "; the RTO is \($0.text)" } ?? ""
+            let objective: String = plan.failoverObjectives.rto.map { "; the RTO is \($0.text)" } ?? ""
             return "\(region) is cold; the rehearsal \(last.execution) built it in \(last.took.roundedText)\(objective)"
         }
     }

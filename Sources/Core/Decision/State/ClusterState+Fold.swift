@@ -295,7 +295,7 @@ extension ClusterState {
             applications[header.application]?.drills[drill]?.begin(header.id, at: time)
             return
         }
-        guard header.preparing == nil else { return }
+        guard header.preparing == nil, header.kind != .manual || !header.isRestoreOnly else { return }
         guard !header.isMove else {
             applications[header.application]?.recoveries.begin(header.id)
             return

@@ -58,7 +58,7 @@ extension Plan {
 
 extension Scenario {
     /// The names of the backups that its runbook restores, by built-in steps or by hooks.
-    var restoredBackups: [String] {
+    package var restoredBackups: [String] {
         runbook.filter { $0.action.backupAction == .restore }.compactMap { $0.action.with.text("backup") }
             + (restores ?? []).map(\.rawValue)
     }

@@ -22,6 +22,21 @@ extension [Step] {
         }
     }
 
+    /// The runbook for finishing an aborted move: it continues with that move's copies instead of restoring again.
+    package func resumingRestores(of move: ExecutionHeader, keepsRecoveryPoints: Bool) -> [Step] {
+        map { step in
+            guard let action = step.action.backupAction, action != .test,
+                let earlier = move.runbook.first(where: { $0.id == step.id && $0.action.backup == step.action.backup })
+            else { return step }
+            var step = step
+            step.action.with[BackupAction.copy] = move.copy(of: earlier.action)
+            if keepsRecoveryPoints {
+                step.action.with[BackupAction.notBefore] = earlier.action.with[BackupAction.notBefore]
+            }
+            return step
+        }
+    }
+
     /// Whether a step exchanges production data and a restored copy.
     package var switchesData: Bool { contains { $0.action.backupAction?.changesProduction == true } }
 }
@@ -43,6 +58,19 @@ extension Action {
     package var sparesProduction: Bool {
         backupAction?.changesProduction == false || uses.kind == .approval || uses.kind == .wait
             || controllerStep == .notify
+    }
+}
+
+extension ExecutionHeader {
+    /// Whether it only restores a copy, and so recovers nothing.
+    package var isRestoreOnly: Bool {
+        runbook.contains { $0.action.backupAction == .restore } && runbook.allSatisfy(\.action.sparesProduction)
+    }
+
+    /// The name of the copy that one of its backup steps acts on.
+    fileprivate func copy(of action: Action) -> Parameter {
+        let name: Parameter = action.with[BackupAction.copy] ?? .text(id.rawValue)
+        return (try? name.rendered(in: scope)) ?? name
     }
 }
 
@@ -74,8 +102,7 @@ extension ExecutionState {
             step.needs = graph.upstream(of: step.nameInPlan).sorted()
             if step.onFailure == .compensate { step.onFailure = .stop }
             if progress.hasBegunSwitch {
-                let copy: Parameter = step.action.with[BackupAction.copy] ?? .text(header.id.rawValue)
-                step.action.with[BackupAction.copy] = (try? copy.rendered(in: header.scope)) ?? copy
+                step.action.with[BackupAction.copy] = header.copy(of: step.action)
                 step.action.uses = Use(.agent(.backup(.undo)))
                 // Only that agent has the original.
                 (step.agent, step.condition) = (progress.agent, nil)

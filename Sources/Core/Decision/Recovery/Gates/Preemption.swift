@@ -7,7 +7,7 @@ extension Recovery {
     /// Why an open execution blocks the move; `nil` if none is open, or if it can be preempted.
     func otherExecution(blocking intent: Intent, _ state: ApplicationState) -> String? {
         guard let open = cluster.openRecovery(of: intent.application), open.id != intent.preparation else {
-            return nil
+            return intent.cause.operatorRequest == nil ? abandonedRestore(state) : nil
         }
         guard isPreemptible(open, to: intent, state) else {
             return "execution \(open.id) has not ended; finish or abort it first"

@@ -126,13 +126,31 @@ extension Recovery {
     /// if that backup had disappeared in the meantime.
     func pinningRecoveryPoints(of header: ExecutionHeader, _ plan: Plan) -> [Step] {
         header.runbook.map { step in
-            guard step.action.backupAction == .restore,
+            guard step.action.backupAction == .restore, step.action.with[BackupAction.notBefore] == nil,
                 let reaches = try? recoveryPoint(of: step.action, in: header.scope, plan).reaches
             else { return step }
             var step = step
             step.action.with[BackupAction.notBefore] = .text(reaches.description)
             return step
         }
+    }
+
+    /// Holds scenarios' failovers for a cool-down after an unsuccessful restore, so that it can be undone or repeated.
+    func abandonedRestore(_ state: ApplicationState) -> String? {
+        let plan = state.plan
+        guard plan.scenarios.contains(where: plan.replacesProductionData),
+            monitoring.assessment(of: state.assignment.region, for: plan.application)?.isFullyHeard == true
+        else { return nil }
+        let restores = cluster.executions.values.lazy.map(\.state).filter {
+            $0.header.application == plan.application && $0.header.epoch == state.assignment.epoch && !$0.header.isMove
+                && isRestoringInPlace($0, plan)
+        }
+        let last = restores.max { ($0.endedAt ?? now.wall, $0.header.id) < ($1.endedAt ?? now.wall, $1.header.id) }
+        guard let last, !last.hasDoneEveryStep, let end = last.endedAt, now.wall < end + plan.detection.coolDown else {
+            return nil
+        }
+        return
+            "the restore \(last.header.id) has not finished, and the standby may have the damaged data; undo or repeat it"
     }
 
     /// Whether the execution may have stopped the application in order to replace its data.

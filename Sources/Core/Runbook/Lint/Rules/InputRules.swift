@@ -32,9 +32,10 @@ struct InputRule: LintRule {
             drill.scenario == scenario.id
                 || plan.movingScenario(of: drill.id) != nil && plan.failback?.id == scenario.id
         }
-        guard isDrilled || !scenario.when.verdicts.isEmpty else { return nil }
+        let isFailover = plan.movingScenario(for: .failover(Attribution(by: "", reason: "")))?.id == scenario.id
+        guard isDrilled || isFailover || !scenario.when.verdicts.isEmpty else { return nil }
         let message = """
-            a \(isDrilled ? "drill" : "verdict") starts this scenario, and gives no inputs; give \(input.id) a default, or ask \
+            a failover, a drill or a verdict must be able to start it without inputs; give \(input.id) a default, or ask \
             for the value in a manual step with outputs
             """
         return Finding(.error, .badInput, at: path, message)

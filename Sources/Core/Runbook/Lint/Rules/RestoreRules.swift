@@ -26,6 +26,10 @@ struct RestoreRule: LintRule {
                 let message = "the data-loss gate of a move assumes the latest recovery point; remove this line"
                 findings.append(Finding(.error, .badRestore, at: path["with"][BackupAction.target], message))
             }
+            if step.prepares == true {
+                let message = "the copy would lack what is written during the preparation; remove this line"
+                findings.append(Finding(.error, .badRestore, at: path["prepares"], message))
+            }
             if parameters["queries"] == nil {
                 let message = "nothing verifies the contents of the copy; add queries"
                 findings.append(Finding(.note, .unverifiedRestore, at: path["with"], message))
@@ -36,7 +40,17 @@ struct RestoreRule: LintRule {
     }
 
     private func declared(in runbook: LintRunbook, _ plan: Plan) -> [Finding] {
-        (runbook.scenario.restores ?? []).flatMap { unchecked($0, .error, at: runbook.path["restores"], plan) }
+        let scenario = runbook.scenario
+        if let backups = scenario.restores {
+            return backups.flatMap { unchecked($0, .error, at: runbook.path["restores"], plan) }
+        }
+        let uncounted: [BackupName] = plan.checks.filter { $0.measures == nil }.compactMap(\.backup)
+        guard scenario.movesRegion, plan.hasColdStandby, scenario.restoredBackups.isEmpty, scenario.promotions.isEmpty,
+            let first = uncounted.first
+        else { return [] }
+        let message =
+            "its data-loss gate counts no backups; if its hooks restore some, write restores: [\(first)], otherwise restores: []"
+        return [Finding(.warning, .lossNotMeasured, at: runbook.path, message)]
     }
 
     private func unchecked(_ backup: BackupName, _ severity: Finding.Severity, at path: PlanPath, _ plan: Plan)
