@@ -2,7 +2,7 @@
 
 An instance that a test creates has backups from three days before until four minutes ago. Those of a restored one begin with it.
 """
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from aws_rds import Rules, Work, register
@@ -69,7 +69,8 @@ def restore_to_time(backend: RDSBackend, source: str | None, name: str, settings
         raise RDSClientError("DBInstanceAutomatedBackupNotFound", f"No automated backup for {given[0]} was found")
     if not time:
         return restore(backend, found[0], name, settings, f"{found[0].region} latest")
-    time, (earliest, latest) = time.replace(tzinfo=time.tzinfo or timezone.utc).astimezone(timezone.utc).replace(tzinfo=None), window(found[0])
+    time = time.replace(tzinfo=time.tzinfo or UTC).astimezone(UTC).replace(tzinfo=None)
+    earliest, latest = window(found[0])
     if not earliest.replace(microsecond=0) <= time < latest:
         raise InvalidParameterValue("The restore time is outside the restore window")
     return restore(backend, found[0], name, settings, f"{found[0].region} {time.isoformat(timespec='milliseconds')}Z")

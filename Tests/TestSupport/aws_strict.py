@@ -1,7 +1,8 @@
 """The first that Holdfast's requests meet: AWS's service models, IAM, and AWS on a bad day. Those who set a test up pass it by.
 
 Orders can have every seventh request throttled (`throttled`), and every fifth answered late (`late`); `lost OPERATION` carries one out and
-hangs up. The first page of a list is always empty, as AWS's may be.
+hangs up. `region NAME` silences a region, and `regional NAME` all of it but Route 53.
+The first page of a list is always empty, as AWS's may be.
 """
 import base64
 import hashlib
@@ -49,7 +50,7 @@ class Strict:
             return self.front(environment, start)
         region, service = scope.groups()
         sent, number = self.sent(environment), next(self.numbers)
-        if self.front.takes(f"region {region}"):
+        if self.front.takes(f"region {region}") or service != "route53" and self.front.takes(f"regional {region}"):
             return self.front.hang_up(environment, start)
         if self.front.takes("busy") or number % 7 == 0 and self.front.takes("throttled"):
             status, code = {"s3": (503, "SlowDown"), "lambda": (429, "TooManyRequestsException")}.get(service, (400, "Throttling"))

@@ -18,13 +18,14 @@ KEYS = ["app.css", *(f"{number}.css" for number in range(50)), "déjà vu & 100%
 TEMPLATE = "Resources: {Alarms: {Type: 'AWS::SNS::Topic'}}\n"
 
 
-def fill(aws: AWS, directory: Path) -> list[str]:
-    """Returns the ids of the distribution and of its spare."""
-    stack(aws, directory)
+def fill(aws: AWS, directory: Path, deployed: list[Region]) -> list[str]:
+    """The last region in which the application is deployed has the replica. Returns the ids of the distribution and of its spare."""
+    template(directory)
+    for region in deployed:
+        deploy(aws, region)
     for region in SERVING:
-        functions(aws, region)
         objects(aws, region, directory)
-    databases(aws)
+    databases(aws, deployed[-1])
     distributions = [distribute(aws, [STATIC]), distribute(aws, [])]
     addresses = {NAME: EAST, STATIC: WITNESS} | {api(region): region for region in SERVING}
     spare = aws.call("cloudfront", "get_distribution", Id=distributions[1])["Distribution"]["DomainName"]
@@ -34,8 +35,9 @@ def fill(aws: AWS, directory: Path) -> list[str]:
     return distributions
 
 
-def functions(aws: AWS, region: Region) -> None:
-    """Their aliases lead to the third version."""
+def deploy(aws: AWS, region: Region) -> None:
+    """The stack, and the functions, whose aliases lead to the third version."""
+    aws.call(f"cloudformation@{region.name}", "create_stack", StackName="printapp", TemplateBody=TEMPLATE)
     if region is EAST:
         aws.call("iam", "create_role", RoleName="function", AssumeRolePolicyDocument="{}")
     service = f"lambda@{region.name}"
@@ -68,13 +70,13 @@ def objects(aws: AWS, region: Region, directory: Path) -> None:
             "Role": "arn:aws:iam::123456789012:role/function", "Rules": [rule]})
 
 
-def databases(aws: AWS) -> None:
+def databases(aws: AWS, replica: Region) -> None:
     aws.call(
         "rds", "create_db_instance", DBInstanceIdentifier="printapp-db", DBInstanceClass="db.t3.micro", Engine="postgres",
         AllocatedStorage=20, MasterUsername="owner", MasterUserPassword="not-a-secret", BackupRetentionPeriod=7,
         Tags=[{"Key": "copied-to", "Value": WEST.name}])
     aws.call(
-        f"rds@{WEST.name}", "create_db_instance_read_replica", DBInstanceIdentifier="printapp-db-replica",
+        f"rds@{replica.name}", "create_db_instance_read_replica", DBInstanceIdentifier="printapp-db-replica",
         SourceDBInstanceIdentifier=f"arn:aws:rds:{EAST.name}:123456789012:db:printapp-db")
     for region in SERVING:
         host = "printapp-db.example.com"
@@ -99,15 +101,13 @@ def distribute(aws: AWS, names: list[str]) -> str:
     return str(made["Distribution"]["Id"])
 
 
-def stack(aws: AWS, directory: Path) -> None:
+def template(directory: Path) -> None:
     """The infrastructure is as its template in git says."""
     repository = directory / "infrastructure"
     run("git", "init", "--quiet", "--initial-branch", "main", repository)
     (repository / "printapp.yaml").write_text(TEMPLATE)
     run("git", "-C", repository, "add", ".")
     run("git", "-C", repository, "-c", "user.name=ada", "-c", "user.email=ada@example.com", "commit", "--quiet", "-m", "First")
-    for region in SERVING:
-        aws.call(f"cloudformation@{region.name}", "create_stack", StackName="printapp", TemplateBody=TEMPLATE)
 
 
 def api(region: Region) -> str:

@@ -46,26 +46,23 @@ class Shop:
 
 def begin(world: World) -> Shop:
     """Everything, until all is well in the east. From then on AWS throttles, and answers late."""
-    world.build()
-    aws, cluster = AWS(world.directory), world.cluster
-    (world.directory / "npm").write_text(NPM)
-    (world.directory / "npm").chmod(0o755)
-    cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
-    distributions = aws_account.fill(aws, world.directory)
+    aws, cluster = start_aws(world, NPM), world.cluster
+    distributions = aws_account.fill(aws, world.directory, SERVING)
     postgres = Postgres(world, question=WRITES)
     RDS(aws, postgres).start()
     for region in SERVING:
         cluster.assets[region.name] = f"{aws.endpoint}/origin/{BUCKETS[region.name]}"
-        cluster.equipment[region.name] = agents_file(aws, region, postgres, world.directory, distributions)
+        dsn_file = postgres.databases(region)["main"]["dsn_file"]
+        cluster.equipment[region.name] = agents_file(f"print-on-demand/{region.name}.yaml", aws, dsn_file, world.directory, distributions)
         # The first agent guards the shop's port, and the second the database.
-        cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": postgres.databases(region)["main"]["dsn_file"], "fence_timeout": "1s"}
+        cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": dsn_file, "fence_timeout": "1s"}
     cluster.guarded_ports, cluster.servers = [ORDER_PORT], {}
     cluster.make_files({})
     by_hand(world, EAST, "fence", "install", APPLICATION, agent=1)
     world.start_programs()
     for region in SERVING:
         by_hand(world, region, "service", "manifest", "assets")
-    allow_what_the_plan_needs(world, aws, cluster.plan_file(text := plan(aws, distributions)))
+    allow_what_the_plan_needs(world, aws, cluster.plan_file(text := warm_plan(aws, distributions)))
     world.apply_plan(text)
     world.watch_until_ready()
     for fault in "throttled", "late":
@@ -74,29 +71,47 @@ def begin(world: World) -> Shop:
     return Shop(aws, postgres, world.directory)
 
 
+def start_aws(world: World, npm: str) -> AWS:
+    """The network, an empty account, and the application's scripts."""
+    world.build()
+    aws = AWS(world.directory)
+    (world.directory / "npm").write_text(npm)
+    (world.directory / "npm").chmod(0o755)
+    world.cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
+    return aws
+
+
 # The files of deploy/examples, in this test cluster
 
-def plan(aws: AWS, distributions: list[str]) -> str:
+def warm_plan(aws: AWS, distributions: list[str]) -> str:
+    text, place = plan("print-on-demand.yaml", aws, distributions), f'endpoint: "{aws.endpoint}"'
+    for old, new in {
+        "https://west.printapp.example.com": f"http://{WEST.address}",
+        "d-f6g7h8i9j0.execute-api.us-west-2.amazonaws.com": api(WEST),
+        "  daily-state:": f"  steering: {{uses: route53.steering, with: {{{place}}}, every: 2s}}\n  daily-state:",
+        "stay: 1h": "stay: 1s",
+    }.items():
+        text = changed(text, old, new)
+    return text
+
+
+def plan(example: str, aws: AWS, distributions: list[str]) -> str:
     """With times that programs keep on a busy machine, no one to be notified, and drills that only operators start."""
-    text = (EXAMPLES / "print-on-demand.yaml").read_text()
+    text = (EXAMPLES / example).read_text()
     detection = PLAN[PLAN.index("detection:"):PLAN.index("\nchecks:")]
     place = f'endpoint: "{aws.endpoint}", '
     for old, new in {
         "https://east.printapp.example.com": f"http://{EAST.address}",
-        "https://west.printapp.example.com": f"http://{WEST.address}",
         "detection: {lease: {handover: 30s}}\n": f"{detection.rstrip()}\n  cool_down: 1s\n",
         "with: {namespace": f"with: {{{place}namespace",
         "with: {group": f"with: {{{place}group",
         "with: {zone": f"with: {{{place}zone",
         "d-a1b2c3d4e5.execute-api.us-east-1.amazonaws.com": api(EAST),
-        "d-f6g7h8i9j0.execute-api.us-west-2.amazonaws.com": api(WEST),
         "keep: 7d": "keep: 2d",
         "for: 10m": "for: 15s",
         "    down_after: 1\n": "    down_after: 1\n    every: 2s\n",
-        "  daily-state:": f"  steering: {{uses: route53.steering, with: {{{place[:-2]}}}, every: 2s}}\n  daily-state:",
         "distribution: EDFDVBD6EXAMPLE": f"{place}distribution: {distributions[0]}",
         "distribution: E2QWRUHAPOMQZL": f"{place}distribution: {distributions[1]}",
-        "stay: 1h": "stay: 1s",
     }.items():
         text = changed(text, old, new)
     for old, new in {
@@ -109,12 +124,12 @@ def plan(aws: AWS, distributions: list[str]) -> str:
     return text[:text.index("communications:")] + "communications: {post_mortem: 3d, channels: {incidents: {uses: log}}}\n"
 
 
-def agents_file(aws: AWS, region: Region, postgres: Postgres, directory: Path, distributions: list[str]) -> str:
-    """But for the fence: here the two agents of a region have different ones."""
-    text = (EXAMPLES / f"print-on-demand/{region.name}.yaml").read_text()
+def agents_file(example: str, aws: AWS, dsn_file: str, directory: Path, distributions: list[str]) -> str:
+    """Without the fence, which the test cluster gives each agent."""
+    text = (EXAMPLES / example).read_text()
     text = text[text.index("databases:"):]
     for old, new in {
-        "/etc/holdfast/main.dsn": postgres.databases(region)["main"]["dsn_file"], "/srv/infrastructure": str(directory / "infrastructure"),
+        "/etc/holdfast/main.dsn": dsn_file, "/srv/infrastructure": str(directory / "infrastructure"),
         "origin/main": "main", "EDFDVBD6EXAMPLE": distributions[0], "E2QWRUHAPOMQZL": distributions[1],
         "npm": str(directory / "npm"), "/srv/printapp": str(directory),
     }.items():

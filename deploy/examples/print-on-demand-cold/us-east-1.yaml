@@ -1,0 +1,49 @@
+# /etc/holdfast/agent.yaml of the agents in us-east-1, for the plan print-on-demand-cold.yaml. Write the names of your own instances,
+# functions, buckets and distributions.
+controllers: [controller.printapp.example.com:7420]
+
+# The database takes writes only while its region may. Install this once, as the role that owns the tables:
+# holdfast-agent fence install printapp --owner-dsn-file owner.dsn
+fences:
+  printapp: {kind: postgres, dsn_file: /etc/holdfast/main.dsn}
+
+# The host in main.dsn is a private DNS name: a CNAME for the endpoint of printapp-db in this region.
+databases:
+  main: {dsn_file: /etc/holdfast/main.dsn, rds: {instance: printapp-db, region: us-east-1}}
+  replica: {rds: {instance: printapp-db-replica, region: us-east-1, multi_az: true}}
+
+backups:
+  main:
+    rds:
+      instance: printapp-db
+      region: us-east-1
+      copies_of: printapp-db-replica     # its backups count once it is promoted
+      dsn_file: /etc/holdfast/main.dsn
+
+parameters:
+  database-host: {parameter_store: {name: /printapp/prod/db-host, region: us-east-1}}
+
+services:
+  api: {lambda: {function: printapp-api, alias: live, region: us-east-1}}
+  api-test: {lambda: {function: printapp-api-test, alias: live, region: us-east-1}}
+  assets: {s3: {bucket: printapp-assets, manifest: printapp-artifacts/assets.manifest, region: us-east-1}}
+  artifacts: {s3: {bucket: printapp-artifacts, region: us-east-1}}
+  site: {cloudfront: {distribution: EDFDVBD6EXAMPLE}}
+  spare-site: {cloudfront: {distribution: E2QWRUHAPOMQZL}}
+  infrastructure:
+    cloudformation: {stack: printapp, region: us-east-1, repository: /srv/infrastructure, template: printapp.yaml, revision: origin/main}
+
+# The application's own scripts.
+hooks:
+  # It prints "::output url=…" and "::output domain=…": the API's own URL, and the regional name of its custom domain.
+  # Deploying twice is harmless, so inspect always says that an interrupted run must be repeated.
+  deploy: {command: [env, AWS_REGION=us-east-1, npm, --prefix, /srv/printapp, run, "deploy:prod"], inspect: ["false"], timeout: 20m}
+  isolate-database: {command: [env, AWS_REGION=us-east-1, npm, --prefix, /srv/printapp, run, "db:isolate"], timeout: 5m}
+  adopt-database: {command: [sh, -c, 'AWS_REGION=us-east-1 npm --prefix /srv/printapp run db:adopt -- "$HOLDFAST_ADDRESS"'], timeout: 5m}
+  test-promotion: {command: [env, AWS_REGION=us-east-1, npm, --prefix, /srv/printapp, run, "test:db-failover"], timeout: 2h}
+  # Versions of a function cannot be changed: this publishes the live one again, and points the alias at that.
+  restart-api: {command: [env, AWS_REGION=us-east-1, npm, --prefix, /srv/printapp, run, "restart:prod"], timeout: 3m}
+  smoke: {command: [sh, -c, 'npm --prefix /srv/printapp run test:smoke -- --url "$HOLDFAST_URL"'], timeout: 3m}
+  verify-integrity: {command: [sh, -c, 'cd /srv/printapp && npm test && npm run verify:data && npm run verify:integrations'], timeout: 30m}
+  # Fails if the last backup of the infrastructure's state is older than a day.
+  state-is-saved: {command: [npm, --prefix, /srv/printapp, run, "verify:state"]}
