@@ -46,7 +46,7 @@ struct ResticRepository: FileArchive {
             )
         }
         return try snapshots.filter(hasDirectory).map { snapshot throws(PortError) in
-            guard let time = Timestamp(rfc3339: snapshot.time) else {
+            guard let time = Timestamp(written: snapshot.time) else {
                 throw PortError(.rejected, "restic: snapshot \(snapshot.id) has the invalid time \(snapshot.time)")
             }
             return RecoveryPoint(backup: String(snapshot.id.prefix(8)), time: time)
@@ -113,16 +113,4 @@ struct ResticRepository: FileArchive {
 
     /// About 20,000 snapshots.
     private static let maxListSize: Int = 16 << 20
-}
-
-extension Timestamp {
-    /// Reads a time with any precision and offset, such as `2026-11-23T09:15:02.123456789+01:00`.
-    fileprivate init?(rfc3339 text: String) {
-        guard let match = text.wholeMatch(of: /(.{19})(?:\.(\d+))?(?:Z|([+-])(\d\d):(\d\d))/),
-            let local = Timestamp("\(match.1).\("\(match.2 ?? "")000".prefix(3))Z")
-        else { return nil }
-        let (hours, minutes): (Int, Int) = (Int(match.4 ?? "") ?? 0, Int(match.5 ?? "") ?? 0)
-        let offset: Int = hours * 3600 + minutes * 60
-        self = local + .seconds(match.3 == "-" ? offset : -offset)
-    }
 }
