@@ -42,11 +42,8 @@ import Testing
         try await site.rejoin(standby)
         try await site.archive()
         try await BackupTest(backups: backups, queries: ["SELECT count(*) = 2 FROM orders"]) { _ in }.run()
-        #expect(try await backups.switchOver(to: copy, site.context())["timeline"] == "4")
-        #expect(try site.orders() == "102")
         try await backups.discard(copy, site.context())
         #expect(try site.shell("ls \(site.path("restore"))") == "")
-        await site.expectRefusal("was discarded") { try await backups.undoSwitch(to: copy, site.context()) }
     }
 
     @Test func laterRestoresFollowTheTimelineThatWasInProduction() async throws {
@@ -91,6 +88,7 @@ import Testing
         #expect(site.host.printed.text.contains("no commit after the target"))
         #expect(try await backups.switchOver(to: copy, site.context(name))["kept"] == nil)
         try await backups.discard(copy, site.context(name))
+        await site.expectRefusal("was discarded") { try await backups.undoSwitch(to: copy, site.context(name)) }
         #expect(try site.orders() == "101")
     }
 

@@ -174,13 +174,3 @@ extension BackupInventory.Log {
 extension Duration {
     fileprivate var inSeconds: Double { Double(wholeMilliseconds) / 1000 }
 }
-
-extension Int64 {
-    /// For display, in the unit with the fewest digits.
-    var asSize: String {
-        let units = ["bytes", "kB", "MB", "GB", "TB"]
-        var (size, unit) = (self, 0)
-        while size >= 10_000, unit < units.count - 1 { (size, unit) = (size / 1000, unit + 1) }
-        return "\(size) \(units[unit])"
-    }
-}

@@ -61,24 +61,19 @@ struct DirectorySwitch {
         let restored = try await copy.control()
         let present = try? await files.control()
         let newest = max(archived, present?.system == restored.system ? present?.timeline ?? 0 : 0)
-        let wasInProduction = try files.exists(copy.switchMark)
-        guard wasInProduction || restored.timeline > newest else {
+        guard restored.timeline > newest else {
             throw PortError(
                 .rejected,
                 "timeline \(newest) has begun since this copy was restored, and their WAL would collide: restore again"
             )
         }
         try await copy.stop()
-        if wasInProduction {
-            try await advance(copy.data, beyond: newest)
-        } else {
-            try await Timelines(data: copy.data, owner: copy.owner).markArchived(before: restored.timeline)
-        }
+        try await Timelines(data: copy.data, owner: copy.owner).markArchived(before: restored.timeline)
+        try await files.replace(copy.switchMark, with: "")
         try await server.stop()
         // It may have been fenced meanwhile.
         try server.requireMayBecomePrimary()
         try await adoptConfiguration()
-        try await files.replace(copy.switchMark, with: "")
         if try files.exists(files.data) {
             try await move(files.data, to: original)
         } else {
@@ -116,7 +111,8 @@ struct DirectorySwitch {
             "\(copy.data)/postgresql.auto.conf",
             copy.savedSettings
         )
-        if try server.hasData {
+        // A refused switch has not stopped the server.
+        if try files.exists(copy.switchMark), try server.hasData {
             if try await !files.isRunning(), try await files.mayWrite { try server.requireMayBecomePrimary() }
             try await server.start()
         }
@@ -130,7 +126,7 @@ struct DirectorySwitch {
         if try files.exists(old.controlFile) {
             let present = try? await files.control()
             if try await old.control().system == present?.system || present == nil {
-                try await advance(original, beyond: max(archived, present?.timeline ?? 0))
+                try await advance(old, beyond: max(archived, present?.timeline ?? 0))
             }
         }
         try await server.stop()
@@ -139,8 +135,8 @@ struct DirectorySwitch {
     }
 
     /// A standby stays as it is, and a fenced server gets its timeline when it is unfenced.
-    private func advance(_ data: String, beyond newest: Int) async throws(PortError) {
-        let kept = files.files(of: ServerFiles.Kept(place: data))
+    private func advance(_ kept: ServerFiles, beyond newest: Int) async throws(PortError) {
+        let data = kept.data
         try await ServerProcesses(data: data).end()
         let control = try await kept.control()
         guard try files.exists("\(data)/recovery.signal") || control.timeline < newest, try !kept.isUnchangedStandby

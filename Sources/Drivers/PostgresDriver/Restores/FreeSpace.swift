@@ -1,3 +1,4 @@
+import Driver
 import Glibc
 import Host
 import Ports

@@ -1,4 +1,5 @@
 import Domain
+import Driver
 import FoundationEssentials
 import Glibc
 import Ports

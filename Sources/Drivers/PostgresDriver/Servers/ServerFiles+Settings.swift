@@ -1,4 +1,5 @@
 import Domain
+import Driver
 import Glibc
 import Host
 import Ports
