@@ -42,6 +42,8 @@ import Testing
         try await site.rejoin(standby)
         try await site.archive()
         try await BackupTest(backups: backups, queries: ["SELECT count(*) = 2 FROM orders"]) { _ in }.run()
+        #expect(try await backups.switchOver(to: copy, site.context())["timeline"] == "4")
+        #expect(try site.orders() == "102")
         try await backups.discard(copy, site.context())
         #expect(try site.shell("ls \(site.path("restore"))") == "")
     }

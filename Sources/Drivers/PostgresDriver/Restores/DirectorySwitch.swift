@@ -61,14 +61,20 @@ struct DirectorySwitch {
         let restored = try await copy.control()
         let present = try? await files.control()
         let newest = max(archived, present?.system == restored.system ? present?.timeline ?? 0 : 0)
-        guard restored.timeline > newest else {
+        // A copy that returns after a failed undo owns its timeline in the archive.
+        let isAccepted = try files.exists(copy.switchMark)
+        guard isAccepted || restored.timeline > newest else {
             throw PortError(
                 .rejected,
                 "timeline \(newest) has begun since this copy was restored, and their WAL would collide: restore again"
             )
         }
         try await copy.stop()
-        try await Timelines(data: copy.data, owner: copy.owner).markArchived(before: restored.timeline)
+        if isAccepted {
+            try await advance(files.files(of: ServerFiles.Kept(place: copy.data)), beyond: newest)
+        } else {
+            try await Timelines(data: copy.data, owner: copy.owner).markArchived(before: restored.timeline)
+        }
         try await files.replace(copy.switchMark, with: "")
         try await server.stop()
         // It may have been fenced meanwhile.
