@@ -42,7 +42,7 @@ backups:
 BACK_UP = """
 mkdir dumps scratch
 printf '%s\\n' [global] repo1-path=$PWD/repo lock-path=$PWD/lock log-level-file=off start-fast=y compress-type=lz4 \\
-    [main] pg1-path=$PWD/source pg1-socket-path=$PWD >pgbackrest.conf
+    spool-path=$PWD/spool [main] pg1-path=$PWD/source pg1-socket-path=$PWD >pgbackrest.conf
 initdb --no-sync source
 pg_ctl -D source -l source.log -o "$LOCAL -c archive_mode=on -c archive_command=true -c fsync=off" start
 createdb shop
@@ -76,7 +76,7 @@ BY_HAND = {
     },
     "pgbackrest": {
         "pgbackrest --process-max": """
-            $BACKREST --pg1-path=$PWD/manual --spool-path=$PWD/spool --process-max=$JOBS --archive-mode=off restore
+            $BACKREST --pg1-path=$PWD/manual --process-max=$JOBS --archive-mode=off restore
             pg_ctl -D manual -l manual.log -o "$LOCAL" start
             while [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = t ]; do sleep 0.05; done
         """,
