@@ -74,17 +74,20 @@ class RestoreTrial(Trial):
         option = re.findall(r"--accept-loss \w+", self.desk.type(command).must_be(REFUSED).error)[0]
         began = self.begin()
         self.execution = re.findall(r"holdfast executions undo (\S+)", self.desk.do(f"{command} {option}"))[0]
-        load = self.loads[0]
-        wait_for("Gitea takes writes again", lambda: load.confirmed(self.home, began))
+        load, ended = self.loads[0], time.monotonic()
+        wait_for("Gitea takes writes again", lambda: load.confirmed(self.home, ended))
         self.expect_as_of_target(self.sql(self.home, self.gitea.query), until=began)
         newest = load.confirmed(self.home, began)[-1].key
         wait_for("the standby follows", lambda: newest in self.sql(self.away, self.gitea.query))
-        load.written_off |= {one.key for one in self.lost(load) if one.sent < began}
+        load.written_off |= {one.key for one in self.lost(load) if one.sent < ended}
         self.wait_until_ready()
 
     def one_command_undoes_the_restore(self) -> None:
         self.desk.do(f"holdfast executions undo {self.execution} --reason trial")
-        expect(not any(map(self.has_table, self.cluster.serving)), "both servers have the damaged data again")
+        # At its start, Gitea creates the missing table again.
+        first = self.loads[0].confirmed(self.home)[0].key
+        wait_for("the standby has the empty table", lambda: self.has_table(self.away))
+        expect(all(first not in self.sql(host, self.gitea.query) for host in self.cluster.serving), "both have the damaged data again")
         self.wait_until_ready()
 
     def an_empty_region_is_ready_after_its_rehearsal(self) -> None:
