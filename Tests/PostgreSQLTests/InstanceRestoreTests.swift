@@ -164,6 +164,9 @@ import Testing
             in: "us-west-2",
             ["DBInstanceIdentifier": replica, "SourceDBInstanceIdentifier": arn]
         )
+        let second: RestoredCopy = try await west.restore(.latest)
+        await expectRefusal("would be a second primary") { _ = try await west.switchOver(to: second) }
+        try await west.discard(second)
         let copy: RestoredCopy = try await east.restore(.latest)
         _ = try await east.switchOver(to: copy)
         #expect(east.rds.printed.contains("\(replica) still replicates from \(east.rds.name)-replaced-"))

@@ -23,7 +23,10 @@ final class TestedInstance: Sendable {
         try server.execute("CREATE TABLE orders (number int)", "INSERT INTO orders SELECT generate_series(1, 100)")
         let keys = "aws_access_key_id = \(aws.accessKey)\naws_secret_access_key = \(aws.secretKey)\n"
         try scratch.write("credentials", "[default]\n\(keys)")
-        try scratch.write("main.dsn", "host=printapp.invalid port=1 user=postgres dbname=postgres password=unprinted\n")
+        try scratch.write(
+            "main.dsn",
+            "host=printapp.invalid port=1 user=postgres dbname=postgres password=unprinted sslpassword=unprinted\n"
+        )
         try make(name, tags: ["copied-to": "us-west-2", "team": "print"])
     }
 

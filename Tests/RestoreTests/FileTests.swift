@@ -31,6 +31,18 @@ struct FileTests {
         #expect(try await host.sh(describe) == before)
     }
 
+    @Test func snapshotsOfSeveralHostsNeedAFilter() async throws {
+        let restic: String = "restic --repo backups --password-file password --no-cache"
+        let directory: String = try await host.sh("pwd")
+        try await host.sh(
+            "echo secret > password; \(restic) init; for name in web staging; do \(restic) backup --host $name $PWD/data; done"
+        )
+        let settings: String =
+            "repository: \(directory)/backups, password_file: password, environment: {RESTIC_CACHE_DIR: \(directory)/cache}"
+        try host.configure("{files: {path: data, restic: {\(settings)}}}")
+        await host.fail("restore", with: "both staging and web")
+    }
+
     @Test func unknownLayoutNeedsAnExplicitRoot() async throws {
         try await backUp("-C data value")
         await host.fail("restore", with: "set files.root")

@@ -13,6 +13,7 @@ struct ResticRepository: FileArchive {
         let id: String
         let time: String
         let paths: [String]
+        let hostname: String?
     }
 
     let files: FileBackupDefinition
@@ -45,7 +46,17 @@ struct ResticRepository: FileArchive {
                 "restic: the list of snapshots is invalid or too long; narrow it with host or tag"
             )
         }
-        return try snapshots.filter(hasDirectory).map { snapshot throws(PortError) in
+        let own: [Snapshot] = snapshots.filter(hasDirectory)
+        let hosts: [String] = Set(own.compactMap(\.hostname)).sorted()
+        // The newest snapshot could be of a staging host.
+        guard hosts.count < 2 || !filters.isEmpty else {
+            let names: String = hosts.prefix(2).joined(separator: " and ")
+            throw PortError(
+                .rejected,
+                "restic: both \(names) have snapshots of this directory; choose with host or tag"
+            )
+        }
+        return try own.map { snapshot throws(PortError) in
             guard let time = Timestamp(written: snapshot.time) else {
                 throw PortError(.rejected, "restic: snapshot \(snapshot.id) has the invalid time \(snapshot.time)")
             }

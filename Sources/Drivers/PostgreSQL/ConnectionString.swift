@@ -42,6 +42,13 @@ package struct ConnectionString: Hashable, Sendable {
         settings.sorted { $0.key < $1.key }.map { "\($0.key)=\(Self.quoted($0.value))" }.joined(separator: " ")
     }
 
+    /// Only where to connect, and as whom. Other settings, such as `sslpassword`, can be secrets too.
+    package var withoutSecrets: String {
+        var shown: ConnectionString = self
+        shown.settings = settings.filter { ["host", "port", "dbname", "user", "sslmode"].contains($0.key) }
+        return shown.withoutPassword
+    }
+
     /// The whole string.
     package var text: String { withoutPassword + (password.map { " password=\(Self.quoted($0))" } ?? "") }
 

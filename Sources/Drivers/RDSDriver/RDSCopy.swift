@@ -54,7 +54,7 @@ struct RDSCopy: Sendable {
         if let place { try await instance.verify(request.queries, at: place) }
         let address: String = restored.address ?? ""
         return RestoredCopy(
-            connection: place?.withoutPassword ?? "host=\(address)\(restored.port.map { " port=\($0)" } ?? "")",
+            connection: place?.withoutSecrets ?? "host=\(address)\(restored.port.map { " port=\($0)" } ?? "")",
             details: [Self.resourceKey: restored.resource, Self.sourceKey: source.backup.resource]
         )
     }
@@ -78,6 +78,12 @@ struct RDSCopy: Sendable {
                 // `postgres.rejoin` needs it to tell which of two instances has the newer data.
                 try await client.tag(copy, [State.promotionTag: "\(SystemTime().wall)"])
                 return try await client.rename(copy, to: production, like: original)
+            }
+            // Only a move has fenced the primary (rule S1).
+            guard holder.source == nil || context.origin?.isInPlace == false else {
+                throw AWSFailure(
+                    "\(holder.name) is a replica, so the copy would be a second primary: restore in the active region"
+                )
             }
             try requireCurrentData(in: record, replacing: holder)
             if let pending = try await start(holder) { return pending }

@@ -128,11 +128,12 @@ extension Recovery {
         for request: RequestNumber
     ) {
         let (id, application, region) = (scenario.id, view.application, view.region)
+        let name: String = prepared == nil ? "\(id)" : "the undo of \(id)"
         guard view.denials.isEmpty else {
             let reasons = view.denials.map(\.description).joined(separator: "; ")
             return answer(request, .refused, "denied: \(reasons)", body: .run(view))
         }
-        guard !dryRun else { return answer(request, .done, "would run \(id) in \(region)", body: .run(view)) }
+        guard !dryRun else { return answer(request, .done, "would run \(name) in \(region)", body: .run(view)) }
         for asked in cluster.questions.values.map(\.question).sorted(by: { $0.id < $1.id })
         where asked.application == application && asked.subject == .scenario(id, target: region) {
             record(.question(.withdrawn(question: asked.id, reason: "\(order.by) has started it")))
@@ -152,7 +153,7 @@ extension Recovery {
         }
         let body = OperatorView.execution(execution.view(at: now), output: [], nextOutput: 0)
         let restores = (view.restores ?? []).map { "; it restores \($0.summary)" }.joined()
-        answer(request, .done, "\(id) runs in \(region) as \(execution.id)\(restores)", body: body)
+        answer(request, .done, "\(name) runs in \(region) as \(execution.id)\(restores)", body: body)
     }
 
     /// Checks may show a fault minutes after an operator has repaired it. A second rollback would go back one release

@@ -152,7 +152,9 @@ struct ApplicationPage {
         let rows = application.regions.map { region -> HTML in
             let isActive = region.region == application.activeRegion
             let mark =
-                region.verdict.map { $0 != .healthy ? Mark.no : region.failingChecks.isEmpty ? .ok : .ask } ?? .ask
+                region.isIdleColdRegion
+                ? Mark.later
+                : region.verdict.map { $0 != .healthy ? Mark.no : region.failingChecks.isEmpty ? .ok : .ask } ?? .ask
             let down =
                 region.failingChecks.isEmpty
                 ? "" : "; down: \(region.failingChecks.map(\.rawValue).joined(separator: ", "))"

@@ -17,6 +17,7 @@ extension Verdict {
 extension RegionView {
     /// The current verdict, and the pending one with its countdown.
     package var judgement: StyledText {
+        if isIdleColdRegion { return StyledText("cold, not built", .faint) }
         guard let verdict else {
             // Before the first verdict, a suspicion only means that reports have not arrived yet.
             return StyledText(suspectedIn.map { "first verdict in \(TimeText.short($0))" } ?? "not judged yet", .faint)
@@ -24,6 +25,11 @@ extension RegionView {
         guard let suspected else { return verdict.text }
         let wait = suspectedIn.map { StyledText(" in \(TimeText.short($0))", .faint) } ?? ""
         return verdict.text + StyledText(", maybe ", .faint) + suspected.text + wait
+    }
+
+    /// Whether it is not built, and nothing is wrong with any agents that it has.
+    package var isIdleColdRegion: Bool {
+        isDormant == true && (agentsExpected == 0 || verdict == .healthy && suspected == nil)
     }
 
     /// How many of the expected agents are reporting.
