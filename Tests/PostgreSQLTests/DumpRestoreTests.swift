@@ -72,6 +72,11 @@ import Testing
             #expect(try await backups.switchOver(to: copy, site.context())["kept"]?.contains("_before_") == true)
         }
         #expect(try shop("SELECT count(*), current_setting('search_path') FROM orders") == "7|public, other")
+        let kept = try #require(try await backups.switchOver(to: copy, site.context())["kept"]).sqlIdentifier
+        try site.server.execute("ALTER DATABASE \(kept) RENAME TO elsewhere")
+        await #expect(throws: (any Error).self) { try await backups.undoSwitch(to: copy, site.context()) }
+        #expect(try shop("SELECT count(*) FROM orders") == "7")
+        try site.server.execute("ALTER DATABASE elsewhere RENAME TO \(kept)")
         // As after a kill just before the renames.
         try site.server.execute("ALTER DATABASE \(Self.name.sqlIdentifier) ALLOW_CONNECTIONS false")
         for _ in 1...2 { _ = try await backups.undoSwitch(to: copy, site.context()) }

@@ -172,7 +172,7 @@ import Testing
             pg1-port=\(server.port)
             """
         try site.shell(#"echo "$1" >"$PGDATA.conf""#, configuration)
-        let backups = PgBackRestBackups(
+        let backups = PostgresBackups(
             PgBackRestDefinition(stanza: "main", config: ConfiguredPath(site.path("conf"))),
             restore: site.restoreDefinition(),
             named: "main",

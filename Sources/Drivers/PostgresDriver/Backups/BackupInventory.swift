@@ -27,6 +27,8 @@ struct BackupInventory: Hashable, Sendable {
     var log: Log?
     /// Why backups that are newer than all in ``whole`` cannot be restored.
     var defects: [String] = []
+    /// If so, a newer file that is no backup of PostgreSQL does not reduce the loss.
+    var isRestoredByAgent: Bool = false
 
     /// The backups that a restore can start from. `delay` is how long a segment takes to reach the archive.
     func points(archivedWithin delay: Duration) -> [RecoveryPoint] {
@@ -60,8 +62,9 @@ struct BackupInventory: Hashable, Sendable {
 
     /// How much would be lost if the newest backup were restored now.
     func loss(at now: Timestamp) -> Duration? {
-        whole.last.map { newest in
-            let reaches = max(newest.begin, log?.reaches ?? newest.begin)
+        let restorable: [Backup] = isRestoredByAgent ? whole.filter { $0.dump != nil || $0.log != nil } : []
+        return (restorable.map(\.time).max() ?? whole.last?.begin).map { newest in
+            let reaches = max(newest, log?.reaches ?? newest)
             return max(now - reaches, .zero)
         }
     }

@@ -6,9 +6,6 @@ import HTTP
 import Host
 import Ports
 
-/// Only the source differs: the check, the restore and the switch are those of base backups.
-package typealias PgBackRestBackups = PostgresBackups
-
 /// Backups of a self-hosted PostgreSQL: base backups with WAL or dumps in a directory or a bucket, or a pgBackRest repository.
 package struct PostgresBackups: BackupDriver {
     let name: BackupName
@@ -62,6 +59,7 @@ package struct PostgresBackups: BackupDriver {
         }
         // Files that the agent can only list are still judged by their age and size.
         _ = await dumps?.inspect(&inventory, until: deadline)
+        inventory.isRestoredByAgent = definition != nil
         var problems = inventory.problems(by: limits, at: now)
         if let definition, let newest = inventory.whole.last, newest.version != nil, clock.instant < deadline {
             let programs = OwnerPrograms(user: definition.owner, limit: deadline - clock.instant)

@@ -77,6 +77,12 @@ struct WALArchive: Hashable, Sendable {
         return [log.timeline] + later.keys.sorted()
     }
 
+    /// Whether the later timeline lacks archived segments of the earlier one, as after a restore to an earlier time.
+    func abandons(_ earlier: Int, for later: Int) -> Bool {
+        guard let fork = histories[later]?.end(of: earlier) else { return true }
+        return segments.contains { $0.timeline == earlier && $0.number > fork.bytes / segmentBytes }
+    }
+
     /// The first and the last segment of each timeline.
     var extents: [Int: ClosedRange<Segment>] {
         segments.reduce(into: [:]) { extents, segment in

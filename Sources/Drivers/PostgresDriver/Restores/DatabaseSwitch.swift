@@ -22,7 +22,8 @@ struct DatabaseSwitch {
     let token: String
 
     private var files: ServerFiles { server.files }
-    /// It lists the databases, from before the first is loaded. The copy's `switchMark` says that all are.
+    /// It lists the databases, from before the first is loaded. The copy's `switchMark` says that all are,
+    /// and lists the originals.
     private var listFile: String { "\(copy.path)/databases.json" }
 
     var hasBegun: Bool { get throws(PortError) { try files.exists(listFile) } }
@@ -37,8 +38,21 @@ struct DatabaseSwitch {
 
     func undo() async throws(PortError) -> [String: String] {
         let production = try await connect()
-        if try await isSwitched(production) { try await exchange(in: production, from: \.original, to: \.restored) }
+        if try await isSwitched(production) {
+            try await requireOriginals(in: production)
+            try await exchange(in: production, from: \.original, to: \.restored)
+        }
         return try await outputs(keeping: \.restored, in: production)
+    }
+
+    /// Without its original, an undo would leave no database in production.
+    private func requireOriginals(in production: SuperuserSession) async throws(PortError) {
+        let present = Set(try await production.databases())
+        guard let missing = try names(in: copy.switchMark).first(where: { !present.contains($0) }) else { return }
+        throw PortError(
+            .rejected,
+            "the database \(missing) is gone, so the switch cannot be undone: restore a backup instead"
+        )
     }
 
     func discard() async throws(PortError) {
@@ -65,13 +79,22 @@ struct DatabaseSwitch {
         return production
     }
 
-    private func databases() throws(PortError) -> [Names] {
-        guard let text = TextFile.read(listFile),
+    private func write(_ names: [String], to file: String) async throws(PortError) {
+        try await files.replace(
+            file,
+            with: String(decoding: (try? JSONEncoder().encode(names)) ?? Data(), as: UTF8.self)
+        )
+    }
+
+    private func names(in file: String) throws(PortError) -> [String] {
+        guard let text = TextFile.read(file),
             let names = try? JSONDecoder().decode([String].self, from: Data(text.utf8))
-        else {
-            throw PortError(.rejected, "\(listFile) cannot be read: restore again")
-        }
-        return names.enumerated().map { index, name in
+        else { throw PortError(.rejected, "\(file) cannot be read: restore again") }
+        return names
+    }
+
+    private func databases() throws(PortError) -> [Names] {
+        try names(in: listFile).enumerated().map { index, name in
             // A name has at most 63 bytes.
             let stem = String(decoding: name.utf8.filter { $0 < 0x80 }.prefix(32), as: UTF8.self)
             return Names(
@@ -102,10 +125,7 @@ struct DatabaseSwitch {
         try await copy.start()
         let restored = try await copy.session.restoredDatabases()
         let present = try await production.databases()
-        try await files.replace(
-            listFile,
-            with: String(decoding: (try? JSONEncoder().encode(restored)) ?? Data(), as: UTF8.self)
-        )
+        try await write(restored, to: listFile)
         for database in try databases() { try await drop(database.restored, in: production) }
         // For the databases, and for the intermediate dump and the WAL.
         try FreeSpace(path: files.data).require(Int64(clamping: await copy.size) * 2)
@@ -117,7 +137,7 @@ struct DatabaseSwitch {
             try await transfer(database, to: production)
             try await production.run(generatedBy: Self.properties(of: database), on: model)
         }
-        try await files.replace(copy.switchMark, with: "")
+        try await write(try databases().filter { present.contains($0.live) }.map(\.original), to: copy.switchMark)
     }
 
     private func transfer(_ database: Names, to production: SuperuserSession) async throws(PortError) {

@@ -43,6 +43,9 @@ struct DirectorySwitch {
             if try !hasBegun { try await retireOriginal(archived: try await archived()) }
             try await copy.stop()
             try await move(copy.data, to: files.data)
+        } else if try await !files.isRunning(), try !files.exists(files.signal) {
+            // Another server may have been promoted since the interruption.
+            try server.requireMayBecomePrimary()
         }
         try requireInProduction()
         guard try !files.exists(files.signal) else {
@@ -129,7 +132,13 @@ struct DirectorySwitch {
         try requireInProduction()
         // Before production stops: the original may be too damaged to start.
         let old = files.files(of: ServerFiles.Kept(place: original))
-        if try files.exists(old.controlFile) {
+        if try !files.names(in: original).isEmpty {
+            guard try files.exists(old.controlFile) else {
+                throw PortError(
+                    .rejected,
+                    "\(old.controlFile) is missing, so the original cannot start: restore a backup instead"
+                )
+            }
             let present = try? await files.control()
             if try await old.control().system == present?.system || present == nil {
                 try await advance(old, beyond: max(archived, present?.timeline ?? 0))

@@ -22,7 +22,10 @@ struct WALReplay: Sendable {
         guard let start = backup.log else { return nil }
         let timelines = log?.archive?.timelines(after: start) ?? []
         var timeline = timelines.last ?? start.timeline
-        if case .time(let time) = target { timeline = log?.timeline(among: timelines, at: time) ?? timeline }
+        if case .time(let time) = target {
+            timeline = log?.timeline(among: timelines, at: time) ?? timeline
+            try log?.requireKnownHistory(of: timeline, at: time, from: start.timeline)
+        }
         let run = log?.archive?.run(from: start, to: timeline)
         // On the newest timeline, the recovery points have shown that a target time is before any gap.
         if let segment = run?.missing, let name = log?.archive?.name(of: segment),
@@ -154,6 +157,17 @@ struct WALReplay: Sendable {
 }
 
 extension BackupInventory.Log {
+    /// Between the last segment of an abandoned timeline and the first of the next, the archive does not show which was
+    /// in production. The later one would silently give the data of its fork, which may be hours older.
+    fileprivate func requireKnownHistory(of timeline: Int, at time: Timestamp, from first: Int) throws(PortError) {
+        guard timeline > first, let begin = periods[timeline]?.lowerBound, time < begin,
+            let earlier = periods.keys.filter({ $0 < timeline }).max(), let end = periods[earlier]?.upperBound,
+            archive?.abandons(earlier, for: timeline) == true
+        else { return }
+        let remedy: String = "choose \(end) or earlier, or \(begin) or later"
+        throw PortError(.rejected, "the data was replaced around \(time), and no WAL was archived then; \(remedy)")
+    }
+
     /// The timeline that was in production at that time. A later restore may have abandoned it.
     fileprivate func timeline(among timelines: [Int], at time: Timestamp) -> Int? {
         let begun = timelines.last { periods[$0].map { $0.lowerBound <= time } ?? false } ?? 0
