@@ -13,6 +13,7 @@ from testbed.hosts.systemd import Machine
 from testbed.paths import DEPLOY
 from testbed.suites.applications.claims import Trial, main
 from testbed.suites.applications.cluster import ADDED, ApplicationCluster, wait_for
+from testbed.suites.applications.products import Gitea
 from testbed.support.answer import DONE, REFUSED, expect
 
 AGENT = """  stop: {command: [systemctl, stop, gitea], timeout: 2m}
@@ -33,7 +34,7 @@ FILE_BACKUP = "f=/var/backups/files/$(date +%s).tgz; tar -czf $f.new -C /home/gi
 class RestoreTrial(Trial):
     def __init__(self, work: Path) -> None:
         super().__init__(ApplicationCluster(work, "gitea", "tcp"))
-        self.gitea = self.cluster.applications[0]
+        self.gitea = next(one for one in self.cluster.applications if isinstance(one, Gitea))
         #: The second before the table was dropped: as an operator types it, and on the clock of the load.
         self.target, self.target_at = "", 0.0
         self.execution = ""
