@@ -24,6 +24,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
         switch group.uses.kind {
         case .rfc2136: return try RFC2136Provider(for: group, eventLoops: eventLoops, time: time)
         case .route53: return try route53.provider(for: group)
+        case .cloudflare: throw PortError(.rejected, "dns.\(group.id): this build cannot change Cloudflare DNS")
         case nil:
             let remedy = group.uses.name.remedy(among: DNSProviderKind.knownNames)
             throw PortError(.rejected, "dns.\(group.id): unknown provider \(group.uses); \(remedy)")

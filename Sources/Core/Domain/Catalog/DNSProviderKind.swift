@@ -2,6 +2,7 @@
 package enum DNSProviderKind: String, Kind {
     case rfc2136
     case route53
+    case cloudflare
 
     package static let noun = "DNS provider"
 
@@ -9,6 +10,7 @@ package enum DNSProviderKind: String, Kind {
         switch self {
         case .rfc2136: Self.rfc2136Entry
         case .route53: Self.route53Entry
+        case .cloudflare: Self.cloudflareEntry
         }
     }
 
@@ -45,6 +47,21 @@ package enum DNSProviderKind: String, Kind {
                 "with `steered`: who is asked where customers go; default: the controller's own"
             ),
         ] + ParameterDescription.ofAWS + [.optional("timeout", .duration, "for one request; default: 10s")],
+        actsOutside: true,
+        isFenced: true
+    )
+
+    private static let cloudflareEntry: CatalogEntry = CatalogEntry(
+        meaning: "Batch changes in one zone of Cloudflare DNS.",
+        parameters: [
+            .required("zone", .zone, "the zone of all records of the group"),
+            .required("token_file", .file, "an API token with Zone Read and DNS Edit for the zone, in one line"),
+            .optional("zone_id", .text, "the zone's id; default: that of the active zone of that name"),
+            .optional("proxied", .flag, "true: a missing name is created as proxied; existing names keep their status"),
+            .optional("authoritative", .list(.host), "the name servers that a move waits for; default: the zone's"),
+            .optional("endpoint", .url, "the API; default: `https://api.cloudflare.com/client/v4`"),
+            .optional("timeout", .duration, "for one request; default: 10s"),
+        ],
         actsOutside: true,
         isFenced: true
     )
