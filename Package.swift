@@ -435,7 +435,7 @@ let testing: [Target] = [
         "CommandsTests",
         [
             "CLI", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "Host", "OperatorAPI", "PlanFile", "Ports",
-            "Reports", "Setup", "TestSupport",
+            "Reports", "Runbook", "Setup", "TestSupport",
         ],
         exclude: ["Golden"]
     ),

@@ -8,35 +8,72 @@ import Reports
 struct ReportCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
-        abstract: "Prints the report of an incident, ready to be completed for the review.",
+        abstract: "Prints the report of a drill, a recovery or an incident.",
         discussion: """
-            It has the summary, the impact, the timeline, each step of the recovery with the last lines that it printed, and what \
-            was slow or failed. The cause and the actions are yours to write. It is Markdown, or with --html one page that needs \
-            no other file:
+            It is Markdown, or with --html one page that needs no other file:
 
-            holdfast report INC-3 --html > INC-3.html
+            holdfast report shop-7 --html > shop-7.html
 
-            With --invitation it is a proposal for the time of the review, as a calendar's file for the contacts of the plan.
+            The report of an execution is for an auditor. It has the result, the measured RTO and RPO against the objectives, \
+            the steps, and who started and approved it.
+
+            The report of an incident is for its review. It has the summary, the impact, the timeline, each step of the recovery \
+            with the last lines that it printed, and what was slow or failed. The cause and the actions are yours to write. With \
+            --invitation it is a proposal for the time of the review, as a calendar's file for the contacts of the plan.
             """
     )
 
-    @Argument(help: "The incident, such as INC-1; holdfast incidents list --all lists them.") var incident: IncidentID
+    @Argument(
+        help:
+            "An execution such as shop-7 (holdfast executions), or an incident such as INC-1 (holdfast incidents list --all)."
+    )
+    var id: String
     @Flag(help: "Write HTML.") var html = false
-    @Flag(help: "Write an invitation to the review (iCalendar).") var invitation = false
+    @Flag(help: "Write an execution as JUnit XML.") var junit: Bool = false
+    @Flag(help: "Write an invitation to the review of an incident (iCalendar).") var invitation = false
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let cluster = try connection.cluster(in: environment)
-        let view = try await cluster.ask(.incident(incident))
-        let form: ReportForm = invitation ? .invitation : html ? .html : .markdown
-        try write(try await form.text(of: view, from: cluster, at: environment.now), environment)
+    func validate() throws {
+        if junit, html { throw ValidationError("--junit and --html are different formats; remove one") }
     }
 
-    private func write(_ text: String, _ environment: CommandEnvironment) throws(CommandFailure) {
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        if try await namesIncident(in: cluster) {
+            guard !junit else {
+                throw CommandFailure(.usage, "--junit needs an execution, not \(id); see holdfast executions")
+            }
+            let view = try await cluster.ask(.incident(IncidentID(id)))
+            let form: ReportForm = invitation ? .invitation : html ? .html : .markdown
+            let text: String = try await form.text(of: view, from: cluster, at: environment.now)
+            try write(text, orJSON: ["document": text], environment)
+        } else {
+            guard !invitation else {
+                throw CommandFailure(
+                    .usage,
+                    "--invitation needs an incident, not \(id); see holdfast incidents list --all"
+                )
+            }
+            let report: ExecutionReport = try await .fetch(ExecutionID(id), from: cluster, at: environment.now)
+            let text: String = junit ? report.junit : html ? report.html : report.markdown
+            try write(text, orJSON: report.view(with: text), environment)
+        }
+    }
+
+    private func namesIncident(in cluster: Cluster) async throws(CommandFailure) -> Bool {
+        guard id.lowercased().wholeMatch(of: /inc-\d+/) != nil else { return false }
+        if id.hasPrefix("INC") { return true }
+        // An application may be called inc.
+        return try await !cluster.ask(.executions).contains { $0.id.rawValue == id }
+    }
+
+    private func write(_ text: String, orJSON view: some Encodable, _ environment: CommandEnvironment)
+        throws(CommandFailure)
+    {
         switch output.output {
         case .text: environment.terminal.write(text)
-        case .json: environment.terminal.write(try JSONText.text(of: ["document": text]) + "\n")
+        case .json: environment.terminal.write(try JSONText.text(of: view) + "\n")
         }
     }
 }

@@ -116,20 +116,39 @@ package struct PlanDocument {
 
     // MARK: Scenarios
 
-    /// Failure scenarios first, then those that only run on request.
+    /// Failure scenarios first, then planned moves and tests.
     private var scenarios: [Document.Block] {
-        let failures = plan.scenarios.filter { !$0.when.verdicts.isEmpty }
-        let others = plan.scenarios.filter(\.when.verdicts.isEmpty)
+        let failures = failureScenarios
+        let others = plan.scenarios.filter { !failures.contains($0) }
         let note =
             "Regions are named as they stand while \(plan.home ?? "") is active. After a move they have changed places."
-        var blocks: [Document.Block] = [
-            .heading(2, "Failure scenarios and recovery procedures"), .paragraph([.text(note)]),
-        ]
+        var blocks: [Document.Block] = [.heading(2, "Failure scenarios and recovery procedures")]
+        if failures.isEmpty { blocks.append(.paragraph(["The plan has none."])) }
+        if !plan.isSingleSite { blocks.append(.paragraph([.text(note)])) }
         for (index, scenario) in failures.enumerated() {
             blocks += ScenarioChapter(scenario, of: plan).blocks(under: "\(index + 1). \(scenario.heading)")
         }
         if !others.isEmpty { blocks.append(.heading(2, "Planned moves and tests")) }
         return blocks + others.flatMap { ScenarioChapter($0, of: plan).blocks(under: $0.heading) }
+    }
+
+    /// A scenario that only operators and drills start counts as a test, unless the plan has no other way to recover.
+    private var failureScenarios: [Scenario] {
+        let candidates: [Scenario] = plan.scenarios.filter { !$0.when.verdicts.isEmpty || !isRoutine($0) }
+        let certain: [Scenario] = candidates.filter { scenario in
+            !scenario.when.verdicts.isEmpty || plan.replacesProductionData(in: scenario)
+                || !plan.drills.contains { $0.scenario == scenario.id }
+        }
+        return certain.isEmpty ? candidates : certain
+    }
+
+    /// Whether it is a planned move, a rehearsal or a test of backups.
+    private func isRoutine(_ scenario: Scenario) -> Bool {
+        if scenario.movesRegion {
+            return ["switchover", "failback"].contains(scenario.id) || scenario.waitsForLastWrite
+        }
+        return !plan.replacesProductionData(in: scenario)
+            && scenario.runbook.contains { $0.action.backupAction == .test || $0.isTeardown == true }
     }
 
     // MARK: Communication
