@@ -219,6 +219,16 @@ let node: [Target] = [
         ],
         small
     ),
+    // agent.yaml as a whole, and the commands behind the built-in steps.
+    library(
+        "Node/AgentCommands",
+        [
+            "AgentFile", "AgentProtocol", "AgentState", "Checks", "ConfigurationFile", "Domain", "Driver",
+            "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports", "PostgresDriver",
+            "Program", "ServiceDriver", arguments, logging,
+        ],
+        small
+    ),
 ]
 
 // The controller: one actor that knows only ports, and the adapters behind them.
@@ -278,10 +288,9 @@ let programs: [Target] = [
     program(
         "holdfast-agent",
         [
-            "Agent", "AgentFile", "AgentProtocol", "AgentState", "CLinux", "Checks", "ConfigurationFile", "Domain",
-            "Driver",
-            "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports", "PostgreSQL",
-            "PostgresDriver", "Program", "ServiceDriver", "StatusEndpoint", "TLS", arguments, logging,
+            "Agent", "AgentCommands", "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Domain", "Driver",
+            "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "Ports", "PostgreSQL", "PostgresDriver",
+            "Program", "ServiceDriver", "StatusEndpoint", "TLS", arguments, logging,
         ],
         small,
         linking: [.linkedLibrary("FoundationEssentials")]

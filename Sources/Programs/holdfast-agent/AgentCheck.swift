@@ -1,3 +1,4 @@
+import AgentCommands
 import ServiceDriver
 import DriverFactory
 import Driver

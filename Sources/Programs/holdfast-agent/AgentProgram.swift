@@ -1,3 +1,4 @@
+import AgentCommands
 import ArgumentParser
 import CLinux
 import ConfigurationFile
@@ -11,10 +12,7 @@ struct AgentProgram: AsyncParsableCommand {
         commandName: "holdfast-agent",
         abstract: "Runs checks, holds write leases and runs hooks on one host.",
         version: ProgramVersion.text,
-        subcommands: [
-            GuardCommand.self, DatabaseCommand.self, BackupCommand.self, ParameterCommand.self, ServiceCommand.self,
-            TableFenceCommand.self,
-        ],
+        subcommands: [GuardCommand.self] + StepCommands.all + [TableFenceCommand.self],
         defaultSubcommand: GuardCommand.self
     )
 

@@ -1,3 +1,4 @@
+import AgentCommands
 import PostgresDriver
 import AgentFile
 import ArgumentParser

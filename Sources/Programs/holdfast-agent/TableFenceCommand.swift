@@ -1,3 +1,4 @@
+import AgentCommands
 import ArgumentParser
 import Domain
 import Ports

@@ -1,3 +1,4 @@
+import AgentCommands
 import Agent
 import Hooks
 import StatusEndpoint

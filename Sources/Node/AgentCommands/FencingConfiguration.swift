@@ -11,12 +11,12 @@ import Ports
 ///
 /// A process that only closes fences (`--fence-expired`, `--fence-at-boot`) reads nothing else. The file may have been changed since
 /// the last agent read it, and may be invalid now: so each agent keeps the fences that it has.
-struct FencingConfiguration: Codable {
+package struct FencingConfiguration: Codable {
     /// Survives reboots: epochs, terms, the ledger of hooks.
-    var stateDirectory: ConfiguredPath?
+    package var stateDirectory: ConfiguredPath?
     /// Emptied by a reboot: leases for a successor.
-    var runtimeDirectory: ConfiguredPath?
-    var fences: [ApplicationID: FenceDefinition]?
+    package var runtimeDirectory: ConfiguredPath?
+    package var fences: [ApplicationID: FenceDefinition]?
 
     private enum CodingKeys: String, CodingKey {
         case fences
@@ -26,7 +26,7 @@ struct FencingConfiguration: Codable {
 }
 
 extension FencingConfiguration {
-    var directories: AgentDirectories {
+    package var directories: AgentDirectories {
         let usual = AgentDirectories()
         return AgentDirectories(
             state: stateDirectory?.path ?? usual.state,
@@ -35,7 +35,7 @@ extension FencingConfiguration {
     }
 
     /// Keeps them, before any of them can open.
-    func keep() throws(PortError) {
+    package func keep() throws(PortError) {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys]
         do {
@@ -51,13 +51,13 @@ extension FencingConfiguration {
     }
 
     /// - Throws: ``PortError/Code/rejected`` naming a closing command that does not exist.
-    func requireClosingCommands() async throws(PortError) {
+    package func requireClosingCommands() async throws(PortError) {
         for (application, fence) in (fences ?? [:]).sorted(by: { $0.key < $1.key }) {
             try await fence.requireClosingCommand(for: application, in: ProcessInfo.processInfo.environment)
         }
     }
 
-    func makeFences(
+    package func makeFences(
         supervision: Result<Supervision, SupervisionDefect>,
         log: Logger
     ) throws(PortError) -> [any Fence] {
@@ -75,7 +75,8 @@ extension FencingConfiguration {
     /// What is to be closed when an agent has died, or when the host boots.
     ///
     /// - Throws: ``PortError/Code/rejected`` where neither the file nor the usual directories of an agent say it.
-    static func orphans(by path: String, atBoot isAtBoot: Bool, log: Logger) throws(PortError) -> OrphanedFences {
+    package static func orphans(by path: String, atBoot isAtBoot: Bool, log: Logger) throws(PortError) -> OrphanedFences
+    {
         let file: FencingConfiguration
         do throws(PortError) {
             file = try ConfigurationFile.read(FencingConfiguration.self, from: path, unknownKeys: .ignored)

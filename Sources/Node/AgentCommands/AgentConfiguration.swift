@@ -8,22 +8,22 @@ import LineTransport
 import Ports
 
 /// agent.yaml. Its resources, and what closes fences, stand in parts of their own, which some processes read alone.
-typealias AgentConfiguration = SideBySide<AgentKeys, SideBySide<AgentResources, FencingConfiguration>>
+package typealias AgentConfiguration = SideBySide<AgentKeys, SideBySide<AgentResources, FencingConfiguration>>
 
 /// What only the agent itself needs of it.
-struct AgentKeys: Codable {
+package struct AgentKeys: Codable {
     /// What the agent's certificate says too.
-    var cluster: String?
-    var id: AgentID?
-    var region: RegionID?
+    package var cluster: String?
+    package var id: AgentID?
+    package var region: RegionID?
     /// One address of each controller.
-    var controllers: [String]
-    var tls: CertificateSection?
+    package var controllers: [String]
+    package var tls: CertificateSection?
     /// The address for `/active` and `/lease`.
-    var statusListen: String?
+    package var statusListen: String?
     /// The systemd unit that supervises this agent. Its settings determine the bound of a command fence.
-    var unit: ConfiguredPath?
-    var hooks: [HookName: HookDefinition]?
+    package var unit: ConfiguredPath?
+    package var hooks: [HookName: HookDefinition]?
 
     private enum CodingKeys: String, CodingKey {
         case cluster, id, region, controllers, tls, hooks, unit
@@ -33,10 +33,10 @@ struct AgentKeys: Codable {
 
 /// Each part is validated only when it is needed: a mistake in another one must not keep a fence from closing.
 extension AgentConfiguration {
-    static var defaultPath: String { "/etc/holdfast/agent.yaml" }
+    package static var defaultPath: String { "/etc/holdfast/agent.yaml" }
 
     /// Reads the file and takes from it what is needed. A mistake is reported with its line.
-    static func read<Value>(
+    package static func read<Value>(
         _ path: String,
         _ take: (AgentConfiguration) throws(PortError) -> Value
     ) throws(PortError) -> Value {
@@ -45,7 +45,7 @@ extension AgentConfiguration {
     }
 
     /// The part that a process needs which only closes fences.
-    var fencing: FencingConfiguration {
+    package var fencing: FencingConfiguration {
         get { shared.shared }
         set { shared.shared = newValue }
     }
@@ -53,11 +53,11 @@ extension AgentConfiguration {
     private var resources: AgentResources { shared.own }
 
     /// Those that it names, and the usual ones beside it.
-    func certificates(beside path: String) -> CertificateFiles {
+    package func certificates(beside path: String) -> CertificateFiles {
         CertificateFiles(own.tls, of: "agent", beside: path)
     }
 
-    var controllerAddresses: [NetworkAddress] {
+    package var controllerAddresses: [NetworkAddress] {
         get throws(PortError) {
             var addresses: [NetworkAddress] = []
             for text in own.controllers { addresses.append(try NetworkAddress(text, of: "controllers")) }
@@ -68,13 +68,13 @@ extension AgentConfiguration {
         }
     }
 
-    var statusAddress: NetworkAddress {
+    package var statusAddress: NetworkAddress {
         get throws(PortError) { try NetworkAddress(own.statusListen ?? "127.0.0.1:7422", of: "status_listen") }
     }
 
     /// The supervision on which commands that close a fence can rely, given the watchdog interval that this process got
     /// at its start, if any.
-    func supervision(watchdog: Duration?) async -> Result<Supervision, SupervisionDefect> {
+    package func supervision(watchdog: Duration?) async -> Result<Supervision, SupervisionDefect> {
         guard (fencing.fences ?? [:]).values.contains(where: \.needsSupervision) else {
             return .failure(SupervisionDefect("no fence relies on it"))
         }
@@ -88,7 +88,7 @@ extension AgentConfiguration {
         return Supervision.promised(by: unitInForce, watchdog: watchdog)
     }
 
-    var hookDefinitions: [HookName: HookDefinition] {
+    package var hookDefinitions: [HookName: HookDefinition] {
         get throws(PortError) {
             let hooks = own.hooks ?? [:]
             if let taken = hooks.keys.sorted().first(where: \.isReserved) {
@@ -102,7 +102,7 @@ extension AgentConfiguration {
         }
     }
 
-    var databaseDefinitions: [DatabaseName: DatabaseDefinition] {
+    package var databaseDefinitions: [DatabaseName: DatabaseDefinition] {
         get throws(PortError) {
             let databases = resources.databases ?? [:]
             for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
@@ -118,7 +118,7 @@ extension AgentConfiguration {
         }
     }
 
-    var backupDefinitions: [BackupName: BackupDefinition] {
+    package var backupDefinitions: [BackupName: BackupDefinition] {
         get throws(PortError) {
             let backups = resources.backups ?? [:]
             for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
@@ -137,7 +137,7 @@ extension AgentConfiguration {
         }
     }
 
-    var parameterDefinitions: [ParameterName: ParameterDefinition] {
+    package var parameterDefinitions: [ParameterName: ParameterDefinition] {
         get throws(PortError) {
             let parameters = resources.parameters ?? [:]
             for (name, parameter) in parameters.sorted(by: { $0.key < $1.key }) {
@@ -149,7 +149,7 @@ extension AgentConfiguration {
         }
     }
 
-    var serviceDefinitions: [ServiceName: ServiceDefinition] {
+    package var serviceDefinitions: [ServiceName: ServiceDefinition] {
         get throws(PortError) {
             let services = resources.services ?? [:]
             for (name, service) in services.sorted(by: { $0.key < $1.key }) {

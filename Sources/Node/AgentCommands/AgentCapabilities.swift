@@ -11,13 +11,13 @@ import Logging
 import Ports
 
 /// What agent.yaml gives to runbooks and checks on this host, without mistakes.
-struct AgentCapabilities {
+package struct AgentCapabilities {
     /// Those of the file, and the agent's own for databases, backups, parameters and services.
-    let hooks: [HookName: HookDefinition]
-    let checks: LocalCheckRunner
-    let resourceMonitor: ResourceMonitor
-    let environment = ProcessInfo.processInfo.environment
-    let databases: [DatabaseName: DatabaseDefinition]
+    package let hooks: [HookName: HookDefinition]
+    package let checks: LocalCheckRunner
+    package let resourceMonitor: ResourceMonitor
+    package let environment = ProcessInfo.processInfo.environment
+    package let databases: [DatabaseName: DatabaseDefinition]
     private let backups: [BackupName: BackupDefinition]
     private let parameters: [ParameterName: ParameterDefinition]
     private let services: [ServiceName: ServiceDefinition]
@@ -26,7 +26,7 @@ struct AgentCapabilities {
     ///   - file: its contents.
     ///   - path: the file itself, which the built-in hooks read too.
     /// - Throws: ``PortError/Code/rejected`` naming the key to correct.
-    init(_ file: AgentConfiguration, in path: String) throws(PortError) {
+    package init(_ file: AgentConfiguration, in path: String) throws(PortError) {
         databases = try file.databaseDefinitions
         parameters = try file.parameterDefinitions
         backups = try file.backupDefinitions
@@ -58,7 +58,7 @@ struct AgentCapabilities {
     }
 
     /// Why the built-in hooks would fail if they ran now, by hook name. It changes nothing, here or in other services.
-    func findBuiltinActionDefects() async -> [HookName: String] {
+    package func findBuiltinActionDefects() async -> [HookName: String] {
         await BuiltinActions.defects(
             databases: databases,
             backups: backups,
@@ -82,12 +82,12 @@ struct AgentCapabilities {
     }
 
     /// Hooks whose command cannot start now, as their files show.
-    var defectsOfCommands: [HookName: String] {
+    package var defectsOfCommands: [HookName: String] {
         hooks.compactMapValues { $0.defect(in: environment) }
     }
 
     /// For each application, the hooks of promotions that its fence stays closed for.
-    func promotions(behind fences: [ApplicationID: FenceDefinition]) -> [ApplicationID: Set<HookName>] {
+    package func promotions(behind fences: [ApplicationID: FenceDefinition]) -> [ApplicationID: Set<HookName>] {
         var promotions: [ApplicationID: Set<HookName>] = [:]
         for (name, database) in databases {
             guard let application = database.server?.application, let fence = fences[application],
@@ -99,7 +99,7 @@ struct AgentCapabilities {
     }
 
     /// What each database of the file is like now, by a write.
-    func describeDatabases() async -> [DatabaseDescription] {
+    package func describeDatabases() async -> [DatabaseDescription] {
         let described = await withTaskGroup(of: DatabaseDescription.self) { group in
             for (name, database) in databases {
                 group.addTask { await checks.describe(name, of: database.server?.application) }
@@ -110,7 +110,7 @@ struct AgentCapabilities {
     }
 
     /// Logs what this host lacks of it.
-    func reportDefects(to logger: Logger) {
+    package func reportDefects(to logger: Logger) {
         for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
             for defect in database.defects(of: name, in: environment) {
                 logger.warning("\(defect)")
@@ -123,7 +123,7 @@ struct AgentCapabilities {
 
 extension Logger {
     /// Logs the fences that get no lease.
-    func reportDefects(of fences: [any Fence]) {
+    package func reportDefects(of fences: [any Fence]) {
         for fence in fences.map(\.description) {
             guard let defect = fence.defect else { continue }
             error("fence cannot be used", metadata: ["application": "\(fence.application)", "reason": "\(defect)"])
