@@ -108,14 +108,22 @@ extension AgentConfiguration {
             for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
                 let key = "databases.\(name)"
                 try require(DatabaseAction.allCases.flatMap { $0.hooks(for: name) }, at: key)
-                if let application = database.server?.application, fencing.fences?[application] == nil {
-                    let remedy = "name one of this file's fences, under whose lease the server takes writes"
+                if let application = database.server?.application, fencing.fences?[application] == nil,
+                    !mayBeUnfenced(database)
+                {
+                    let remedy =
+                        "name one of this file's fences, under whose lease the server takes writes; for fencing: none, write fences: {}"
                     throw PortError(.rejected, "\(key).server.application: \(application) has no fence; \(remedy)")
                 }
                 try database.validate(at: key)
             }
             return databases
         }
+    }
+
+    /// At a single site nothing is fenced. A replicated server needs an explicit `fences: {}`.
+    private func mayBeUnfenced(_ database: DatabaseDefinition) -> Bool {
+        fencing.fences?.isEmpty ?? (database.server?.source == nil)
     }
 
     package var backupDefinitions: [BackupName: BackupDefinition] {

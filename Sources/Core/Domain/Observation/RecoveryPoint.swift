@@ -75,6 +75,8 @@ package enum RecoveryTarget: Hashable, Sendable, CustomStringConvertible {
     /// Why no backup matches, and what to choose instead.
     package struct Unavailable: Error, Hashable {
         package var message: String
+
+        package init(message: String) { self.message = message }
     }
 
     /// Chooses the backup. Controllers and agents both use this, so that the announced restore is the one that runs.
@@ -91,7 +93,8 @@ package enum RecoveryTarget: Hashable, Sendable, CustomStringConvertible {
             return Selection(point: point, reaches: point.latest)
         case .backup(let name):
             guard let point = points.last(where: { $0.backup == name }) else {
-                let choices = "latest, a backup such as \(newest.backup), or a time such as \(newest.latest)"
+                let choices =
+                    "latest, a backup such as \(newest.backup), or a time with its zone, such as \(newest.latest)"
                 throw Unavailable(message: "there is no backup \(name); choose \(choices)")
             }
             return Selection(point: point, reaches: point.time)

@@ -78,6 +78,7 @@ package struct FollowLog: Hashable, Sendable {
 extension ExecutionView {
     /// A short description of why it runs.
     package var occasion: String {
+        if steps.contains(where: { $0.uses == BackupAction.undo.name }) { return "undo" }
         let drill = drill.map { "drill \($0)" }
         guard isPreparation == true else { return drill ?? kind.rawValue }
         return "preparation" + (drill.map { " of \($0)" } ?? "")

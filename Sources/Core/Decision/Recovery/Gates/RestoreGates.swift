@@ -113,6 +113,9 @@ extension Recovery {
         .Unavailable) -> (backup: String?, reaches: Timestamp?)
     {
         let written = action.with[BackupAction.target] == nil ? "latest" : action.text(BackupAction.target, in: scope)
+        if case .time(let time)? = written.map({ RecoveryTarget($0) }), time > now.wall {
+            throw RecoveryTarget.Unavailable(message: "\(time) is in the future; check the date and the time zone")
+        }
         guard let target = written.map({ RecoveryTarget($0) }), let name = action.backup,
             let region = action.text("region", in: scope),
             let list = monitoring.result(of: name, in: RegionID(region), plan)?.report.latest.recoveryPoints

@@ -12,7 +12,17 @@ extension FindingCode {
 /// What the chosen fencing costs, and whether the agents can do it (safety contract, 3.1).
 struct FencingRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        (context.plan.isSingleSite ? [] : [cost(of: context.plan.fencing)]) + fences(context)
+        (context.plan.isSingleSite ? closedFences(context) : [cost(of: context.plan.fencing)]) + fences(context)
+    }
+
+    /// A single site gets no leases by default, so a fence there would never open.
+    private func closedFences(_ context: LintContext) -> [Finding] {
+        guard context.plan.fencing == .none else { return [] }
+        return (context.facts.agents ?? []).filter { $0.fence != nil && $0.region == context.plan.home }.map { agent in
+            let message: String =
+                "the fence of agent \(agent.id) stays closed without leases; remove it from its agent.yaml, or write fencing: lease"
+            return Finding(.error, .badFence, at: PlanPath.root["regions"][agent.region], message)
+        }
     }
 
     private func cost(of fencing: Fencing) -> Finding {
