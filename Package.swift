@@ -306,9 +306,10 @@ let programs: [Target] = [
     program(
         "holdfast",
         [
-            "CLI", "CPriority", "Client", "ConfigurationFile", "Domain", "HTTP", "Host", "JournalFormat",
-            "LineTransport", "Ports",
-            "StoreEtcd", "StoreSQLite", "TLS", nio, signals,
+            "Agent", "AgentCommands", "AgentFile", "AgentState", "CLI", "CPriority", "Client", "ConfigurationFile",
+            "Controller", "DNSProviders", "Decision", "Domain", "HTTP", "Hooks", "Host", "JournalFormat",
+            "LineTransport", "Notifiers", "OperatorAPI", "PlanFile", "Ports", "Program", "Runbook", "StoreEtcd",
+            "StoreSQLite", "TLS", arguments, logging, nio, signals,
         ]
     ),
 ]

@@ -142,7 +142,7 @@ struct WorkflowTests {
         let backups: [BackupName: BackupDefinition] = [
             BackupName(String(repeating: "a", count: nameLength)): try host.definition
         ]
-        let hooks: [HookName: HookDefinition] = BuiltinActions(program: "agent", configuration: "agent.yaml")
+        let hooks: [HookName: HookDefinition] = BuiltinActions(program: ["agent"], configuration: "agent.yaml")
             .definitions(databases: [:], backups: backups, parameters: [:], services: [:], limit: limit)
         #expect(hooks.count == count)
     }

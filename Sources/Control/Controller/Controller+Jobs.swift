@@ -25,7 +25,7 @@ extension Controller {
             let part = part(of: request)
             begin { $0.handle(.stepEnded(request.key, await $0.perform(request, part))) }
         case .inspect(let request):
-            let work = StepWork(ports: ports, part: part(of: request))
+            let work = StepWork(ports: ports, part: part(of: request), isStandalone: settings.isStandalone)
             begin { $0.handle(.stepInspected(request.key, await work.inspect(request))) }
         case .observeDNS(let task):
             begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).observe(), isAfterRepair: false)) }
@@ -117,7 +117,7 @@ extension Controller {
 
     /// An unfenced call is made only within the effect window (rule S3).
     func perform(_ request: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
-        let work = StepWork(ports: ports, part: part)
+        let work = StepWork(ports: ports, part: part, isStandalone: settings.isStandalone)
         guard let entry = request.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
             return await work.perform(request)
         }

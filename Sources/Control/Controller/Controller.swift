@@ -36,6 +36,7 @@ package actor Controller {
     var start = StartState()
     /// Uncommitted decisions in order, with a wake-up signal for each.
     private var decided: [Commit] = []
+    private var isCommitting: Bool = false
     private let decisions = WorkQueue<Void>()
     /// Signals snapshots that may indicate new records.
     let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -149,11 +150,16 @@ package actor Controller {
 
     // MARK: Commits
 
+    /// Whether the state machine is ahead of the journal.
+    var hasUncommittedDecisions: Bool { isCommitting || !decided.isEmpty }
+
     /// Commits decisions in order, each atomically, batching those made while the store was busy: many applications may
     /// fail at once. If a commit fails, later decisions and leadership are dropped, and the state is rebuilt from the
     /// journal.
     private func commitInOrder() async throws {
         for await _ in decisions.items {
+            isCommitting = true
+            defer { isCommitting = false }
             guard let failure = await store(takeDecided()) else { continue }
             guard failure.code != .damaged else { throw failure }
             await stepDown(after: failure)

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Ports
 
 /// Reads and changes the records of one group under a token (safety contract, 3.4).
@@ -86,6 +87,26 @@ struct DNSWork: Sendable {
 
     /// Unmanaged records that also route clients at the group's names; `nil` if the primary does not report them.
     func neighbours() async -> [DNSNeighbour]? { try? await provider.get().neighbours(of: wanted.map(\.key)) }
+
+    func ownership() async -> DNSOwnership {
+        guard steering == nil else { return .guarded(evidence: "its records are steered by agents") }
+        do throws(PortError) {
+            let (outcome, snapshots) = try await decide(.change)
+            for snapshot in snapshots {
+                guard let text = snapshot.token, DNSToken(text)?.isStandalone != true else { continue }
+                return .guarded(
+                    evidence: "the TXT record \(DNSToken.recordName(for: snapshot.key.name)) has its token \(text)"
+                )
+            }
+            if case .refuse(let refusals) = outcome {
+                return .unusable(reason: refusals.map(\.description).joined(separator: "; "))
+            }
+            if case .refused(let reason) = await clock() { return .unusable(reason: reason) }
+            return .available(pointingTo: snapshots.compactMap(\.token).first.flatMap { DNSToken($0)?.region })
+        } catch {
+            return .unusable(reason: error.message)
+        }
+    }
 
     // MARK: Changes
 

@@ -7,6 +7,7 @@ import Runbook
 struct StepWork: Sendable {
     let ports: ControllerPorts
     let part: NamedInPlan
+    var isStandalone: Bool = false
 
     func perform(_ stepRequest: StepRequest) async -> Execution.TryResult {
         switch stepRequest.action.controllerStep {
@@ -30,7 +31,8 @@ struct StepWork: Sendable {
 
     private func work(for stepRequest: StepRequest) -> DNSWork? {
         guard let group = part.group, let region = stepRequest.action.with["to"]?.scalarText else { return nil }
-        let token = DNSToken(application: stepRequest.application, epoch: stepRequest.epoch, region: RegionID(region))
+        let epoch: Epoch = isStandalone ? DNSToken.standaloneEpoch : stepRequest.epoch
+        let token = DNSToken(application: stepRequest.application, epoch: epoch, region: RegionID(region))
         return DNSWork(ports.dns, DNSTask(application: stepRequest.application, group: group, token: token))
     }
 

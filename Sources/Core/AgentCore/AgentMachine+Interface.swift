@@ -72,6 +72,8 @@ package struct AgentSettings: Sendable {
     package var savedState: SavedLeaseState
     /// The interval at which closed fences are re-closed. Fences without an entry are never re-closed.
     package var closingsAgain: [ApplicationID: Duration]
+    /// Whether the first runs of checks are spread over time.
+    package var staggersChecks: Bool = true
 
     package init(
         id: AgentID,

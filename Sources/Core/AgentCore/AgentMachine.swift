@@ -167,7 +167,7 @@ package struct AgentMachine: Sendable {
             let isSlow = period > Self.maxFirstWait
             let wait = isSlow ? firstWait(of: key, period) : period * index / max(1, assignment.checks.count)
             let known = old[key].flatMap { $0.assigned == assigned ? $0 : nil }
-            checks[key] = known ?? RunningCheck(assigned, due: now + wait)
+            checks[key] = known ?? RunningCheck(assigned, due: settings.staggersChecks ? now + wait : now)
         }
     }
 

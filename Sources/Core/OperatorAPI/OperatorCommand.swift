@@ -314,6 +314,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
     package var dryRun: Bool
     /// For the scenario that moves it; `nil` for none.
     package var inputs: [String: String]?
+    package var standalone: StandaloneMove?
 
     package init(
         kind: Kind,
@@ -338,7 +339,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
     fileprivate var names: [CommandName?] { [.application(application), target.map { .region($0, of: application) }] }
 
     package func cause(by name: OperatorName, for drill: DrillID? = nil) -> FailoverCause {
-        let request = Attribution(
+        var request = Attribution(
             by: name,
             reason: reason,
             drill: drill,
@@ -346,6 +347,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
             overrides: overrides,
             inputs: inputs
         )
+        request.standalone = standalone
         return switch kind {
         case .failover: .failover(request)
         case .switchover: .switchover(request)

@@ -8,6 +8,8 @@ package struct AgentResources: Sendable, Codable {
     package var parameters: [ParameterName: ParameterDefinition]?
     package var services: [ServiceName: ServiceDefinition]?
 
+    package init() {}
+
     private enum CodingKeys: String, CodingKey, CaseIterable { case databases, backups, parameters, services }
 
     /// Their keys in the file.

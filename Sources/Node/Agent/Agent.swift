@@ -35,12 +35,13 @@ package actor Agent {
         region: RegionID,
         savedState: SavedLeaseState,
         ports: AgentPorts,
+        staggersChecks: Bool = true,
         logger: Logger
     ) {
         self.ports = ports
         workExecutor = ports.workExecutor
         self.logger = logger
-        let settings = AgentSettings(
+        var settings = AgentSettings(
             id: id,
             region: region,
             fences: ports.fences.map(\.description),
@@ -50,6 +51,7 @@ package actor Agent {
                 uniquingKeysWith: { first, _ in first }
             )
         )
+        settings.staggersChecks = staggersChecks
         machine = AgentMachine(settings)
         _ = machine.handle(.promotionsChanged(ports.promotions), at: .boot)
         guarded = Dictionary(

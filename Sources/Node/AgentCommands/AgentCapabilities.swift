@@ -25,8 +25,9 @@ package struct AgentCapabilities {
     /// - Parameters:
     ///   - file: its contents.
     ///   - path: the file itself, which the built-in hooks read too.
+    ///   - subcommand: the arguments by which this program reaches ``StepCommands``.
     /// - Throws: ``PortError/Code/rejected`` naming the key to correct.
-    package init(_ file: AgentConfiguration, in path: String) throws(PortError) {
+    package init(_ file: AgentConfiguration, in path: String, subcommand: [String] = []) throws(PortError) {
         databases = try file.databaseDefinitions
         parameters = try file.parameterDefinitions
         backups = try file.backupDefinitions
@@ -34,7 +35,7 @@ package struct AgentCapabilities {
         services = try file.serviceDefinitions
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
         let builtinActions = BuiltinActions(
-            program: program ?? CommandLine.arguments[0],
+            program: [program ?? CommandLine.arguments[0]] + subcommand,
             configuration: URL(filePath: path).path
         )
         self.hooks = hooks.merging(

@@ -35,6 +35,17 @@ package struct AgentKeys: Codable {
 extension AgentConfiguration {
     package static var defaultPath: String { "/etc/holdfast/agent.yaml" }
 
+    /// That of an embedded agent, which has neither controllers nor fences.
+    package init(_ resources: AgentResources, stateDirectory: String) {
+        let directory: ConfiguredPath = ConfiguredPath(stateDirectory)
+        let fencing: FencingConfiguration = FencingConfiguration(
+            stateDirectory: directory,
+            runtimeDirectory: directory,
+            fences: [:]
+        )
+        self.init(AgentKeys(controllers: []), Shared(resources, fencing))
+    }
+
     /// Reads the file and takes from it what is needed. A mistake is reported with its line.
     package static func read<Value>(
         _ path: String,

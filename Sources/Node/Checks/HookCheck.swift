@@ -17,7 +17,7 @@ extension LocalCheckRunner {
         case .success(let all): variables = all
         case .failure(let refusal): return .notRun(refusal.message)
         }
-        let command = Command(hook.command.words, environment: variables, user: hook.user)
+        let command = hook.process(of: hook.command, with: variables)
         let start = ContinuousClock.now
         let output = PluginOutput()
         let limits = CommandLimits(

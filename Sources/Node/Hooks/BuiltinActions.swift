@@ -12,13 +12,13 @@ import Ports
 /// The agent's own actions are hooks like any other: each runs this same program with its name. So it has a ledger, a
 /// time limit and an inspection, can be ended at any time, and outlives the agent.
 package struct BuiltinActions: Sendable {
-    private let program: String
+    private let program: [String]
     private let configuration: String
 
     /// - Parameters:
-    ///   - program: the path of the agent's program.
+    ///   - program: the agent's program, with the arguments that come before a command.
     ///   - configuration: the path of its configuration file.
-    package init(program: String, configuration: String) {
+    package init(program: [String], configuration: String) {
         self.program = program
         self.configuration = configuration
     }
@@ -70,7 +70,7 @@ package struct BuiltinActions: Sendable {
     }
 
     private func hook(_ words: String...) -> HookDefinition {
-        let command = [program] + words + ["--config", configuration]
+        let command = program + words + ["--config", configuration]
         return HookDefinition(
             command: ConfiguredCommand(command),
             timeout: ConfiguredDuration(CommandLimits.day),

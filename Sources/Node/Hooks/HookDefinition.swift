@@ -8,15 +8,19 @@ package struct HookDefinition: Hashable, Sendable, Codable {
     /// The user that it runs as; the agent's own if `nil`.
     package var user: String?
     /// The longest time that it may take; a request can only shorten it.
-    var timeout: ConfiguredDuration?
+    package var timeout: ConfiguredDuration?
     /// Finds out the result of an interrupted run: exit code 0 means "it took effect", 1 "it did not", any other
     /// "unknown". It gets the environment of the run and must change nothing.
-    var inspect: ConfiguredCommand?
+    package var inspect: ConfiguredCommand?
     /// The time between SIGTERM and SIGKILL for the hook's processes.
     var stopGrace: ConfiguredDuration?
+    /// The shell script that ``command`` runs, if the file has one in its place.
+    var run: String?
+    /// Set by standalone runs; agent.yaml has no key for it.
+    package var location: HookLocation?
 
     private enum CodingKeys: String, CodingKey {
-        case command, user, timeout, inspect
+        case command, run, user, timeout, inspect
         case stopGrace = "stop_grace"
     }
 
@@ -25,6 +29,36 @@ package struct HookDefinition: Hashable, Sendable, Codable {
 }
 
 extension HookDefinition {
+    package init(from decoder: any Decoder) throws {
+        let keys: KeyedDecodingContainer<CodingKeys> = try decoder.container(keyedBy: CodingKeys.self)
+        let script: String? = try keys.decodeIfPresent(String.self, forKey: .run)
+        if script != nil, keys.contains(.command) {
+            throw DecodingError.dataCorruptedError(
+                forKey: .run,
+                in: keys,
+                debugDescription: "write either command or run"
+            )
+        }
+        self.init(
+            command: try script.map { ["bash", "-euo", "pipefail", "-c", $0] }
+                ?? keys.decode(ConfiguredCommand.self, forKey: .command),
+            user: try keys.decodeIfPresent(String.self, forKey: .user),
+            timeout: try keys.decodeIfPresent(ConfiguredDuration.self, forKey: .timeout),
+            inspect: try keys.decodeIfPresent(ConfiguredCommand.self, forKey: .inspect),
+            stopGrace: try keys.decodeIfPresent(ConfiguredDuration.self, forKey: .stopGrace),
+            run: script
+        )
+    }
+
+    /// The process that runs its command, or its inspection.
+    package func process(of command: ConfiguredCommand, with variables: [String: String]) -> Command {
+        Command(
+            location?.arguments(running: command.words, with: variables) ?? command.words,
+            environment: variables,
+            user: user
+        )
+    }
+
     package func finding(named name: HookName, in environment: [String: String]) -> SetupFinding {
         defect(in: environment).map { .error("hooks.\(name): \($0)") }
             ?? .ok("hooks.\(name): \(command.words.joined(separator: " "))")
@@ -32,8 +66,11 @@ extension HookDefinition {
 
     /// Why it would fail if it ran now, as far as that is known; `nil` if nothing is wrong.
     package func defect(in environment: [String: String]) -> String? {
-        [command, inspect].lazy.compactMap { $0.flatMap { Command($0.words, user: user).defect(in: environment) } }
-            .first
+        if case .remote = location { return Command(["ssh"]).defect(in: environment) }
+        return [command, inspect].lazy.compactMap {
+            $0.flatMap { Command($0.words, user: user).defect(in: environment) }
+        }
+        .first
     }
 }
 
@@ -67,7 +104,7 @@ package enum HookEnvironment {
     }
 
     /// `replica-lag` becomes `HOLDFAST_REPLICA_LAG`; `nil` for names that cannot become variables.
-    private static func variable(for name: String) -> String? {
+    static func variable(for name: String) -> String? {
         let bytes = name.utf8.map { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") ? UInt8(ascii: "_") : $0 }
         let text = String(decoding: bytes, as: UTF8.self).uppercased()
         let isVariable = text.utf8.allSatisfy {

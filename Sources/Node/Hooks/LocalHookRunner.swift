@@ -111,8 +111,8 @@ package actor LocalHookRunner: HookRunner {
             grace: definition.grace,
             starting: CommandLimits.slowStartTimeout
         )
-        let command = Command(definition.command.words, environment: variables, user: definition.user)
-        return await run(CommandRun(command, limits: limits), request.key, output: output)
+        let command = definition.process(of: definition.command, with: variables)
+        return await run(CommandRun(command, limits: limits), at: definition.location, request.key, output: output)
     }
 
     private func stateAtEnd(of key: HookKey) async -> HookStatus.State {
@@ -129,7 +129,7 @@ package actor LocalHookRunner: HookRunner {
         if entry.process?.isAlive == true { return .running }
         guard let inspect = definition.inspect else { return .interrupted }
         let scanner = HookOutputScanner { _ in }
-        let command = Command(inspect.words, environment: variables, user: definition.user)
+        let command = definition.process(of: inspect, with: variables)
         let limits = CommandLimits(timeout: timeout, starting: CommandLimits.slowStartTimeout)
         let end = await CommandRun(command, limits: limits).run(output: { scanner.scan($0) })
         scanner.finish()
@@ -148,17 +148,19 @@ package actor LocalHookRunner: HookRunner {
 
     private func run(
         _ command: CommandRun,
+        at location: HookLocation?,
         _ key: HookKey,
         output: @escaping @Sendable (HookOutput) -> Void
     ) async -> HookStatus.State {
         active[key] = ActiveRun()
-        let state = await stateAfterRunning(command, key, output: output)
+        let state = await stateAfterRunning(command, at: location, key, output: output)
         for waiter in active.removeValue(forKey: key)?.waiting ?? [] { waiter.resume(returning: state) }
         return state
     }
 
     private func stateAfterRunning(
         _ command: CommandRun,
+        at location: HookLocation?,
         _ key: HookKey,
         output: @escaping @Sendable (HookOutput) -> Void
     ) async -> HookStatus.State {
@@ -178,7 +180,8 @@ package actor LocalHookRunner: HookRunner {
         }
         scanner.finish()
         let wasRequested = active[key]?.isStopped == true
-        guard let ledgerEnd = ledgerEnd(end, scanner, wasRequested: wasRequested) else { return .interrupted }
+        guard location?.hasLostResult(end) != true, let ledgerEnd = ledgerEnd(end, scanner, wasRequested: wasRequested)
+        else { return .interrupted }
         var ended = entry
         ended.end = ledgerEnd
         ended.printed = scanner.printed

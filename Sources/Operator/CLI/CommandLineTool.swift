@@ -11,7 +11,11 @@ import Setup
 package struct CommandLineTool: Sendable {
     private let environment: CommandEnvironment
 
-    package init(_ environment: CommandEnvironment) { self.environment = environment }
+    private let openEngine: StandaloneEngine.Open
+
+    package init(_ environment: CommandEnvironment, openEngine: @escaping StandaloneEngine.Open) {
+        (self.environment, self.openEngine) = (environment, openEngine)
+    }
 
     /// Runs one command to its end.
     ///
@@ -44,7 +48,11 @@ package struct CommandLineTool: Sendable {
 
     private func run(_ command: any RunnableCommand) async -> Int32 {
         do throws(CommandFailure) {
-            try await command.run(in: environment)
+            if let command = command as? any StandaloneCommand, let file = command.planFile(in: environment) {
+                try await StandaloneSession.run(command, on: file, opening: openEngine, in: environment)
+            } else {
+                try await command.run(in: environment)
+            }
             return code(.done)
         } catch {
             return report(error, to: command.output)

@@ -19,7 +19,7 @@ struct DrillCommand: ParsableCommand {
 }
 
 /// `holdfast drill list`, and `holdfast drill` alone.
-private struct DrillListCommand: RunnableCommand {
+private struct DrillListCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
         abstract: "Shows the result of each drill's last run, and when the next one is due.",
@@ -30,15 +30,21 @@ private struct DrillListCommand: RunnableCommand {
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let views = try await connection.cluster(in: environment).ask(.drills)
         try output.show(views, in: environment, as: DrillText.lines(views, environment.times))
     }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        try await session.applyPlan()
+        try await run(in: session.environment)
+    }
 }
 
 /// `holdfast drill due`.
-private struct DrillDueCommand: RunnableCommand {
+private struct DrillDueCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "due",
         abstract: "Shows overdue drills; ends with exit code 1 if there are any.",
@@ -49,6 +55,7 @@ private struct DrillDueCommand: RunnableCommand {
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let views = try await connection.cluster(in: environment).ask(.drills).filter(\.isOverdue)
@@ -59,10 +66,15 @@ private struct DrillDueCommand: RunnableCommand {
         failure.isShown = true
         throw failure
     }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        try await session.applyPlan()
+        try await run(in: session.environment)
+    }
 }
 
 /// `holdfast drill run`.
-private struct DrillRunCommand: MutatingCommand {
+private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
@@ -77,7 +89,7 @@ private struct DrillRunCommand: MutatingCommand {
             """
     )
 
-    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Argument(help: "The application, or a plan file.") var application: ApplicationID
     @Argument(help: "The drill, as in holdfast drill list.") var drill: DrillID
     @Option(help: "The reason, for the journal.") var reason = "no reason given"
 
@@ -86,10 +98,14 @@ private struct DrillRunCommand: MutatingCommand {
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
+    @OptionGroup(title: "Standalone") var answers: RunOptions
+    @OptionGroup(title: "Standalone") var inputs: InputOptions
 
     var request: OperatorCommand { .drill(drill, application: application, reason: reason) }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        guard !answers.isUsed, inputs.values.isEmpty else { throw .standaloneOnly }
         let cluster = try connection.cluster(in: environment)
         let answer = try await cluster.send(request)
         if case .move(let move) = answer.body {
@@ -101,5 +117,17 @@ private struct DrillRunCommand: MutatingCommand {
         guard case .execution(let begun, _, _) = answer.body else { throw .otherVersion }
         guard follow else { return try output.confirm(answer, in: environment) }
         try await ExecutionFollower(cluster, isSilent: output.output == .json, in: environment).report(begun.id)
+    }
+
+    var subject: ApplicationID? { application }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        try await StandaloneRun(
+            session: session,
+            job: .drill(drill),
+            options: answers,
+            reason: reason,
+            inputs: inputs.values
+        ).run(follow: follow)
     }
 }

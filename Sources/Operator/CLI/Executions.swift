@@ -22,7 +22,7 @@ struct ExecutionsCommand: ParsableCommand {
 }
 
 /// `holdfast executions list`, and `holdfast executions` alone.
-private struct ExecutionsListCommand: RunnableCommand {
+private struct ExecutionsListCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
         abstract: "Lists executions of runbooks.",
@@ -33,6 +33,7 @@ private struct ExecutionsListCommand: RunnableCommand {
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let views = try await connection.cluster(in: environment).ask(.executions)
@@ -41,7 +42,7 @@ private struct ExecutionsListCommand: RunnableCommand {
 }
 
 /// `holdfast executions show`.
-private struct ExecutionsShowCommand: RunnableCommand {
+private struct ExecutionsShowCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "show",
         abstract: "Shows the steps of an execution and the latest output of its hooks.",
@@ -53,6 +54,7 @@ private struct ExecutionsShowCommand: RunnableCommand {
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let progress = try await connection.cluster(in: environment).ask(.execution(execution, outputFrom: 0))
@@ -84,7 +86,7 @@ private struct ExecutionsFollowCommand: RunnableCommand {
 }
 
 /// `holdfast executions abort`.
-private struct ExecutionsAbortCommand: MutatingCommand {
+private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "abort",
         abstract: "Aborts an execution: stops running steps and starts no more.",
@@ -101,8 +103,28 @@ private struct ExecutionsAbortCommand: MutatingCommand {
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     var request: OperatorCommand { .abort(execution, reason: reason.reason) }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        try await session.applyPlan()
+        await session.engine.startAgents()
+        if let open = try await session.state().openExecution, open.id == execution, open.state.isAborting {
+            await session.engine.resume(execution)
+        } else {
+            _ = try await session.cluster.send(request)
+        }
+        var attended: AttendedExecution = AttendedExecution(execution, in: session, answers: GivenAnswers())
+        let view: ExecutionView = try await attended.follow().view(at: session.environment.time.now)
+        let unfinished: String? = try await session.state().unfinishedMove.map {
+            "; the move to \($0.target) is not finished, and running \($0.scenario) again repeats its steps"
+        }
+        try output.confirm(
+            OperatorAnswer(.done, ExecutionText.ending(view).plain + (unfinished ?? "")),
+            in: session.environment
+        )
+    }
 }
 
 /// `holdfast executions retry`.

@@ -25,7 +25,9 @@ struct PlanFindings: Encodable {
     var source: String { written.source }
 
     /// Reads a plan file and the text files it references, and lints the plan if it parses.
-    init(file: String) throws(CommandFailure) {
+    ///
+    /// By default it is linted as standalone if it has a commands file, and no cluster has taken it over.
+    init(file: String, isStandalone: Bool? = nil) throws(CommandFailure) {
         let written = WrittenPlan(text: try TextFile.read(file), fileName: file) { path throws(PortError) in
             do throws(CommandFailure) {
                 return try TextFile.read(path)
@@ -34,8 +36,20 @@ struct PlanFindings: Encodable {
             }
         }
         findings =
-            written.reading.findings + (written.reading.plan.map { written.locate(Lint.findings(in: $0)) } ?? [])
+            written.reading.findings
+            + (written.reading.plan.map {
+                written.locate(Self.lint($0, isStandalone: isStandalone ?? Self.isStandalone($0, file)))
+            } ?? [])
         self.written = written
+    }
+
+    private static func isStandalone(_ plan: Plan, _ file: String) -> Bool {
+        let paths: StandalonePaths = StandalonePaths(plan: file, application: plan.application, stateDirectory: nil)
+        return TextFile.exists(paths.commands) && !TextFile.exists(paths.moved)
+    }
+
+    private static func lint(_ plan: Plan, isStandalone: Bool) -> [Finding] {
+        Lint.findings(in: isStandalone ? plan.forStandalone : plan, facts: LintFacts(isStandalone: isStandalone))
     }
 
     /// Adds source locations to other findings about the plan.

@@ -4,7 +4,7 @@ import Domain
 import OperatorAPI
 
 /// `holdfast ready`.
-struct ReadyCommand: RunnableCommand {
+struct ReadyCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "ready",
         abstract: "Answers whether a failover would succeed now, and if not, why.",
@@ -15,12 +15,16 @@ struct ReadyCommand: RunnableCommand {
             """
     )
 
-    @Argument(help: "The application, as in its plan; by default all.") var application: ApplicationID?
+    @Argument(help: "The application, or a plan file; by default all.") var application: ApplicationID?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let views = try await connection.cluster(in: environment).ask(.ready).only(application)
+        try show(try await connection.cluster(in: environment).ask(.ready).only(application), in: environment)
+    }
+
+    private func show(_ views: [ReadinessView], in environment: CommandEnvironment) throws(CommandFailure) {
         let lines = views.isEmpty ? [StyledText("no plan is applied", .faint)] : views.flatMap(Self.lines)
         try output.show(views, in: environment, as: lines)
         let unready = views.filter { !$0.isReady }
@@ -54,5 +58,16 @@ struct ReadyCommand: RunnableCommand {
     private static func answer(_ view: ReadinessView) -> StyledText {
         if view.isReady { return StyledText("ready", .good) }
         return view.obstacles.isEmpty ? StyledText("not known yet", .warning) : StyledText("not ready", .bad)
+    }
+
+    var subject: ApplicationID? { application }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        let state: StandaloneState = try await session.applyPlan()
+        try await session.startAgents(awaiting: state.plan.checks, in: state.plan.regions.map(\.id))
+        let ownership: Ownership = await Ownership(state, session.engine)
+        var views: [ReadinessView] = try await session.cluster.ask(.ready)
+        for index in views.indices { views[index].add(ownership.obstacles) }
+        try show(views, in: session.environment)
     }
 }

@@ -5,10 +5,10 @@ import OperatorAPI
 import Reports
 
 /// `holdfast run`.
-struct RunCommand: RunnableCommand, OperatorCommandSource {
+struct RunCommand: StandaloneCommand, OperatorCommandSource {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract: "Runs a scenario now that repairs the active region, such as a rollback or a restore.",
+        abstract: "Runs a scenario now, such as a rollback or a restore.",
         discussion: """
             Use it when customers see a problem that no check has detected. Its steps really run, and it needs no \
             approval. Run it with --dry-run first: that shows what it changes, and how that is undone. For the plan's \
@@ -17,13 +17,25 @@ struct RunCommand: RunnableCommand, OperatorCommandSource {
             For a restore, choose from holdfast recovery-points. The dry run shows what would be lost; beyond the RPO it \
             needs --accept-loss. To undo a restore: holdfast executions undo.
 
-            To move the application, use holdfast failover or holdfast switchover.
+            To move a cluster's application, use holdfast failover or holdfast switchover.
+
+            With a plan file, it runs any scenario standalone, without a cluster: holdfast run shop.yaml restore. The \
+            hooks are in shop.commands.yaml. After an interruption, the same command resumes the run.
             """
     )
 
-    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    struct MoveTarget: ParsableArguments {
+        @Option(help: ArgumentHelp("The region to move to; by default the most advanced standby.", valueName: "region"))
+        var to: RegionID?
+        @Option(
+            help: ArgumentHelp("For a move: confirm that this region, the old one, is stopped.", valueName: "region")
+        )
+        var sourceStopped: RegionID?
+    }
+
+    @Argument(help: "The application, or a plan file.") var application: ApplicationID
     @Argument(help: "The scenario, as in its plan.") var scenario: ScenarioID
-    @OptionGroup var reason: ReasonOptions
+    @Option(help: "The reason, for the journal; required with a cluster.") var reason: String?
     @OptionGroup var inputs: InputOptions
 
     @Option(help: "The greatest loss of data that you accept, for example 22m.")
@@ -49,21 +61,48 @@ struct RunCommand: RunnableCommand, OperatorCommandSource {
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
+    @OptionGroup(title: "Standalone") var answers: RunOptions
+    @OptionGroup(title: "Standalone") var move: MoveTarget
 
     var request: OperatorCommand {
-        var run = RunRequest(scenario, application: application, reason: reason.reason, dryRun: dryRun)
+        var run = RunRequest(scenario, application: application, reason: reason ?? "", dryRun: dryRun)
         (run.inputs, run.restoreOnly) = (inputs.values, restoreOnly)
         (run.acceptedLoss, run.overrides) = (acceptLoss?.duration, overrides.flatMap(\.gates))
         return run.command
     }
 
+    func validate() throws { try reason.map(ReasonOptions.validate) }
+
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        guard !answers.isUsed, move.to == nil, move.sourceStopped == nil else { throw .standaloneOnly }
+        guard reason != nil else {
+            throw CommandFailure(.usage, "a cluster needs a reason for its journal: add --reason …")
+        }
         try await output.run(request, on: connection.cluster(in: environment), following: follow, in: environment)
+    }
+
+    var subject: ApplicationID? { application }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        let run: StandaloneRun = StandaloneRun(
+            session: session,
+            job: .scenario(scenario, restoreOnly: restoreOnly),
+            options: answers,
+            reason: reason ?? "no reason given",
+            inputs: inputs.values,
+            acceptedLoss: acceptLoss?.duration,
+            overrides: overrides.flatMap(\.gates),
+            target: move.to,
+            stoppedRegion: move.sourceStopped,
+            isDryRun: dryRun
+        )
+        try await run.run(follow: follow)
     }
 }
 
 /// `holdfast executions undo`.
-struct ExecutionsUndoCommand: RunnableCommand, OperatorCommandSource {
+struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "undo",
         abstract: "Undoes a restore: puts back the data that an execution has replaced.",
@@ -85,11 +124,24 @@ struct ExecutionsUndoCommand: RunnableCommand, OperatorCommandSource {
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
+    @OptionGroup(title: "Standalone") var answers: RunOptions
 
     var request: OperatorCommand { .undo(execution, reason: reason.reason, dryRun: dryRun) }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        guard !answers.isUsed else { throw .standaloneOnly }
         try await output.run(request, on: connection.cluster(in: environment), following: follow, in: environment)
+    }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        try await StandaloneRun(
+            session: session,
+            job: .undo(execution),
+            options: answers,
+            reason: reason.reason,
+            isDryRun: dryRun
+        ).run(follow: follow)
     }
 }
 

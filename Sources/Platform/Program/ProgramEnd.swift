@@ -7,9 +7,9 @@ import UnixSignals
 extension AsyncParsableCommand {
     /// Runs the program with its arguments, reports a failure in one line, and ends with the exit code for it
     /// (handbook, 4.2). Code that throws an exit code has printed everything already.
-    package static func runToTheEnd() async -> Never {
+    package static func runToTheEnd(_ arguments: [String]? = nil) async -> Never {
         do {
-            var command = try parseAsRoot()
+            var command = try parseAsRoot(arguments)
             if var program = command as? any AsyncParsableCommand {
                 try await program.run()
             } else {

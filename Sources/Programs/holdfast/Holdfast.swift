@@ -3,6 +3,7 @@ import Client
 import Foundation
 import Host
 import Ports
+import Program
 import StoreSQLite
 import UnixSignals
 
@@ -10,6 +11,10 @@ import UnixSignals
 @main
 struct Holdfast {
     static func main() async {
+        let arguments: [String] = Array(CommandLine.arguments.dropFirst())
+        if EmbeddedAgentCommand.isMeant(by: arguments) {
+            await EmbeddedAgentCommand.runToTheEnd(Array(arguments.dropFirst()))
+        }
         let environment = ProcessInfo.processInfo.environment
         let commandEnvironment = CommandEnvironment(
             variables: environment,
@@ -21,7 +26,12 @@ struct Holdfast {
             onHost: SecureShell.run,
             desktop: Desktop(serve: HostDesktop.serve, open: HostDesktop.open)
         )
-        let code = await code(of: CommandLineTool(commandEnvironment), for: Array(CommandLine.arguments.dropFirst()))
+        let tool: CommandLineTool = CommandLineTool(commandEnvironment) { paths, application throws(PortError) in
+            // A recovery goes on even if its output is no longer read.
+            signal(SIGPIPE, SIG_IGN)
+            return try EmbeddedCluster(paths, application: application)
+        }
+        let code = await code(of: tool, for: arguments)
         exit(code)
     }
 

@@ -56,7 +56,10 @@ final class Bench: Sendable {
     /// Runs without any file of configuration.
     func run(_ arguments: [String], time: any TimeSource = FakeTime()) async -> Run {
         let terminal = terminal()
-        let code = await CommandLineTool(commandEnvironment(time, terminal)).run(arguments)
+        let tool = CommandLineTool(commandEnvironment(time, terminal)) { _, _ throws(PortError) in
+            throw PortError(.rejected, "no engine")
+        }
+        let code = await tool.run(arguments)
         return Run(code: code, output: terminal.output, error: terminal.error)
     }
 

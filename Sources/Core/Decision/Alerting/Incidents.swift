@@ -5,7 +5,7 @@ import OperatorAPI
 extension Alerting {
     /// Opens the incident about a subject, or adds to it, and pages.
     mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String], facts: [IncidentFact] = []) {
-        guard isLeader else { return }
+        guard isLeader, !settings.isStandalone else { return }
         let incident: IncidentID
         var about = subject
         if let open = cluster.openIncident(about: subject) {
@@ -60,6 +60,7 @@ extension Alerting {
         application: ApplicationID? = nil,
         to channels: [Channel]
     ) {
+        guard !settings.isStandalone else { return }
         // A region's incident may affect only one application.
         let concerned = incident.flatMap { cluster.incidents[$0]?.applications } ?? []
         let notification = Notification(

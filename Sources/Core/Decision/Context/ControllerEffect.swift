@@ -62,7 +62,7 @@ package struct DNSTask: Hashable, Sendable {
 
 extension ApplicationState {
     /// The records of a group as the committed epoch requires them.
-    func dnsTask(for group: DNSGroup) -> DNSTask {
+    package func dnsTask(for group: DNSGroup) -> DNSTask {
         let token = DNSToken(application: plan.application, epoch: assignment.epoch, region: assignment.region)
         return DNSTask(application: plan.application, group: builtPlan.dnsGroup(group.id) ?? group, token: token)
     }

@@ -17,6 +17,9 @@ package struct ControllerSettings: Hashable, Sendable {
 
     /// The dead-man's switch that the leader calls; `nil` if there is none.
     package var deadMan: DeadMan?
+    /// Whether it is embedded in one run of `holdfast`: it then judges no region, pages no one, and starts nothing by
+    /// itself (safety contract, 3.8).
+    package var isStandalone: Bool = false
 
     /// Longer than a webhook takes, shorter than operators need to react to a message.
     package static let defaultEffectWindow = Duration.seconds(10)

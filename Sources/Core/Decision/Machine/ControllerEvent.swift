@@ -23,6 +23,8 @@ extension ControllerMachine {
         /// An operator's plan, already parsed.
         case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: IdempotencyKey? = nil)
         case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
+        /// A standalone controller continues an open execution only on request.
+        case resumeRequested(ExecutionID)
         case stepEnded(HookKey, Execution.TryResult)
         case stepInspected(HookKey, Execution.Inspection)
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
@@ -69,7 +71,7 @@ extension ControllerMachine.Event {
         case .ticked, .storeAnswered, .storeFailed, .agentMessageReceived(_, _, .report): true
         case .snapshotChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
             .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
-            .dnsAdopted,
+            .dnsAdopted, .resumeRequested,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
             .storeProbed, .storeTidied, .certificateShown,
             .notifiedWithoutQuorum, .notificationEnded, .stopRequested, .left, .forgotten:

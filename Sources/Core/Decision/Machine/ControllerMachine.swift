@@ -86,6 +86,7 @@ package struct ControllerMachine: Sendable {
         case .storeTidied(let failure): alerting(.storeTidied(failure: failure))
         case .certificateShown(let peer, let problem): alerting(.certificateShown(peer, problem))
 
+        case .resumeRequested(let execution): recovery(.resumeRequested(execution))
         case .stepEnded(let key, let result): recovery(.stepEnded(key, result))
         case .stepInspected(let key, let inspection): recovery(.stepInspected(key, inspection))
         case .dnsSeen(let task, let observation, let isAfterRepair):
@@ -108,7 +109,9 @@ package struct ControllerMachine: Sendable {
         }
     }
 
-    private mutating func alerting(_ event: Alerting.Event) { layers.dispatch(alerting: event) }
+    private mutating func alerting(_ event: Alerting.Event) {
+        if !settings.isStandalone { layers.dispatch(alerting: event) }
+    }
     private mutating func recovery(_ event: Recovery.Event) { layers.dispatch(recovery: event) }
 
     // MARK: Time

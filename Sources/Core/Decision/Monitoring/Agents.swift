@@ -280,7 +280,10 @@ extension Monitoring {
         let regions: [RegionID] = plan.regions.map(\.id) + plan.regions.compactMap(\.runFrom)
         let own = facts(of: agents.all(in: regions), for: plan.application)
         // Once any agent has said hello, an empty result means that there are none, rather than unknown.
-        return LintFacts(agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil))
+        return LintFacts(
+            agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil),
+            isStandalone: settings.isStandalone
+        )
     }
 
     private func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {
@@ -304,7 +307,11 @@ extension Monitoring {
 
     /// The facts that this controller knows for the lint of a plan.
     func lintFacts(for application: ApplicationID?) -> LintFacts {
-        var facts = LintFacts(agents: facts(of: agents.values, for: application), controllers: knownControllers)
+        var facts = LintFacts(
+            agents: facts(of: agents.values, for: application),
+            controllers: knownControllers,
+            isStandalone: settings.isStandalone
+        )
         for agent in agents.values where agent.isEnrolled && !agent.isDrained && agent.hello == nil {
             facts.silentAgents[agent.region, default: 0] += 1
         }

@@ -60,7 +60,7 @@ extension Monitoring {
     /// Whether the agent would now get a check that another one of its region is to run. Just after this controller's start, the one that
     /// has the database may not have connected yet.
     mutating func mayGetChecksOfOthers(_ agent: AgentView, at now: Instant) -> Bool {
-        guard now < context.startedAt + AgentHello.maxReconnectTime else { return false }
+        guard !settings.isStandalone, now < context.startedAt + AgentHello.maxReconnectTime else { return false }
         return parts(for: agent.region).filter { !$0.isOnlyForOwners }.contains { part in
             part.hook.map { agent.hello?.hooks.contains($0) != true && !agents.has($0, in: agent.region) } ?? false
         }

@@ -107,13 +107,13 @@ struct Monitoring: Layer {
             verdicts.noteJudged(at: now.instant)
         case .decisionsBegan: completeSetChange()
         case .verdictIsDue(let pair): return recordVerdict(on: pair)
-        case .tickEnded: enrolNewAgents()
+        case .tickEnded: if !settings.isStandalone { enrolNewAgents() }
         }
         return []
     }
 
     private mutating func review(publishing acknowledgements: [LinkAcknowledgement]) -> [Finding] {
-        probeDependencies()
+        if !settings.isStandalone { probeDependencies() }
         noteProgressOfJournal()
         judge(publishing: acknowledgements)
         for application in leases.grantors.keys { inform(grantorOf: application, .woken) }

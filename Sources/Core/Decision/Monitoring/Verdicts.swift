@@ -48,6 +48,7 @@ struct TakenVerdict {
 // Judging every region of every plan, and publishing that.
 extension Monitoring {
     mutating func judge(publishing acknowledgements: [LinkAcknowledgement]) {
+        guard !settings.isStandalone else { return publish([]) }
         verdicts.minSilence = minSilence
         excuseSilence()
         self.agents.chooseObservers(silentFor: observerSilenceTimeout, at: now.instant)

@@ -67,14 +67,17 @@ package struct DNSChangeDecision: Hashable, Sendable {
         guard let snapshot else { return refusals + [.notRead(record.key)] }
         if let refusal = refusal(of: record.key, carrying: snapshot.token) { refusals.append(refusal) }
         // Only a failover overwrites routing rules: it has no time to ask.
-        if purpose != .change, !snapshot.routing.isEmpty { refusals.append(.routed(record.key, snapshot.routing)) }
+        if purpose != .change || token.isStandalone, !snapshot.routing.isEmpty {
+            refusals.append(.routed(record.key, snapshot.routing))
+        }
         return refusals
     }
 
     /// The fencing itself: our own value may be written again, an older one of ours may be replaced, nothing else.
     private func refusal(of key: DNSRecordKey, carrying text: String?) -> DNSRefusal? {
-        guard let text else {
-            return purpose == .adopt ? nil : .tokenMissing(key)
+        // A standalone run's token claims nothing.
+        guard let text, DNSToken(text).map({ $0.isStandalone && $0.application == token.application }) != true else {
+            return purpose == .adopt || token.isStandalone ? nil : .tokenMissing(key)
         }
         if text == token.description { return nil }
         if purpose == .adopt { return .tokenPresent(key, text: text) }

@@ -257,6 +257,14 @@ extension Recovery {
         let trip = state.trip.map { "the drill \($0.drill) has not ended" }
         let move = state.openProposal.map { "a move to \($0.target) is proposed" }
         let execution = cluster.openExecution(of: application).map { "execution \($0.id) is open" }
+        if settings.isStandalone {
+            let isMoving: String? = state.plan.movingScenario(of: drill.id).map {
+                "\($0.id) moves the application, and only a controller can move it back"
+            }
+            let unfinished: String? = unfinished(state)?.reason
+            return [state.denial(ofRehearsing: drill, isRequested: isRequested), isMoving, execution, unfinished]
+                .compactMap { $0 }
+        }
         let canMove = state.plan.scenarios.contains(where: \.movesRegion)
         let doubts = state.plan.regions.filter { canMove ? $0.role != .witness : $0.id == state.assignment.region }
             .compactMap { doubt(about: $0.id, state) }

@@ -25,7 +25,7 @@ extension Recovery {
         if kind != .drill { endDrill(of: application, because: "\(scenario.id) has to run for real") }
         guard let state = cluster.applications[application] else { return nil }
         var header = ExecutionHeader(
-            id: ExecutionID("\(application)-\(state.executionCount + 1)"),
+            id: state.executionID(state.executionCount + 1),
             application: application,
             scenario: scenario.id,
             planVersion: state.planVersion,
@@ -47,7 +47,8 @@ extension Recovery {
         )
         header.runbook = pinningRecoveryPoints(of: header, state.plan)
         if source == target { header.runbook = header.runbook.confirmingRejoins }
-        let (execution, outcome) = Execution.start(header, hookAgents: hookAgents(for: application), at: now)
+        var (execution, outcome) = Execution.start(header, hookAgents: hookAgents(for: application), at: now)
+        execution.isStandalone = settings.isStandalone
         adopt(execution, outcome)
         return header.id
     }
@@ -64,6 +65,7 @@ extension Recovery {
     /// Refreshes the execution's view of the agents, awaited checks and refused writes.
     func notePresent(of execution: inout Execution) {
         let header = execution.state.header
+        execution.isStandalone = settings.isStandalone
         execution.hookAgents = hookAgents(for: header.application)
         execution.pendingHealth = monitoring.pendingHealth(after: header)
         execution.checksPassedAt = [:]

@@ -21,6 +21,7 @@ extension Recovery {
                 "proposal \(state.lastProposal) of \(moveRequest.application) is open already"
             )
         }
+        if let refusal = standaloneRefusal(of: moveRequest, state) { return answer(request, .refused, refusal) }
         if moveRequest.target == state.assignment.region, let unfinished = cluster.unfinishedMove(of: state) {
             return finish(unfinished, state, moveRequest, for: request, by: name)
         }

@@ -84,6 +84,8 @@ extension Recovery {
         view.changes = [
             "the data from before \(id) returns to production; writes since then are kept only in the restored copy"
         ]
+        var order: Attribution = order
+        order.undoes = id
         begin(scenario, state, view, order: order, prepared: done, dryRun: dryRun, for: request)
     }
 

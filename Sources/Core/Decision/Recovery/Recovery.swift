@@ -9,6 +9,7 @@ struct Recovery: Layer {
         /// With the state of the application until then.
         case planReplaced(ApplicationState, by: Plan)
         case found(Monitoring.Finding)
+        case resumeRequested(ExecutionID)
         case stepEnded(HookKey, Execution.TryResult)
         case stepInspected(HookKey, Execution.Inspection)
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
@@ -47,6 +48,7 @@ struct Recovery: Layer {
 
     mutating func handle(_ event: Event) {
         switch event {
+        case .electionWon where settings.isStandalone: suspendEarlierWork()
         case .electionWon:
             endExecutionsFromBeforeRestore()
             for open in cluster.openExecutions where !isPlanted(.executionsAreNotResumed) { advance(open.id, .resumed) }
@@ -60,6 +62,7 @@ struct Recovery: Layer {
             forgetDrills(of: before.plan, replacedBy: plan)
             forgetDNS(of: before.plan, replacedBy: plan)
         case .found(let finding): act(on: finding)
+        case .resumeRequested(let execution): advance(execution, .resumed)
         case .stepEnded(let key, let result): advance(key.execution, .ended(key, result))
         case .stepInspected(let key, let inspection): advance(key.execution, .inspected(key, inspection))
         case .dnsSeen(let task, let observation, let isAfterRepair):
@@ -68,7 +71,7 @@ struct Recovery: Layer {
             finish(adoption, for: request, by: name, failure: failure)
         case .verdictsRecorded:
             reviewFailovers()
-            reviewDrills()
+            if !settings.isStandalone { reviewDrills() }
         case .leaderTicked: review()
         }
     }
@@ -78,7 +81,9 @@ struct Recovery: Layer {
         case .agentGreeted(let agent):
             askAgainAboutHooks(of: agent)
             // It may be the one that a step waits for.
-            for execution in cluster.openExecutions { advance(execution.id, .woke) }
+            for execution in cluster.openExecutions where execution.isLive || !settings.isStandalone {
+                advance(execution.id, .woke)
+            }
         case .writesWork(let application, let region): settleMovesWithoutWrites(of: application, to: region)
         case .hookPrinted(let output): printed.add(output, after: cluster.printed[output.key.execution, default: []])
         case .hookAnswered(let status, let agent): hear(status, from: agent)
@@ -90,7 +95,7 @@ struct Recovery: Layer {
 
     private mutating func review() {
         // This writes records that a member which is not upgraded yet could not read.
-        if context.olderMember == nil { watchObstacles() }
+        if context.olderMember == nil, !settings.isStandalone { watchObstacles() }
         wakeExecutions()
         watchHooks()
         watchDNS()

@@ -190,6 +190,10 @@ package struct ApplicationState: Hashable, Sendable {
     package var askedToFence: Set<ScenarioID> = []
     /// How many executions there have been.
     package var executionCount = 0
+
+    /// The name of its execution with this number, counted from 1.
+    package func executionID(_ number: Int) -> ExecutionID { ExecutionID("\(plan.application)-\(number)") }
+
     /// An operator's approval for a scenario, good for one start.
     package var approved: ApprovedScenario?
     package var adoptedDNS: Set<DNSGroupID> = []

@@ -70,7 +70,7 @@ extension ClusterState {
     }
 
     /// The last move of an application, if it ended before it activated the application, and nothing else is under way.
-    func unfinishedMove(of state: ApplicationState) -> ExecutionHeader? {
+    package func unfinishedMove(of state: ApplicationState) -> ExecutionHeader? {
         guard !state.assignment.isActivated, !state.isHeld, state.openProposal == nil,
             openRecovery(of: state.plan.application) == nil
         else { return nil }

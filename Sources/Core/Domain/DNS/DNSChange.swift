@@ -28,6 +28,11 @@ package struct DNSToken: Hashable, Codable, Sendable, CustomStringConvertible {
         self.region = region
     }
 
+    /// The epoch of every token that a standalone run writes. Those of clusters begin at 1 (safety contract, 3.8).
+    package static let standaloneEpoch: Epoch = 0
+
+    package var isStandalone: Bool { epoch == Self.standaloneEpoch }
+
     /// The canonical form: `v=1;app=printapp;epoch=2;region=us-west-2`.
     package var description: String { "v=1;app=\(application);epoch=\(epoch);region=\(region)" }
 

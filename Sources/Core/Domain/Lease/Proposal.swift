@@ -94,6 +94,10 @@ package struct Attribution: Hashable, Codable, Sendable {
     package var overrides: [GateOverride]
     /// The values given for the scenario's inputs; `nil` for none.
     package var inputs: [String: String]?
+    /// The execution whose restore it undoes, if it does.
+    package var undoes: ExecutionID?
+    /// Set for the moves of standalone runs.
+    package var standalone: StandaloneMove?
 
     package init(
         by name: OperatorName,
@@ -110,6 +114,15 @@ package struct Attribution: Hashable, Codable, Sendable {
         self.overrides = overrides
         self.inputs = inputs
     }
+}
+
+/// What the operator of a standalone run states for a move (safety contract, 3.8).
+package struct StandaloneMove: Hashable, Codable, Sendable {
+    package var scenario: ScenarioID
+    /// The region that the operator confirms is stopped; `nil` in a dry run.
+    package var stoppedRegion: RegionID?
+
+    package init(scenario: ScenarioID) { self.scenario = scenario }
 }
 
 /// Gates that a named operator may override for one failover. A loss is overridden by the accepted amount, or, if it is

@@ -119,6 +119,11 @@ package struct ReadinessView: Hashable, Codable, Sendable {
         self.since = since
         isReady = obstacles.isEmpty && doubt == nil
     }
+
+    package mutating func add(_ found: [Obstacle]) {
+        obstacles += found
+        isReady = isReady && found.isEmpty
+    }
 }
 
 /// The writes that only the database of a replaced region has, compared with the active region.

@@ -27,9 +27,12 @@ extension Execution {
     }
 
     /// The first step that waits for an operator.
-    package var halt: Halt? {
-        guard ending == nil, let progress = state.steps.first(where: needsIntervention) else { return nil }
-        return Halt(
+    package var halt: Halt? { halts.first }
+
+    package var halts: [Halt] { ending == nil ? state.steps.filter(needsIntervention).map(halt(at:)) : [] }
+
+    private func halt(at progress: StepProgress) -> Halt {
+        Halt(
             step: progress.step,
             reason: progress.compensation.stage.reason ?? progress.forward.stage.reason ?? "",
             isInDoubt: progress.isInDoubt,
@@ -59,7 +62,7 @@ extension Execution {
     /// One line for each step that is waited for, or that needs an operator.
     private func waitingFor(at now: Moment) -> [String] {
         guard ending == nil else { return [] }
-        guard isLive || !isMoving else { return ["a controller to resume it"] }
+        guard isLive || !isMoving else { return ["\(isStandalone ? "an operator" : "a controller") to resume it"] }
         guard !state.isPrepared else { return ["the gates to be checked again"] }
         if let refusedWrites, state.hasDoneEveryStep {
             return ["writes to work in \(state.header.target): \(refusedWrites)"]
@@ -69,6 +72,7 @@ extension Execution {
                 return "\(progress.isBeingUndone ? "undoing " : "")\(progress.step.id) \(text)"
             }
             guard needsIntervention(progress) else { return nil }
+            if isStandalone { return "an operator: \(progress.step.id) \(choiceText(of: progress))" }
             let verb = state.mayTryAgain(isCompensation: progress.isBeingUndone) ? "retry" : "skip"
             let place = state.header.preparing == nil ? "" : ", and \(state.header.source) stays active"
             return "an operator: \(progress.step.id) \(choiceText(of: progress))\(place); "
@@ -89,7 +93,9 @@ extension Execution {
     }
 
     private func runningText(of progress: StepProgress) -> String {
-        if let question = progress.openQuestion { return "to be approved: \(question.approval)" }
+        if let question = progress.openQuestion {
+            return isStandalone ? "to be approved" : "to be approved: \(question.approval)"
+        }
         guard let watch = watches[progress.step.id] else { return "to be inspected" }
         let seen = watch.lastSeen.map { ": \($0)" } ?? ""
         return switch watch.mode {
@@ -118,7 +124,7 @@ extension Execution {
             since: progress.forward.since,
             took: progress.forward.took(at: now.wall),
             reason: reason(of: progress, at: now),
-            question: progress.openQuestion?.id,
+            question: isStandalone ? nil : progress.openQuestion?.id,
             outputs: progress.outputs,
             compensation: undo == .waiting ? nil : undo.view,
             compensationReason: undo.reason

@@ -14,7 +14,9 @@ package struct Execution: Hashable, Sendable {
     /// What was last asked for as ``Effect/wakeAt(_:)``.
     var wakesAt: Instant?
     /// Whether it has received ``Event/resumed``, so that ``watches`` holds every attempt in progress.
-    var isLive = false
+    package internal(set) var isLive = false
+    /// Whether its agents are in this process, and its operator is at this terminal.
+    package var isStandalone: Bool = false
     /// The agents that run hooks, in order of preference.
     package var hookAgents: [HookAgent] = []
     /// Why customers' writes fail in the target of a move; `nil` where nothing is known to refuse them.

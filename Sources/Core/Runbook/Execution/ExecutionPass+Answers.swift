@@ -35,6 +35,15 @@ extension ExecutionPass {
         case .unknown(let reason):
             if watch.request.isSafeToRepeat {
                 conclude(watch, with: resultOfSafeDoubt(watch, reason: reason))
+            } else if execution.isStandalone {
+                // No agent is about to reconnect with better knowledge.
+                conclude(
+                    watch,
+                    with: .inDoubt(
+                        reason: watch.doubt == .tookTooLong
+                            ? watch.reasonOfDoubt : "it was interrupted, and may have taken effect"
+                    )
+                )
             } else {
                 inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.maxTimeInDoubt, seen: reason)
             }

@@ -391,6 +391,8 @@ extension ExecutionPass {
     private func deadline(of track: Track, _ request: StepRequest) -> Instant {
         let longest =
             state.isAborting && !request.isApproval ? min(request.timeout, Watch.maxStopTime) : request.timeout
+        // No one could answer between two standalone runs.
+        if execution.isStandalone, request.isApproval { return now.instant + longest }
         let passed = track.since.map { max(.zero, now.wall - $0) } ?? .zero
         return now.instant.advanced(by: max(.zero, longest - passed))
     }

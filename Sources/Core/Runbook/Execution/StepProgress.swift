@@ -45,7 +45,7 @@ package struct StepProgress: Hashable, Sendable {
     package var isRunning: Bool { forward.stage == .running || compensation.stage == .running }
 
     /// The question that waits for an operator.
-    var openQuestion: Question? {
+    package var openQuestion: Question? {
         guard case .asked(let question)? = approval else { return nil }
         return question
     }

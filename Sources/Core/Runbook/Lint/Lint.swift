@@ -5,9 +5,17 @@ package enum Lint {
     /// Everything that the rules find, errors first. The same plan and facts give the same findings in the same order.
     package static func findings(in plan: Plan, facts: LintFacts = LintFacts()) -> [Finding] {
         let context = LintContext(plan: plan, facts: facts)
-        let findings = withoutFollowOnErrors(rules.flatMap { $0.findings(in: context) })
+        let findings = withoutFollowOnErrors(rules.flatMap { $0.findings(in: context) }).filter {
+            !facts.isStandalone || !clusterOnly.contains($0.code)
+        }
         return Finding.Severity.allCases.flatMap { severity in findings.filter { $0.severity == severity } }
     }
+
+    /// Findings about verdicts, leases and controllers, which a standalone run does not have.
+    private static let clusterOnly: Set<FindingCode> = [
+        .controllerPlacement, .couldPrepare, .degradedMoves, .failoverBound, .fencingCost, .needsApproval, .neverStarts,
+        .noRestartGrace, .noVantageCheck, .notCovered, .notFenced, .overlap, .rpoHoldsFailovers, .tooFewAgents,
+    ]
 
     /// The problems that would block or impair the runbooks now, according to the agents' reports.
     package static func obstacles(to plan: Plan, facts: LintFacts) -> [Finding] {
@@ -101,14 +109,17 @@ package struct LintFacts: Sendable {
     package var checksOfOthers: [RegionID: Int] = [:]
     /// Between any two of the hosts, and to the store and back.
     package var roundTrip: Duration
+    package var isStandalone: Bool
 
     package init(
         agents: [Agent]? = nil,
         controllers: [ControllerID: RegionID]? = nil,
-        roundTrip: Duration = .milliseconds(100)
+        roundTrip: Duration = .milliseconds(100),
+        isStandalone: Bool = false
     ) {
         self.agents = agents
         self.controllers = controllers
         self.roundTrip = roundTrip
+        self.isStandalone = isStandalone
     }
 }

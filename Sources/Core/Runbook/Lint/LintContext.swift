@@ -17,6 +17,11 @@ struct LintContext: Sendable {
     static let drills = PlanPath.root["drills"]
     static let detection = PlanPath.root["detection"]
 
+    /// Where a missing hook or resource has to be defined.
+    func agentFile(_ inCluster: String) -> String {
+        facts.isStandalone ? "the .commands.yaml file beside the plan" : inCluster
+    }
+
     /// Regions that the application can run in.
     var servingRegions: [PlannedRegion] { plan.regions.filter { $0.role != .witness } }
 

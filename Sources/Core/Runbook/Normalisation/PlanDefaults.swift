@@ -115,3 +115,20 @@ extension CheckDefinition {
         isAboutBackups || uses.kind == .bucket || uses.kind == .cloudFormation
     }
 }
+
+extension Plan {
+    /// The plan as a standalone run applies it: without leases, and with checks that decide by one local result.
+    package var forStandalone: Plan {
+        var plan: Plan = self
+        plan.fencing = .none
+        plan.detection.reportEvery = min(detection.reportEvery, Detection().reportEvery)
+        // Without a lease, this check would tell the name servers that no region is active.
+        plan.checks.removeAll { $0.uses.kind == .steering }
+        for index in plan.checks.indices {
+            plan.checks[index].from = [.local]
+            (plan.checks[index].downAfter, plan.checks[index].upAfter) = (1, 1)
+        }
+        for index in scenarios.indices { plan.scenarios[index].mode = .approval }
+        return plan
+    }
+}

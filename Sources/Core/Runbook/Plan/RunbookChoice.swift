@@ -6,7 +6,7 @@ extension Plan {
     package func movingScenario(for cause: FailoverCause) -> Scenario? {
         switch cause {
         case .scenario(let id, _): scenario(id)
-        case .failover: scenario("failover") ?? firstMovingScenario
+        case .failover(let attribution): scenario(attribution.standalone?.scenario ?? "failover") ?? firstMovingScenario
         case .switchover(let attribution):
             attribution.drill.flatMap(movingScenario) ?? scenario("switchover") ?? firstMovingScenario
         case .failback: failback

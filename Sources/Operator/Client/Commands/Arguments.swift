@@ -23,7 +23,7 @@ extension DNSGroupID: ExpressibleByArgument {}
 extension PlanVersion: ExpressibleByArgument {}
 
 /// A duration as an argument: `90s`, `22m`, `2h`, `1h30m`.
-package struct DurationArgument: ExpressibleByArgument {
+package struct DurationArgument: ExpressibleByArgument, Sendable {
     package let duration: Duration
 
     package init?(argument: String) {
@@ -38,7 +38,7 @@ package struct DurationArgument: ExpressibleByArgument {
 }
 
 /// Names of gates as one argument, with commas between them.
-package struct OverrideArgument: ExpressibleByArgument {
+package struct OverrideArgument: ExpressibleByArgument, Sendable {
     package let gates: [GateOverride]
 
     package init?(argument: String) {
@@ -51,19 +51,21 @@ package struct OverrideArgument: ExpressibleByArgument {
 }
 
 /// The reason for a mutating command. The journal records it with the name in the operator's certificate.
-package struct ReasonOptions: ParsableArguments {
+package struct ReasonOptions: ParsableArguments, Sendable {
     @Option(help: "The reason, for the journal.")
     package var reason: String
 
     package init() {}
 
-    package func validate() throws {
+    package func validate() throws { try Self.validate(reason) }
+
+    package static func validate(_ reason: String) throws {
         guard reason.contains(where: { !$0.isWhitespace }) else { throw ValidationError("--reason must not be empty") }
     }
 }
 
 /// The values for the inputs of a scenario or a question.
-package struct InputOptions: ParsableArguments {
+package struct InputOptions: ParsableArguments, Sendable {
     private struct Assignment: ExpressibleByArgument {
         let name: String
         let value: String

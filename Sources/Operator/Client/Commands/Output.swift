@@ -4,7 +4,7 @@ import Foundation
 import OperatorAPI
 
 /// The output format of a command.
-package struct OutputOptions: ParsableArguments {
+package struct OutputOptions: ParsableArguments, Sendable {
     package enum Format: String, ExpressibleByArgument, CaseIterable, Sendable {
         case text
         case json

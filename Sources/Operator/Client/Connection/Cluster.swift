@@ -65,6 +65,11 @@ package final class Cluster: Sendable {
         (preferred, program) = (Preference(), nil)
     }
 
+    /// A controller in this process.
+    package convenience init(embedded link: any OperatorLink, in environment: CommandEnvironment) {
+        self.init([link], in: environment) { _ in nil }
+    }
+
     /// The same controllers, accessed on behalf of an API client.
     package init(_ other: Cluster, for program: Program) {
         (links, role, environment, reach) = (other.links, other.role, other.environment, other.reach)

@@ -5,7 +5,7 @@ import Ports
 import YAML
 
 /// The controller addresses and the operator's credentials. Missing values come from the configuration file.
-package struct ConnectionOptions: ParsableArguments {
+package struct ConnectionOptions: ParsableArguments, Sendable {
     @Option(
         name: .customLong("controller"),
         help: ArgumentHelp("A controller's address; may be repeated.", valueName: "host[:port]")
@@ -33,6 +33,7 @@ package struct ConnectionOptions: ParsableArguments {
 
     /// Creates the client for the cluster.
     package func cluster(in environment: CommandEnvironment) throws(CommandFailure) -> Cluster {
+        if let embedded = environment.embedded { return Cluster(embedded: embedded, in: environment) }
         let settings = try ConnectionSettings(self, in: environment)
         do throws(PortError) {
             return Cluster(try environment.connect(settings), may: settings.role, in: environment) { address in
@@ -41,6 +42,11 @@ package struct ConnectionOptions: ParsableArguments {
         } catch {
             throw CommandFailure(.failed, error.message)
         }
+    }
+
+    /// Whether an option or a configuration file names a cluster.
+    package func namesCluster(in environment: CommandEnvironment) -> Bool {
+        !controllers.isEmpty || file(in: environment) != nil
     }
 
     /// The configuration file in effect; `nil` if there is none.

@@ -1,4 +1,5 @@
 import Domain
+import Foundation
 import OperatorAPI
 import Ports
 
@@ -14,6 +15,8 @@ package struct CommandEnvironment: Sendable {
     package var backups: any Backups
     package var onHost: OnHost
     package var desktop: Desktop
+    /// The controller of a standalone run, which takes the place of a cluster.
+    package var embedded: (any OperatorLink)?
 
     /// Runs a shell script as root on a host.
     package typealias OnHost = @Sendable (_ host: String, _ script: String) async -> HostAnswer
@@ -70,6 +73,18 @@ package struct CommandEnvironment: Sendable {
             try await time.sleep(until: time.now.instant + duration)
         } catch {
             throw CommandFailure.interrupted
+        }
+    }
+
+    /// The next line that the operator types; `nil` after Ctrl-C or Ctrl-D.
+    package func typedLine() async -> String? {
+        while true {
+            switch terminal.typedLine() {
+            case .complete(let line): return line.trimmingCharacters(in: .whitespaces)
+            case .ended: return nil
+            // Short enough to feel immediate.
+            case .pending: guard (try? await wait(.milliseconds(50))) != nil else { return nil }
+            }
         }
     }
 

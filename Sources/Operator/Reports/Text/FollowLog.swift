@@ -13,12 +13,17 @@ package struct FollowLog: Hashable, Sendable {
 
     private var known: [String: Known] = [:]
     private let isInProgress: Bool
+    private let showsWaits: Bool
     private var isBegun = false
     /// What it was last waiting for, while that needed an operator.
     private var awaited: [String] = []
 
-    /// - Parameter isInProgress: whether the first view may be of an execution that began long ago.
-    package init(isInProgress: Bool) { self.isInProgress = isInProgress }
+    /// - Parameters:
+    ///   - isInProgress: whether the first view may be of an execution that began long ago.
+    ///   - showsWaits: `false` if the caller asks the operator itself.
+    package init(isInProgress: Bool, showsWaits: Bool = true) {
+        (self.isInProgress, self.showsWaits) = (isInProgress, showsWaits)
+    }
 
     /// Takes the latest view and the hook output since the previous one, and returns the new lines.
     package mutating func take(_ view: ExecutionView, _ output: [OutputLine]) -> [StyledText] {
@@ -37,7 +42,7 @@ package struct FollowLog: Hashable, Sendable {
         }
         lines += news.filter(\.isFirst).flatMap(\.lines) + output.map(Self.line)
         lines += news.filter { !$0.isFirst }.flatMap(\.lines)
-        let awaited = view.state == .waitingForPerson ? view.waitingFor : []
+        let awaited = showsWaits && view.state == .waitingForPerson ? view.waitingFor : []
         if awaited != self.awaited {
             lines += awaited.map { StyledText("waiting for ", .warning) + StyledText($0) }
             if !awaited.isEmpty {

@@ -5,30 +5,36 @@ import OperatorAPI
 /// Renders a scenario that moves nothing as text.
 package enum RunText {
     /// Its dry run, without the denials.
-    package static func lines(_ run: RunView) -> [StyledText] {
+    package static func lines(_ run: RunView, isDryRun: Bool = true) -> [StyledText] {
         let title = StyledText(run.application.rawValue, .strong) + StyledText(": \(run.scenario) in \(run.region)")
-        var lines: [StyledText] = [title + StyledText(" (nothing is changed)", .faint)]
+        var lines: [StyledText] = [title + StyledText(isDryRun ? " (nothing is changed)" : "", .faint)]
         lines.append(row("steps", run.steps.map(\.rawValue).joined(separator: ", ")))
         lines += (run.restores ?? []).map { row("restores", $0.summary) }
         lines += run.changes.map { row("changes", $0) }
         return lines + run.obstacles.map { row("would stop", $0, .warning) }
     }
 
-    /// Where a restore has left its data, and what can be done next.
-    package static func nextSteps(after execution: ExecutionView) -> [StyledText] {
+    /// Where a restore has left its data, and what can be done next. `undo` and `discard` are the commands for
+    /// that, if they are not those of a cluster.
+    package static func nextSteps(after execution: ExecutionView, undo: String? = nil, discard: String? = nil)
+        -> [StyledText]
+    {
         func outputs(_ name: String, of action: BackupAction) -> [String] {
             execution.steps.filter { $0.uses == action.name && $0.attempt > 0 }.compactMap { $0.outputs[name] }
         }
         if execution.canBeUndone {
             return outputs("kept", of: .switchOver).map { row("previous data", $0) }
-                + [row("to undo", "holdfast executions undo \(execution.id) --reason …")]
+                + [row("to undo", (undo ?? "holdfast executions undo \(execution.id)") + " --reason …")]
         }
         guard execution.source == execution.target,
             !execution.steps.contains(where: { $0.uses == BackupAction.discard.name })
         else { return [] }
         let copies: [String] = outputs("connection", of: .restore) + outputs("kept", of: .undo)
         let cleanUp: [StyledText] = outputs("copy", of: .restore).unique.map {
-            row("to delete it", "on the agent's host, holdfast-agent backup discard NAME --copy \($0)")
+            row(
+                "to delete it",
+                (discard ?? "on the agent's host, holdfast-agent backup discard NAME") + " --copy \($0)"
+            )
         }
         return copies.map { row("restored copy", $0) } + cleanUp
     }

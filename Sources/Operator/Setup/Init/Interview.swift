@@ -1,6 +1,5 @@
 import Client
 import Domain
-import Foundation
 
 /// Takes values from options, and prompts on the terminal for the rest.
 struct Interview {
@@ -33,7 +32,9 @@ struct Interview {
         while true {
             let defaultAnswer = question.defaultAnswer.isEmpty ? "" : " [\(question.defaultAnswer)]"
             environment.terminal.write("\(question.text)\(defaultAnswer): ")
-            let answer = try await typedLine()
+            guard let answer = await environment.typedLine() else {
+                throw CommandFailure(.failed, "stopped: nothing was written")
+            }
             do {
                 return try read(answer.isEmpty ? question.defaultAnswer : answer)
             } catch {
@@ -42,18 +43,4 @@ struct Interview {
         }
     }
 
-    private func typedLine() async throws(CommandFailure) -> String {
-        while true {
-            switch environment.terminal.typedLine() {
-            case .complete(let line): return line.trimmingCharacters(in: .whitespaces)
-            case .ended: throw Self.stopped
-            case .pending:
-                do { try await environment.wait(Self.inputPollInterval) } catch { throw Self.stopped }
-            }
-        }
-    }
-
-    private static let stopped = CommandFailure(.failed, "stopped: nothing was written")
-    /// Short enough to feel immediate.
-    private static let inputPollInterval = Duration.milliseconds(50)
 }

@@ -6,7 +6,7 @@ import Ports
 package struct Account: Sendable {
     package let id: uid_t
     private let group: gid_t
-    private let name: String
+    package let name: String
     private let home: String
     private let shell: String
 
@@ -14,7 +14,7 @@ package struct Account: Sendable {
     package init?(name: String) { self.init { getpwnam_r(name, $0, $1, $2, $3) } }
 
     /// `nil` if the user database does not know the id.
-    init?(id: uid_t) { self.init { getpwuid_r(id, $0, $1, $2, $3) } }
+    package init?(id: uid_t) { self.init { getpwuid_r(id, $0, $1, $2, $3) } }
 
     private typealias Search = (
         UnsafeMutablePointer<passwd>, UnsafeMutablePointer<CChar>, Int,

@@ -48,9 +48,9 @@ class Shown:
 
 
 def commands() -> list[Shown]:
-    """In the order in which README.md names the pages."""
+    """In the order in which the guide's index names the pages."""
     readme, guide = ROOT / "README.md", ROOT / "deploy/guide"
-    named = [ROOT / page for page in re.findall(r"\((deploy/guide/\S+?\.md)\)", readme.read_text())]
+    named = [guide / page for page in re.findall(r"\(([\w-]+\.md)\)", (guide / "README.md").read_text())]
     return [shown for page in dict.fromkeys([readme, *named, *sorted(guide.glob("*.md"))]) for shown in read(page)]
 
 

@@ -96,7 +96,8 @@ extension Recovery {
             rollback: rollback(to: target, state),
             isSourceLost: isActiveRegionLost(state),
             fenceGap: fenceGap(inSourceOf: intent, state),
-            isSourceUnfenced: leavesUnfencedRegion(intent, state)
+            isSourceUnfenced: leavesUnfencedRegion(intent, state),
+            isStandalone: settings.isStandalone
         )
     }
 

@@ -60,7 +60,7 @@ extension Recovery {
         return unprovenBuild(of: target, state) + blindSurvivors(state)
     }
 
-    private func unprovenBuild(of target: RegionID, _ state: ApplicationState) -> [FoundObstacle] {
+    func unprovenBuild(of target: RegionID, _ state: ApplicationState) -> [FoundObstacle] {
         guard let drill = state.plan.drills.first(where: { $0.rehearses == target }),
             let reason = state.lastRehearsal(of: target) == nil
                 ? "no rehearsal of \(target) has passed yet" : state.missedRTO(in: target)

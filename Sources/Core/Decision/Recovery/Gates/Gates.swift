@@ -43,6 +43,8 @@ package struct GateInputs: Sendable {
     var fenceGap: FenceGap?
     /// Whether the source was built without a lease holder, and the move does not fence its server.
     var isSourceUnfenced: Bool = false
+    /// A standalone run has no verdicts: the target's checks alone decide.
+    var isStandalone: Bool = false
 }
 
 /// How ready a target is.
@@ -140,7 +142,7 @@ extension GateInputs {
                 ? leaseHolderDenial
                 : "the host of the old primary in \(target.region) does not report: bring it back first"
         }
-        if target.verdict != .healthy, !target.isEmpty {
+        if target.verdict != .healthy, !target.isEmpty, !isStandalone {
             return "\(target.region) is \(target.verdict?.rawValue ?? "not judged yet")"
         }
         if target.votes.contains(.down) { return "\(target.region) is seen down from another region" }

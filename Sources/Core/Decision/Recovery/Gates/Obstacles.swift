@@ -57,6 +57,7 @@ struct FoundObstacle: Hashable {
 // Whether a failover of the active region would succeed now, for operators who ask and for ``ObstacleWatch``.
 extension Recovery {
     func readiness(of state: ApplicationState) -> ReadinessView {
+        guard !settings.isStandalone else { return standaloneReadiness(of: state) }
         let (target, found) = obstacles(toFailoverOf: state)
         let planned = plannedMoveProblems(of: state, to: target)
         let doubt =
@@ -204,7 +205,7 @@ extension Recovery {
     }
 
     private func adoptions(_ state: ApplicationState) -> [FoundObstacle] {
-        state.adoptionsToDo.map { FoundObstacle(.adoption, $0) }
+        settings.isStandalone ? [] : state.adoptionsToDo.map { FoundObstacle(.adoption, $0) }
     }
 
     private func obstacles(by denial: Denial, _ state: ApplicationState, _ target: RegionID?) -> [FoundObstacle] {
@@ -348,7 +349,8 @@ extension Recovery {
     /// follow.
     func unfinished(_ state: ApplicationState) -> ReadinessView.Obstacle? {
         cluster.unfinishedMove(of: state).map {
-            .init("the move to \($0.target) is not finished", remedy: state.finishingRemedy)
+            let remedy: Remedy = settings.isStandalone ? .manual("run \($0.scenario) again") : state.finishingRemedy
+            return .init("the move to \($0.target) is not finished", remedy: remedy)
         }
     }
 }

@@ -5,7 +5,10 @@ import Runbook
 // With a single site nothing fails over. It is ready when its backups, runbooks and drills are.
 extension Recovery {
     func obstacles(toRecoveryInPlaceOf state: ApplicationState) -> [FoundObstacle] {
-        let runbooks = state.plan.scenarios.flatMap { findings(inRunbookOf: $0, state) }.map(\.message).unique
+        let repairs: [Scenario] = state.plan.scenarios.filter {
+            !$0.movesRegion && state.denial(ofRunningInPlace: $0.id) == nil
+        }
+        let runbooks = repairs.flatMap { findings(inRunbookOf: $0, state) }.map(\.message).unique
         return silentSite(state) + unusableBackups(state) + failedDrills(state)
             + runbooks.map { FoundObstacle(.runbook, .init($0), regions: [state.assignment.region]) }
     }
@@ -27,7 +30,7 @@ extension Recovery {
     private func unusableBackups(_ state: ApplicationState) -> [FoundObstacle] {
         state.plan.checkedBackups.compactMap { name in
             let latest = monitoring.result(of: name, in: state.assignment.region, state.plan)?.report.latest
-            guard latest?.outcome != .passed else { return nil }
+            guard latest?.outcome != .passed, latest != nil || state.plan.isSingleSite else { return nil }
             let remedy = Remedy.inspect("holdfast recovery-points \(state.plan.application)")
             return FoundObstacle(
                 .gate(.dataLoss),

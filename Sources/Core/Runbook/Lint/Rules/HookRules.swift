@@ -30,7 +30,7 @@ struct HookRule: LintRule {
                 let later = isRepair && runbook.scenario.requiredHooks.contains(hook) ? standbys(context) : []
                 let regions = regions(of: use, in: runbook, context)
                 let missing = regions.filter(lacks).map { region in
-                    let remedy = remedy(for: step.subject, use, agents, in: region)
+                    let remedy = remedy(for: step.subject, use, agents, in: region, context)
                     return absence(of: step, in: region, use, .error, "; \(remedy)")
                 }
                 let failing = regions.compactMap { failure(of: hook, in: $0, use, agents) }
@@ -68,13 +68,18 @@ struct HookRule: LintRule {
         return Finding(severity, code, at: use.path["with"][noun], message)
     }
 
-    private func remedy(for noun: AgentNoun, _ use: LintUse, _ agents: [LintFacts.Agent], in region: RegionID) -> String
-    {
+    private func remedy(
+        for noun: AgentNoun,
+        _ use: LintUse,
+        _ agents: [LintFacts.Agent],
+        in region: RegionID,
+        _ context: LintContext
+    ) -> String {
         let known = noun.names(in: agents.filter { $0.region == region }.flatMap(\.hooks))
         let name = use.parameters.text(noun.rawValue) ?? ""
         // The agent may have it, but without the settings for this step.
         let suggestion = known.contains(name) ? nil : name.suggestion(among: known)
-        return suggestion ?? "add it to an agent.yaml there"
+        return suggestion ?? "add it to \(context.agentFile("an agent.yaml there"))"
     }
 
     private func standbys(_ context: LintContext) -> [RegionID] {
@@ -101,7 +106,9 @@ struct HookRule: LintRule {
             return agents.filter { agent in
                 regions.contains { $0.id == agent.region } && !agent.hooks.contains(HookName(hook))
             }.map { agent in
-                let remedy = hook.suggestion(among: AgentNoun.hook.names(in: agent.hooks)) ?? "add it to its agent.yaml"
+                let remedy =
+                    hook.suggestion(among: AgentNoun.hook.names(in: agent.hooks))
+                    ?? "add it to \(context.agentFile("its agent.yaml"))"
                 let message = "agent \(agent.id) in \(agent.region) has no hook \(hook); \(remedy)"
                 return Finding(.error, .unknownHook, at: path, message)
             }
@@ -124,7 +131,7 @@ struct HookRule: LintRule {
             let missing = regions.filter { !agents.has(hook, in: $0) }
             let severity: Finding.Severity = step.subject == .database || missing == regions ? .error : .warning
             return missing.map { region in
-                let remedy = remedy(for: step.subject, use, agents, in: region)
+                let remedy = remedy(for: step.subject, use, agents, in: region, context)
                 return absence(of: step, in: region, use, severity, "; \(remedy)", code: code)
             }
         }

@@ -8,12 +8,13 @@ extension FindingCode {
 struct InputRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap { runbook in
-            (runbook.scenario.inputs ?? []).compactMap { finding(about: $0, of: runbook, context.plan) }
+            (runbook.scenario.inputs ?? []).compactMap { finding(about: $0, of: runbook, context) }
                 + runbook.uses.flatMap(misplaced)
         }
     }
 
-    private func finding(about input: ScenarioInput, of runbook: LintRunbook, _ plan: Plan) -> Finding? {
+    private func finding(about input: ScenarioInput, of runbook: LintRunbook, _ context: LintContext) -> Finding? {
+        let plan: Plan = context.plan
         let (scenario, path) = (runbook.scenario, runbook.path["inputs"][input.id])
         guard input.id.isWellFormed, !input.id.rawValue.contains(".") else {
             let message =
@@ -33,7 +34,9 @@ struct InputRule: LintRule {
                 || plan.movingScenario(of: drill.id) != nil && plan.failback?.id == scenario.id
         }
         let isFailover = plan.movingScenario(for: .failover(Attribution(by: "", reason: "")))?.id == scenario.id
-        guard isDrilled || isFailover || !scenario.when.verdicts.isEmpty else { return nil }
+        guard isDrilled || !context.facts.isStandalone && (isFailover || !scenario.when.verdicts.isEmpty) else {
+            return nil
+        }
         let message = """
             a failover, a drill or a verdict must be able to start it without inputs; give \(input.id) a default, or ask \
             for the value in a manual step with outputs

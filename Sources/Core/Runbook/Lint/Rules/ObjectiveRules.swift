@@ -239,7 +239,7 @@ struct BackupRule: LintRule {
         let path = path["with"]["backup"]
         guard !owners.isDisjoint(with: context.servingRegions.map(\.id)) else {
             let remedy = name.suggestion(among: AgentNoun.backup.names(in: agents.flatMap(\.hooks)))
-            let advice = remedy ?? "add them to an agent.yaml in each serving region"
+            let advice = remedy ?? "add them to \(context.agentFile("an agent.yaml in each serving region"))"
             let message = "no agent has the backups \(name); \(advice)"
             return [Finding(.error, .unknownBackup, at: path, message)]
         }

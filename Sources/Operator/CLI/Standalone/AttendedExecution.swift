@@ -1,0 +1,119 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+import Runbook
+
+/// Shows the progress of a standalone execution, and gets the decisions that it waits for from the options or the terminal.
+struct AttendedExecution {
+    private let id: ExecutionID
+    private let session: StandaloneSession
+    private var answers: GivenAnswers
+    private var block: LiveBlock
+
+    init(_ id: ExecutionID, in session: StandaloneSession, answers: GivenAnswers) {
+        (self.id, self.session, self.answers) = (id, session, answers)
+        block = LiveBlock(session.environment)
+    }
+
+    /// Returns when the execution has ended, or waits for a decision that no one is there to make.
+    mutating func follow() async throws(CommandFailure) -> Execution {
+        var log: FollowLog = FollowLog(isInProgress: false, showsWaits: false)
+        var next: Int = 0
+        defer { block.clear() }
+        while true {
+            // After a failed commit, the controller starts again from the journal.
+            guard let execution = try await session.state().lastExecution, execution.isLive || execution.ending != nil
+            else {
+                throw CommandFailure(
+                    .failed,
+                    "the journal in \(session.paths.journal) cannot be written; check the free disk space"
+                )
+            }
+            let progress: ExecutionProgress = try await session.cluster.ask(.execution(id, outputFrom: next))
+            next = progress.nextOutput
+            if session.output.output == .text {
+                block.show(ExecutionText.lines(progress.view), below: log.take(progress.view, progress.output))
+            }
+            guard execution.ending == nil else { return execution }
+            if let command = try await nextCommand(for: execution) {
+                // The question may have timed out while the operator was typing.
+                do throws(CommandFailure) { _ = try await session.cluster.send(command) } catch {
+                    block.clear()
+                    session.environment.warn(error.message)
+                }
+            } else if execution.view(at: session.environment.time.now).state == .waitingForPerson {
+                if let question = execution.state.steps.lazy.compactMap(\.openQuestion).first { show(question) }
+                return execution
+            } else {
+                try await session.pause()
+            }
+        }
+    }
+
+    private mutating func nextCommand(for execution: Execution) async throws(CommandFailure) -> OperatorCommand? {
+        guard !execution.state.isAborting else { return nil }
+        let halts: [Execution.Halt] = execution.halts
+        for progress in execution.state.steps {
+            let step: StepID = progress.step.id
+            if let question = progress.openQuestion, answers.takeApproval(of: step) {
+                return .answer(question.id, isApproved: true, reason: "--approve", inputs: answers.outputs(of: step))
+            }
+            if progress.isRunning, answers.takeSkip(ofWait: step) { return command(to: .skip, step, reason: "--skip") }
+            if halts.contains(where: { $0.step.id == step }), let decision = answers.takeDecision(about: progress) {
+                return command(to: decision, step, reason: "--\(decision.rawValue)")
+            }
+        }
+        guard let prompts = Prompts(session) else { return nil }
+        if let halt = halts.first { return try await ask(about: halt, prompts) }
+        for progress in execution.state.steps {
+            if let question = progress.openQuestion { return try await ask(question, of: progress.step, prompts) }
+        }
+        return nil
+    }
+
+    private mutating func ask(about halt: Execution.Halt, _ prompts: Prompts) async throws(CommandFailure)
+        -> OperatorCommand
+    {
+        block.clear()
+        let prompt: String =
+            halt.isInDoubt
+            ? "Check whether \(halt.step.id) has taken effect. If it has, skip it" : "\(halt.step.id) has failed"
+        let choices: [GivenAnswers.Decision] = halt.mayTryAgain ? [.retry, .skip, .abort] : [.skip, .abort]
+        return command(to: try await prompts.choice(prompt, of: choices), halt.step.id, reason: Self.atTerminal)
+    }
+
+    private mutating func ask(_ question: Question, of step: Step, _ prompts: Prompts) async throws(CommandFailure)
+        -> OperatorCommand
+    {
+        show(question)
+        guard try await prompts.confirms(question.checklist == nil ? "Approve?" : "Done?") else {
+            return .answer(question.id, isApproved: false, reason: Self.atTerminal)
+        }
+        let inputs: [ScenarioInput] = question.inputs ?? []
+        let valid: [String: String] = answers.outputs(of: step.id).filter { name, value in
+            !value.isEmpty && inputs.contains { $0.id.rawValue == name && $0.normalised(value) != nil }
+        }
+        return .answer(
+            question.id,
+            isApproved: true,
+            reason: Self.atTerminal,
+            inputs: try await prompts.values(of: inputs, given: valid)
+        )
+    }
+
+    private mutating func show(_ question: Question) {
+        block.clear()
+        session.print([StyledText()] + StyledText.lines(of: question.text) + [StyledText()])
+    }
+
+    private func command(to decision: GivenAnswers.Decision, _ step: StepID, reason: String) -> OperatorCommand {
+        switch decision {
+        case .retry: .retry(id, step: step, reason: reason)
+        case .skip: .skip(id, step: step, reason: reason)
+        case .abort: .abort(id, reason: reason)
+        }
+    }
+
+    private static let atTerminal: String = "at the terminal"
+}

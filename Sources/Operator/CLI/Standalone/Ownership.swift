@@ -1,0 +1,53 @@
+import Client
+import Domain
+import OperatorAPI
+import Runbook
+
+/// The evidence that a cluster, or another journal, is in charge of an application (safety contract, 3.8).
+struct Ownership {
+    private var guards: [String] = []
+    private var otherMoves: [String] = []
+    private var doubts: [String] = []
+
+    init(_ state: StandaloneState, _ engine: any StandaloneEngine) async {
+        let application: ApplicationID = state.plan.application
+        let move: ExecutionHeader? = state.openExecution?.state.header ?? state.unfinishedMove
+        if engine.isGuardedOnThisHost {
+            guards.append("a cluster guards \(application): an agent fences it on this host")
+        }
+        for group in state.plan.dns {
+            switch await engine.ownership(of: group) {
+            case .guarded(let evidence): guards.append("a cluster guards \(application): \(evidence)")
+            case .unusable(let reason): doubts.append("DNS \(group.id): \(reason)")
+            case .available(let region):
+                guard let region, region != state.active, region != move?.source else { continue }
+                otherMoves.append(
+                    "DNS \(group.id) was last moved to \(region), but this journal has \(state.active) active; use the journal of that move"
+                )
+            }
+        }
+    }
+
+    var obstacles: [ReadinessView.Obstacle] { (guards + otherMoves + doubts).map { ReadinessView.Obstacle($0) } }
+
+    /// Refuses a runbook that may change production.
+    ///
+    /// - Parameters:
+    ///   - isInPlace: whether it stays in the active region. It is then not held up by unreachable name servers.
+    ///   - isOverridden: whether the operator has overridden `readiness`. That never passes a cluster.
+    /// - Throws: every reason against it.
+    func requireOwn(isInPlace: Bool, isOverridden: Bool) throws(CommandFailure) {
+        guard guards.isEmpty else {
+            throw CommandFailure(
+                .refused,
+                "\(guards.joined(separator: "; ")); send the command to that cluster instead"
+            )
+        }
+        let reasons: [String] = otherMoves + (isInPlace ? [] : doubts)
+        guard reasons.isEmpty || isOverridden else {
+            let remedy: String =
+                "if you are certain that nothing else is in charge, holdfast run takes --override readiness"
+            throw CommandFailure(.refused, "\(reasons.joined(separator: "; ")) (\(remedy))")
+        }
+    }
+}

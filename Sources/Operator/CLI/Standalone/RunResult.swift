@@ -1,0 +1,103 @@
+import Client
+import Domain
+import Foundation
+import OperatorAPI
+import Reports
+import Runbook
+
+/// The end of a standalone run: its output, its reports and its exit code.
+struct RunResult {
+    let session: StandaloneSession
+    let options: RunOptions
+
+    /// If the process dies after the last record, the same command must show the result instead of starting over.
+    func markPending(_ execution: ExecutionID) {
+        // A full disk must not prevent the recovery.
+        try? TextFile.replace(session.paths.pending, with: execution.rawValue, .ownerOnly)
+    }
+
+    /// Whether it has ended unseen. An operator who aborts one has seen it.
+    func isPending(_ execution: Execution) -> Bool {
+        execution.ending != nil && execution.ending != .aborted
+            && (try? TextFile.read(session.paths.pending)) == execution.id.rawValue
+    }
+
+    /// - Throws: unless the execution has succeeded and, for a drill, has met its objectives.
+    func report(_ execution: Execution, resumedBy command: String) async throws(CommandFailure) {
+        let environment: CommandEnvironment = session.environment
+        let view: ExecutionView = execution.view(at: environment.time.now)
+        let report: ExecutionReport = try await ExecutionReport.fetch(
+            view.id,
+            from: session.cluster,
+            at: environment.now
+        )
+        if let junit = options.junit { write(report.junit, to: junit) }
+        if session.output.output == .json { environment.terminal.write(try JSONText.text(of: view) + "\n") }
+        guard view.state == .ended else { throw shown(waiting(execution, resumedBy: command)) }
+        session.print([ExecutionText.ending(view)] + report.summary + nextSteps(after: view))
+        let day: Substring = (view.startedAt ?? environment.now).description.prefix { $0 != "T" }
+        let path: String = options.report ?? "\(session.paths.reports)/\(day)-\(view.id).html"
+        if write(report.html, to: path) { session.print([StyledText("report: ", .faint) + StyledText(path)]) }
+        try? FileManager.default.removeItem(atPath: session.paths.pending)
+        guard view.isGood else { throw shown(CommandFailure(.failed, ExecutionText.ending(view).plain)) }
+        guard view.kind != .drill || report.meetsObjectives else {
+            throw shown(CommandFailure(.failed, "\(view.id) has missed its objectives"))
+        }
+    }
+
+    private func nextSteps(after view: ExecutionView) -> [StyledText] {
+        let file: String = ShellText.word(session.paths.agentFile(of: view.target))
+        return RunText.nextSteps(
+            after: view,
+            undo: session.command("executions", "undo", view.id.rawValue),
+            discard: "holdfast agent backup discard NAME --config \(file)"
+        )
+    }
+
+    /// What the execution waits for, and the options that answer it.
+    private func waiting(_ execution: Execution, resumedBy command: String) -> CommandFailure {
+        var lines: [String] = ["\(execution.id) needs an operator"]
+        for halt in execution.halts {
+            let step: StepID = halt.step.id
+            lines.append("\(step) \(halt.isInDoubt ? "is in doubt" : "has failed"): \(halt.reason)")
+            if halt.mayTryAgain {
+                lines.append(
+                    "  \(halt.isInDoubt ? "if it has not taken effect" : "once that is fixed"): \(command) --retry \(step)"
+                )
+            }
+            lines.append("  if its work is done: \(command) --skip \(step)")
+        }
+        for progress in execution.state.steps {
+            guard let question = progress.openQuestion else { continue }
+            lines.append(
+                "  to confirm \(progress.step.id): \(command) --approve \(progress.step.id)\(question.inputs?.requiredOptions ?? "")"
+            )
+        }
+        lines.append(
+            "  to abandon the run: \(session.command("executions", "abort", execution.id.rawValue)) --reason …"
+        )
+        return CommandFailure(execution.halts.isEmpty ? .refused : .failed, lines.joined(separator: "\n"))
+    }
+
+    private func shown(_ failure: CommandFailure) -> CommandFailure {
+        var failure: CommandFailure = failure
+        failure.isShown = true
+        return failure
+    }
+
+    /// A file that cannot be written does not fail the recovery: CI would run it again.
+    @discardableResult
+    private func write(_ text: String, to path: String) -> Bool {
+        try? FileManager.default.createDirectory(
+            at: URL(fileURLWithPath: path).deletingLastPathComponent(),
+            withIntermediateDirectories: true
+        )
+        do {
+            try Data(text.utf8).write(to: URL(fileURLWithPath: path))
+            return true
+        } catch {
+            session.environment.warn("\(path) cannot be written: \(error.localizedDescription)")
+            return false
+        }
+    }
+}

@@ -1,0 +1,86 @@
+import ArgumentParser
+import Client
+import Domain
+import Foundation
+
+/// A command that also works on a plan file, without a cluster.
+protocol StandaloneCommand: RunnableCommand, Sendable {
+    var connection: ConnectionOptions { get }
+    var standalone: StandaloneOptions { get }
+    /// The argument that names an application, or a plan file in its place.
+    var subject: ApplicationID? { get }
+
+    /// By default the same as with a cluster. That suits commands that only read the journal.
+    func run(standalone session: StandaloneSession) async throws(CommandFailure)
+}
+
+extension StandaloneCommand {
+    var subject: ApplicationID? { nil }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        try await run(in: session.environment)
+    }
+
+    /// The plan file to work on; `nil` if the command is for a cluster.
+    func planFile(in environment: CommandEnvironment) -> String? {
+        if let plan = standalone.plan { return plan }
+        let hasCluster: Bool = connection.namesCluster(in: environment)
+        if let name = subject?.rawValue {
+            // The name of a cluster's application may have dots too.
+            let hasExtension: Bool = [".yaml", ".yml", ".json"].contains(where: name.hasSuffix)
+            if name.contains("/") || hasExtension && (!hasCluster || TextFile.exists(name)) { return name }
+        }
+        return hasCluster ? nil : planUsedHere
+    }
+
+    /// The plan that has run in the working directory, if there is no doubt which.
+    private var planUsedHere: String? {
+        let root: String = standalone.stateDir ?? StandalonePaths.defaultStateDirectory
+        let names: [String] =
+            subject.map { [$0.rawValue] } ?? (try? FileManager.default.contentsOfDirectory(atPath: root)) ?? []
+        let plans: [String] = names.compactMap { try? TextFile.read("\(root)/\($0)/\(StandalonePaths.planPointer)") }
+            .unique
+        return plans.count == 1 ? plans.first : nil
+    }
+}
+
+/// Where a standalone plan and its state are.
+struct StandaloneOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("Work standalone on this plan, without a cluster.", valueName: "file"))
+    var plan: String?
+    @Option(
+        help: ArgumentHelp("Where the journal is kept; by default .holdfast beside the plan.", valueName: "directory")
+    )
+    var stateDir: String?
+}
+
+/// The answers that a standalone run would ask for in a terminal, and the files that it writes.
+struct RunOptions: ParsableArguments {
+    struct Steps: ExpressibleByArgument {
+        let names: [StepID]
+
+        init(argument: String) { names = argument.split(separator: ",").map { StepID($0) } }
+    }
+
+    @Option(help: ArgumentHelp("Confirm these approvals and manual steps, separated by commas.", valueName: "steps"))
+    var approve: [Steps] = []
+    @Option(
+        help: ArgumentHelp("When resuming, retry these steps, which have failed or are in doubt.", valueName: "steps")
+    )
+    var retry: [Steps] = []
+    @Option(help: ArgumentHelp("When resuming, skip these steps. It also ends wait steps early.", valueName: "steps"))
+    var skip: [Steps] = []
+    @Option(help: ArgumentHelp("Write the result as JUnit XML.", valueName: "file"))
+    var junit: String?
+    @Option(help: ArgumentHelp("Write the HTML report here; by default beside the journal.", valueName: "file"))
+    var report: String?
+
+    var isUsed: Bool { !(approve + retry + skip).isEmpty || junit != nil || report != nil }
+}
+
+extension CommandFailure {
+    static let standaloneOnly: CommandFailure = CommandFailure(
+        .usage,
+        "the standalone options need a plan file; remove them, or name the file"
+    )
+}

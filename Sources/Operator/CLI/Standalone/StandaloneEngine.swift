@@ -1,0 +1,63 @@
+import Client
+import Domain
+import OperatorAPI
+import Ports
+import Runbook
+
+/// A controller and its agents inside `holdfast`, for one plan (safety contract, 3.8). It takes an operator's requests
+/// like any controller.
+package protocol StandaloneEngine: OperatorLink {
+    /// Locks the journal, or throws `conditionFailed` if another process has it.
+    typealias Open = @Sendable (StandalonePaths, ApplicationID) throws(PortError) -> any StandaloneEngine
+
+    /// Runs until it is cancelled, and then stops the running hooks. All other calls need it.
+    func run() async throws
+
+    /// What the journal has once all decisions so far are committed; `nil` before the first plan.
+    func state() async throws(PortError) -> StandaloneState?
+
+    /// Reads the commands file, and introduces an agent for each region.
+    func connectAgents(for plan: Plan) async throws(PortError)
+
+    /// Lets the agents run checks and hooks.
+    func startAgents() async
+
+    /// Whether the agents of these regions have reported on these checks, and on their built-in steps.
+    func hasResults(of checks: [CheckID], in regions: [RegionID]) async -> Bool
+
+    func resume(_ execution: ExecutionID) async
+
+    func ownership(of group: DNSGroup) async -> DNSOwnership
+
+    /// Whether a cluster's agent fences the application on this host.
+    var isGuardedOnThisHost: Bool { get }
+}
+
+/// The state of a standalone plan.
+package struct StandaloneState: Sendable {
+    let plan: Plan
+    /// The text of that plan.
+    let source: String
+    let active: RegionID
+    let lastExecution: Execution?
+    let nextExecution: ExecutionID
+    let isMoveProposed: Bool
+    /// A move that has ended before it activated its target.
+    let unfinishedMove: ExecutionHeader?
+
+    package init(
+        plan: Plan,
+        source: String,
+        active: RegionID,
+        lastExecution: Execution?,
+        nextExecution: ExecutionID,
+        isMoveProposed: Bool,
+        unfinishedMove: ExecutionHeader?
+    ) {
+        (self.plan, self.source, self.active) = (plan, source, active)
+        (self.lastExecution, self.nextExecution) = (lastExecution, nextExecution)
+        (self.isMoveProposed, self.unfinishedMove) = (isMoveProposed, unfinishedMove)
+    }
+
+    var openExecution: Execution? { lastExecution.flatMap { $0.ending == nil ? $0 : nil } }
+}

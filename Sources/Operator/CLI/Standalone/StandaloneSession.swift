@@ -1,0 +1,152 @@
+import Client
+import Domain
+import OperatorAPI
+import Ports
+import Runbook
+
+/// One command's use of a plan file and its journal.
+struct StandaloneSession: Sendable {
+    /// As the operator has typed it.
+    let file: String
+    /// As in the file. The journal may have an earlier version.
+    let plan: Plan
+    let paths: StandalonePaths
+    let engine: any StandaloneEngine
+    let environment: CommandEnvironment
+    let output: OutputOptions
+    private let source: String
+    private let stateDirectory: String?
+
+    /// Runs the command with the engine beside it.
+    static func run(
+        _ command: any StandaloneCommand,
+        on file: String,
+        opening open: StandaloneEngine.Open,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        let session: StandaloneSession = try StandaloneSession(command, file, open, environment)
+        let failure: CommandFailure? = await withTaskGroup(of: CommandFailure?.self) { group in
+            group.addTask {
+                do { try await session.engine.run() } catch { return CommandFailure(.failed, "\(error)") }
+                return nil
+            }
+            group.addTask {
+                do throws(CommandFailure) {
+                    _ = try await session.journalledState()
+                    try await command.run(standalone: session)
+                    return nil
+                } catch { return error }
+            }
+            var first: CommandFailure?
+            while let ended = await group.next() {
+                group.cancelAll()
+                first = first ?? ended
+            }
+            return first
+        }
+        if let failure { throw failure }
+    }
+
+    private init(
+        _ command: any StandaloneCommand,
+        _ file: String,
+        _ open: StandaloneEngine.Open,
+        _ base: CommandEnvironment
+    ) throws(CommandFailure) {
+        let findings: PlanFindings = try PlanFindings(file: file, isStandalone: true)
+        guard let plan = findings.plan, !findings.hasErrors else {
+            throw CommandFailure(.failed, "the plan has errors:\n\(findings.errors)")
+        }
+        if let subject = command.subject, subject.rawValue != file, subject != plan.application {
+            throw CommandFailure(.usage, "\(file) is the plan of \(plan.application), not of \(subject)")
+        }
+        (self.file, self.plan, source) = (file, plan, findings.source)
+        (output, stateDirectory) = (command.output, command.standalone.stateDir)
+        paths = StandalonePaths(plan: file, application: plan.application, stateDirectory: stateDirectory)
+        do throws(PortError) { engine = try open(paths, plan.application) } catch { throw CommandFailure(local: error) }
+        // Checked under the lock, which the handover takes too.
+        guard !TextFile.exists(paths.moved) else {
+            let cluster: Substring = try TextFile.read(paths.moved).prefix { !$0.isNewline }
+            throw CommandFailure(
+                .refused,
+                "the cluster in \(cluster) has taken over \(plan.application): use the application's name instead of the file. If that cluster is gone, delete \(paths.moved)"
+            )
+        }
+        var environment: CommandEnvironment = base
+        environment.embedded = engine
+        self.environment = environment
+    }
+
+    var cluster: Cluster { Cluster(embedded: engine, in: environment) }
+
+    /// The state, once a plan is applied.
+    func state() async throws(CommandFailure) -> StandaloneState {
+        guard let state = try await journalledState() else {
+            throw CommandFailure(.failed, "\(paths.journal) has no plan")
+        }
+        return state
+    }
+
+    private func journalledState() async throws(CommandFailure) -> StandaloneState? {
+        do throws(PortError) { return try await engine.state() } catch { throw CommandFailure(local: error) }
+    }
+
+    /// Checks the plan against the commands file, and applies it if it has changed. An open execution keeps its plan.
+    @discardableResult
+    func applyPlan() async throws(CommandFailure) -> StandaloneState {
+        let before: StandaloneState? = try await journalledState()
+        do throws(PortError) { try await engine.connectAgents(for: plan) } catch { throw CommandFailure(local: error) }
+        let isCurrent: Bool = before?.source == source && before?.plan == plan.forStandalone
+        if let open = before?.openExecution, !isCurrent {
+            environment.warn(
+                "\(file) has changed, but \(open.id) is not finished, and keeps the steps that it began with"
+            )
+        }
+        if before?.openExecution.map({ $0.state.header.kind == .drill }) ?? true {
+            _ = try await cluster.send(
+                .applyPlan(source: source, fileName: file, reason: "standalone run", dryRun: isCurrent)
+            )
+        }
+        return try await state()
+    }
+
+    /// Starts the agents, and waits for the first results of these checks. Whatever stays unknown is for the gates to judge.
+    func startAgents(awaiting checks: [CheckDefinition], in regions: [RegionID]) async throws(CommandFailure) {
+        await engine.startAgents()
+        let deadline: Instant =
+            environment.time.now.instant + (checks.map(\.timeout).max() ?? .zero) + Self.probeTimeout
+        var progress: Progress = Progress(environment)
+        while await !engine.hasResults(of: checks.map(\.id), in: regions), environment.time.now.instant < deadline {
+            progress.show("running checks")
+            try await pause()
+        }
+    }
+
+    /// How long the probes of built-in steps may delay a run.
+    private static let probeTimeout: Duration = .seconds(10)
+
+    func pause() async throws(CommandFailure) {
+        do { try await environment.wait(.milliseconds(100)) } catch { throw .stoppedByOperator }
+    }
+
+    // MARK: Output
+
+    /// Prints for people; standard output stays clean for JSON.
+    func print(_ lines: [StyledText]) { if output.output == .text { environment.print(lines) } }
+
+    /// A command line for this plan and journal.
+    func command(_ words: String...) -> String {
+        let options: [String] =
+            (words.contains(file) ? [] : ["--plan", file]) + (stateDirectory.map { ["--state-dir", $0] } ?? [])
+        return (["holdfast"] + words + options).map(ShellText.word).joined(separator: " ")
+    }
+}
+
+extension CommandFailure {
+    static let stoppedByOperator: CommandFailure = CommandFailure(.failed, "interrupted")
+
+    /// Exit code 4 would mean that no controller answers.
+    fileprivate init(local error: PortError) {
+        self.init(error.code == .conditionFailed ? .refused : .failed, error.message)
+    }
+}

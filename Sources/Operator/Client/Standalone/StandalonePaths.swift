@@ -1,0 +1,38 @@
+import Domain
+import Foundation
+
+/// The files of a plan that runs standalone. All paths are absolute.
+package struct StandalonePaths: Hashable, Sendable {
+    package let plan: String
+    /// `shop.commands.yaml` for `shop.yaml`. It may not exist.
+    package let commands: String
+    /// The plan's directory, in which hooks start.
+    package let directory: String
+    /// Holds everything below.
+    package let state: String
+
+    /// Beside the plan, with a directory for each application.
+    package static let defaultStateDirectory: String = ".holdfast"
+    /// The file in ``state`` that names the plan.
+    package static let planPointer: String = "plan"
+
+    package init(plan: String, application: ApplicationID, stateDirectory: String?) {
+        let file: URL = URL(fileURLWithPath: plan)
+        self.plan = file.path
+        commands = file.deletingPathExtension().path + ".commands.yaml"
+        directory = file.deletingLastPathComponent().path
+        let root: String =
+            stateDirectory.map { URL(fileURLWithPath: $0).path } ?? "\(directory)/\(Self.defaultStateDirectory)"
+        state = "\(root)/\(application)"
+    }
+
+    /// A controller's data directory.
+    package var journal: String { "\(state)/journal" }
+    /// Names the directory of the cluster that has taken over the journal, if one has.
+    package var moved: String { "\(state)/moved" }
+    /// Names the execution whose result the operator has not seen yet.
+    package var pending: String { "\(state)/pending" }
+    package var reports: String { "\(state)/reports" }
+    package func agent(of region: RegionID) -> String { "\(state)/agents/\(region)" }
+    package func agentFile(of region: RegionID) -> String { "\(agent(of: region))/agent.json" }
+}

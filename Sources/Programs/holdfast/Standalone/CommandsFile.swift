@@ -1,0 +1,111 @@
+import AgentCommands
+import AgentFile
+import Client
+import ConfigurationFile
+import Domain
+import FoundationEssentials
+import Hooks
+import Host
+import Ports
+
+/// The file beside a standalone plan that defines its hooks and resources, with the sections of agent.yaml.
+struct CommandsFile {
+    private typealias Sections = SideBySide<HookSection, AgentResources>
+
+    private struct RegionSection: Codable { var regions: [RegionID: Sections]? }
+
+    private struct HookSection: Codable { var hooks: [HookName: SideBySide<HookDefinition, Remote>]? }
+
+    /// The commands are read again as written, because a relative path is then one on the remote host.
+    private struct Remote: Codable {
+        var ssh: SSHDestination?
+        var command: [String]?
+        var inspect: [String]?
+    }
+
+    private let paths: StandalonePaths
+    private let contents: SideBySide<Sections, RegionSection>
+
+    init(_ paths: StandalonePaths, of plan: Plan) throws(PortError) {
+        self.paths = paths
+        contents =
+            Client.TextFile.exists(paths.commands)
+            ? try ConfigurationFile.read(SideBySide<Sections, RegionSection>.self, from: paths.commands)
+            : SideBySide(Sections(HookSection(), AgentResources()), RegionSection())
+        if let unknown = contents.shared.regions?.keys.sorted().first(where: { plan.region($0) == nil }) {
+            let remedy: String = unknown.rawValue.remedy(among: plan.regions.map(\.id.rawValue))
+            throw located("regions.\(unknown): the plan has no such region; \(remedy)")
+        }
+    }
+
+    /// What the region's agent can do. This also writes the file from which its built-in steps read their settings.
+    func capabilities(in region: RegionID) throws(PortError) -> AgentCapabilities {
+        let own: Sections? = contents.shared.regions?[region]
+        var resources: AgentResources = contents.own.shared
+        resources.databases = merged(resources.databases, own?.shared.databases)
+        resources.backups = merged(resources.backups, own?.shared.backups)
+        resources.parameters = merged(resources.parameters, own?.shared.parameters)
+        resources.services = merged(resources.services, own?.shared.services)
+        var configuration: AgentConfiguration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
+        try write(configuration, of: region)
+        configuration.own.hooks = merged(
+            try hooks(of: contents.own, at: ""),
+            try hooks(of: own, at: "regions.\(region).")
+        )
+        do throws(PortError) {
+            return try AgentCapabilities(
+                configuration,
+                in: paths.agentFile(of: region),
+                subcommand: [EmbeddedAgentCommand.name]
+            )
+        } catch {
+            throw located(own == nil ? error.message : "regions.\(region): \(error.message)")
+        }
+    }
+
+    private func hooks(of sections: Sections?, at key: String) throws(PortError) -> [HookName: HookDefinition] {
+        var hooks: [HookName: HookDefinition] = [:]
+        for (name, written) in sections?.own.hooks ?? [:] {
+            var hook: HookDefinition = written.own
+            // The same people write the plan, so its step's timeout is the only limit by default.
+            hook.timeout = hook.timeout ?? ConfiguredDuration(CommandLimits.day)
+            hook.location = written.shared.ssh.map(HookLocation.remote) ?? .local(directory: paths.directory)
+            if written.shared.ssh != nil {
+                guard hook.user == nil else {
+                    throw located("\(key)hooks.\(name).user: is for local commands; write ssh: USER@HOST, or use sudo")
+                }
+                hook.command = written.shared.command.map { ConfiguredCommand($0) } ?? hook.command
+                hook.inspect = written.shared.inspect.map { ConfiguredCommand($0) }
+            }
+            hooks[name] = hook
+        }
+        return hooks
+    }
+
+    private func write(_ configuration: AgentConfiguration, of region: RegionID) throws(PortError) {
+        let encoder: JSONEncoder = JSONEncoder()
+        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        let text: Data
+        do { text = try encoder.encode(configuration) } catch {
+            throw PortError(.rejected, "\(paths.commands) cannot be converted to JSON: \(error)")
+        }
+        try DurableFile.createDirectory(paths.agent(of: region))
+        try DurableFile.update(paths.agentFile(of: region), to: String(decoding: text, as: UTF8.self))
+    }
+
+    private func merged<Name, Value>(_ common: [Name: Value]?, _ own: [Name: Value]?) -> [Name: Value] {
+        (common ?? [:]).merging(own ?? [:]) { $1 }
+    }
+
+    private func located(_ message: String) -> PortError {
+        ConfigurationFile.located(PortError(.rejected, message), in: paths.commands)
+    }
+}
+
+extension DurableFile {
+    /// Writes only what has changed, so that a full disk does not prevent a later run.
+    static func update(_ path: String, to text: String) throws(PortError) {
+        guard FileManager.default.contents(atPath: path) != Data(text.utf8) else { return }
+        try replace(path, with: Array(text.utf8))
+    }
+}

@@ -1,0 +1,162 @@
+import AgentState
+import CLI
+import Client
+import Controller
+import DNSProviders
+import Decision
+import Domain
+import Glibc
+import HTTP
+import Host
+import Logging
+import Notifiers
+import OperatorAPI
+import PlanFile
+import Ports
+import Program
+import Runbook
+import StoreSQLite
+
+/// The controller and the agents of a standalone run, in this process.
+actor EmbeddedCluster: StandaloneEngine {
+    private let paths: StandalonePaths
+    private let application: ApplicationID
+    private let store: SQLiteCoordinationStore
+    private let gateway: InProcessGateway = InProcessGateway()
+    private let controller: Controller
+    private let logger: Logger
+    private var agents: [EmbeddedAgent] = []
+    private let starting: WorkQueue<EmbeddedAgent> = WorkQueue()
+
+    /// Locks the journal until ``run()`` returns.
+    init(_ paths: StandalonePaths, application: ApplicationID) throws(PortError) {
+        try DurableFile.createDirectory(paths.reports)
+        let journal: StoreDirectory = StoreDirectory(paths.journal)
+        do throws(PortError) {
+            store = try SQLiteCoordinationStore(journal, controller: InProcessGateway.controller)
+        } catch {
+            guard journal.isInUse else { throw error }
+            throw PortError(.conditionFailed, "another holdfast is using \(paths.state); wait until it has ended")
+        }
+        try DurableFile.update("\(paths.state)/.gitignore", to: "*\n")
+        try DurableFile.update(
+            "\(paths.state)/\(StandalonePaths.planPointer)",
+            to: String(paths.plan.dropFirst(paths.directory.count).drop { $0 == "/" })
+        )
+        LoggingSystem.bootstrapHoldfast()
+        var logger: Logger = Logger(label: "holdfast")
+        logger.logLevel = .error
+        var settings: ControllerSettings = ControllerSettings(id: InProcessGateway.controller, region: "standalone")
+        settings.isStandalone = true
+        let ports: ControllerPorts = ControllerPorts(
+            time: SystemTime(),
+            store: store,
+            gateway: gateway,
+            plans: StandalonePlans(),
+            dns: DNSGroupProviderFactory(time: SystemTime()),
+            notifiers: ChannelNotifierFactory(time: SystemTime(), logger: Logger(label: "holdfast")),
+            web: NetworkWebProbe()
+        )
+        controller = Controller(settings: settings, ports: ports, logger: logger)
+        (self.paths, self.application, self.logger) = (paths, application, logger)
+    }
+
+    func run() async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask { do { try await self.controller.run() } catch is CancellationError {} }
+            for await agent in starting.items {
+                group.addTask { do { try await agent.run() } catch is CancellationError {} }
+            }
+        }
+        try await store.close()
+    }
+
+    // MARK: Agents
+
+    func connectAgents(for plan: Plan) async throws(PortError) {
+        let file: CommandsFile = try CommandsFile(paths, of: plan)
+        for region in plan.regions.map(\.id) {
+            agents.append(
+                try await EmbeddedAgent(
+                    try file.capabilities(in: region),
+                    in: paths.agent(of: region),
+                    link: gateway.connect(region),
+                    logger: logger
+                )
+            )
+        }
+    }
+
+    func startAgents() { agents.forEach(starting.add) }
+
+    func hasResults(of checks: [CheckID], in regions: [RegionID]) async -> Bool {
+        var isComplete: Bool = true
+        for agent in agents where regions.contains(agent.link.region) {
+            agent.link.requestReport()
+            if await !agent.hasProbedSteps || agent.link.unreportedChecks?.contains(where: checks.contains) != false {
+                isComplete = false
+            }
+        }
+        return isComplete
+    }
+
+    nonisolated var isGuardedOnThisHost: Bool { Client.TextFile.exists(AgentDirectories().leaseFile(application)) }
+
+    // MARK: The controller
+
+    func state() async throws(PortError) -> StandaloneState? {
+        let cluster: ClusterState = try await committedState()
+        return cluster.applications[application].map { state in
+            StandaloneState(
+                plan: state.plan,
+                source: state.source,
+                active: state.assignment.region,
+                lastExecution: cluster.executions[state.executionID(state.executionCount)],
+                nextExecution: state.executionID(state.executionCount + 1),
+                isMoveProposed: state.openProposal != nil,
+                unfinishedMove: cluster.unfinishedMove(of: state)
+            )
+        }
+    }
+
+    func ownership(of group: DNSGroup) async -> DNSOwnership {
+        guard let state = try? await committedState().applications[application] else {
+            return .unusable(reason: "the journal cannot be read")
+        }
+        return await controller.ownership(of: group, state)
+    }
+
+    func resume(_ execution: ExecutionID) async { await controller.resume(execution) }
+
+    /// It counts attempts, not time, which also passes while a laptop is closed.
+    private func committedState() async throws(PortError) -> ClusterState {
+        for _ in 0..<6000 {
+            if let state = await controller.committedState { return state }
+            do { try await Task.sleep(for: .milliseconds(10)) } catch { throw PortError(.rejected, "interrupted") }
+        }
+        throw PortError(.unavailable, "the journal in \(paths.journal) cannot be written; check the free disk space")
+    }
+
+    nonisolated var address: String { paths.journal }
+
+    func isFound(within limit: Duration) -> Bool { true }
+
+    func ask(_ body: [UInt8], timeLimit: Duration) async throws(PortError) -> [UInt8] {
+        try await gateway.ask(body, as: Self.operatorName)
+    }
+
+    /// The login name, also under sudo.
+    private static let operatorName: OperatorName = {
+        let names: [String?] = [getenv("SUDO_USER").map { String(cString: $0) }, Account(id: geteuid())?.name]
+        return names.compactMap { $0.map { OperatorName($0) } }.first(where: \.isWellFormed)
+            ?? OperatorName("uid-\(geteuid())")
+    }()
+}
+
+private struct StandalonePlans: PlanParser {
+    func parse(text: String, fileName: String) -> PlanReading {
+        var reading: PlanReading = PlanFile().parse(text: text, fileName: fileName)
+        reading.plan = reading.plan?.forStandalone
+        return reading
+    }
+}

@@ -1,0 +1,1 @@
+"""`holdfast` by itself, without a cluster: `deploy/end-to-end --standalone`."""
