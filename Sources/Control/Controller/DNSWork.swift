@@ -98,8 +98,12 @@ struct DNSWork: Sendable {
                     evidence: "the TXT record \(DNSToken.recordName(for: snapshot.key.name)) has its token \(text)"
                 )
             }
-            if case .refuse(let refusals) = outcome {
-                return .unusable(reason: refusals.map(\.description).joined(separator: "; "))
+            if case .refuse(var refusals) = outcome {
+                // A cold region has its values only once it is built.
+                refusals.removeAll { if case .noValues = $0 { true } else { false } }
+                guard refusals.isEmpty else {
+                    return .unusable(reason: refusals.map(\.description).joined(separator: "; "))
+                }
             }
             if case .refused(let reason) = await clock() { return .unusable(reason: reason) }
             return .available(pointingTo: snapshots.compactMap(\.token).first.flatMap { DNSToken($0)?.region })

@@ -48,7 +48,7 @@ package struct CommandLineTool: Sendable {
 
     private func run(_ command: any RunnableCommand) async -> Int32 {
         do throws(CommandFailure) {
-            if let command = command as? any StandaloneCommand, let file = command.planFile(in: environment) {
+            if let command = command as? any StandaloneCommand, let file = try command.planFile(in: environment) {
                 try await StandaloneSession.run(command, on: file, opening: openEngine, in: environment)
             } else {
                 try await command.run(in: environment)

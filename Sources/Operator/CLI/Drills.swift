@@ -101,11 +101,16 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
     @OptionGroup(title: "Standalone") var answers: RunOptions
     @OptionGroup(title: "Standalone") var inputs: InputOptions
+    @Option(
+        name: .customLong("override"),
+        help: ArgumentHelp("Standalone only: readiness, if a refusal names it.", valueName: "gates")
+    )
+    var overrides: [OverrideArgument] = []
 
     var request: OperatorCommand { .drill(drill, application: application, reason: reason) }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        guard !answers.isUsed, inputs.values.isEmpty else { throw .standaloneOnly }
+        guard !answers.isUsed, inputs.values.isEmpty, overrides.isEmpty else { throw .standaloneOnly }
         let cluster = try connection.cluster(in: environment)
         let answer = try await cluster.send(request)
         if case .move(let move) = answer.body {
@@ -127,7 +132,8 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
             job: .drill(drill),
             options: answers,
             reason: reason,
-            inputs: inputs.values
+            inputs: inputs.values,
+            overrides: overrides.flatMap(\.gates)
         ).run(follow: follow)
     }
 }

@@ -5,7 +5,7 @@ import OperatorAPI
 import Reports
 
 /// `holdfast report`.
-struct ReportCommand: RunnableCommand {
+struct ReportCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
         abstract: "Prints the report of a drill, a recovery or an incident.",
@@ -33,6 +33,7 @@ struct ReportCommand: RunnableCommand {
     @Flag(help: "Write an invitation to the review of an incident (iCalendar).") var invitation = false
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
 
     func validate() throws {
         if junit, html { throw ValidationError("--junit and --html are different formats; remove one") }

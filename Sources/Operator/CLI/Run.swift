@@ -77,7 +77,10 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         guard !answers.isUsed, move.to == nil, move.sourceStopped == nil else { throw .standaloneOnly }
         guard reason != nil else {
-            throw CommandFailure(.usage, "a cluster needs a reason for its journal: add --reason …")
+            throw CommandFailure(
+                .usage,
+                "add --reason … for the cluster's journal, or name a plan file to run standalone"
+            )
         }
         try await output.run(request, on: connection.cluster(in: environment), following: follow, in: environment)
     }

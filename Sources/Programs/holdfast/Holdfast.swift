@@ -37,7 +37,9 @@ struct Holdfast {
 
     /// A signal stops the command, which restores the terminal and says what goes on without it.
     private static func code(of tool: CommandLineTool, for arguments: [String]) async -> Int32 {
-        let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm, .sighup)
+        // nohup(1) starts a program with SIGHUP ignored. The default action is the null pointer.
+        let isHangUpIgnored: Bool = signal(SIGHUP, SIG_IGN) != nil
+        let signals = await UnixSignalsSequence(trapping: [.sigint, .sigterm] + (isHangUpIgnored ? [] : [.sighup]))
         return await withTaskGroup(of: Int32?.self) { group in
             group.addTask { await tool.run(arguments) }
             group.addTask {

@@ -20,7 +20,8 @@ extension Recovery {
         order: Attribution? = nil,
         preparing: FailoverCause? = nil,
         prepared: [PreparedStep]? = nil,
-        inputs: [String: String]? = nil
+        inputs: [String: String]? = nil,
+        lossBound: Duration? = nil
     ) -> ExecutionID? {
         if kind != .drill { endDrill(of: application, because: "\(scenario.id) has to run for real") }
         guard let state = cluster.applications[application] else { return nil }
@@ -46,6 +47,13 @@ extension Recovery {
             from: inputs ?? (order ?? preparing?.operatorRequest)?.inputs ?? [:]
         )
         header.runbook = pinningRecoveryPoints(of: header, state.plan)
+        header.lossBound = lossBound
+        // A lost journal numbers executions from 1 again, while their copies still exist.
+        if settings.isStandalone {
+            header.runbook = header.runbook.namingCopies(
+                "\(header.id)-\(String(now.wall.milliseconds / 1000, radix: 36))"
+            )
+        }
         if source == target { header.runbook = header.runbook.confirmingRejoins }
         var (execution, outcome) = Execution.start(header, hookAgents: hookAgents(for: application), at: now)
         execution.isStandalone = settings.isStandalone
@@ -224,7 +232,8 @@ extension Recovery {
         if assignment?.isActivated == false {
             record(.failover(.epochActivated(application: request.application, epoch: request.epoch)))
         }
-        let summary = "\(request.target) is active under epoch \(request.epoch); /active answers 200 there in a moment"
+        let endpoint: String = settings.isStandalone ? "" : "; /active answers 200 there in a moment"
+        let summary = "\(request.target) is active under epoch \(request.epoch)\(endpoint)"
         advance(request.key.execution, .ended(request.key, .succeeded(outputs: [:], summary: summary)))
     }
 

@@ -143,7 +143,8 @@ extension Recovery {
                 region: agent.region,
                 hooks: monitoring.hooks(of: agent, for: plan).map(Set.init),
                 ledger: agent.hello?.ledger,
-                awaitedUntil: agent.awaitedUntil(gracePeriod, at: now.instant)
+                // An embedded agent is silent only while the whole process is suspended.
+                awaitedUntil: settings.isStandalone ? nil : agent.awaitedUntil(gracePeriod, at: now.instant)
             )
         }
         return own + delegates(among: own, for: plan)

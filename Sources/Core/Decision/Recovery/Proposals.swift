@@ -128,7 +128,8 @@ extension Recovery {
             kind: proposal.cause.operatorRequest == nil ? .automatic : .manual,
             drill: proposal.cause.drill,
             prepared: preparation?.preparedSteps ?? passedOver,
-            inputs: proposal.cause.operatorRequest?.inputs
+            inputs: proposal.cause.operatorRequest?.inputs,
+            lossBound: loss?.loss
         )
     }
 

@@ -28,6 +28,9 @@ extension ApplicationState {
         }
     }
 
+    /// The cold regions that the application has left, and that have not been rehearsed since.
+    package var vacatedRegions: Set<RegionID> { cold.vacated }
+
     /// Why the drill must not start: it would tear down production, or what production has left behind.
     func denial(ofRehearsing drill: Drill, isRequested: Bool) -> String? {
         guard let region = drill.rehearses, !isPlanted(.activeRegionIsRehearsed) else { return nil }

@@ -43,7 +43,7 @@ extension Recovery {
         let plan: Plan = state.plan
         let cause: FailoverCause = .failover(Attribution(by: "", reason: ""))
         var found: [ReadinessView.Obstacle] = obstacles(toRecoveryInPlaceOf: state).map(\.view)
-        var target: RegionID?
+        var target: RegionID? = plan.targets(from: state.assignment.region).first
         if let open = cluster.openExecution(of: plan.application) {
             found.append(.init("\(open.id) is not finished", remedy: .inspect("holdfast executions show \(open.id)")))
         } else if let unfinished = unfinished(state) {
@@ -66,7 +66,7 @@ extension Recovery {
             notes: failingChecks(state) + dueDrills + state.rehearsalNotes,
             since: nil
         )
-        view.isSingleSite = target == nil ? true : nil
+        view.isSingleSite = plan.scenarios.contains(where: \.movesRegion) ? nil : true
         return view
     }
 

@@ -33,6 +33,8 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package var prepared: [PreparedStep]?
     /// The values of the scenario's inputs; `nil` if it has none.
     package var inputs: [String: String]?
+    /// For a move, the most that it loses, as estimated at its commit; `nil` if that is unknown.
+    package var lossBound: Duration?
 
     package init(
         id: ExecutionID,

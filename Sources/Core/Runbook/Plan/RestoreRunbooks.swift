@@ -37,6 +37,21 @@ extension [Step] {
         }
     }
 
+    /// Gives this name to the copies that the plan does not name.
+    package func namingCopies(_ name: String) -> [Step] {
+        func named(_ action: Action) -> Action {
+            guard action.backupAction ?? .test != .test, action.with[BackupAction.copy] == nil else { return action }
+            var action: Action = action
+            action.with[BackupAction.copy] = .text(name)
+            return action
+        }
+        return map { step in
+            var step: Step = step
+            (step.action, step.compensation) = (named(step.action), step.compensation.map(named))
+            return step
+        }
+    }
+
     /// Whether a step exchanges production data and a restored copy.
     package var switchesData: Bool { contains { $0.action.backupAction?.changesProduction == true } }
 }
@@ -78,6 +93,17 @@ extension ExecutionState {
     /// Whether it has begun a step that may affect production.
     package var hasTouchedProduction: Bool {
         steps.contains { $0.attempt > 0 && !$0.step.action.sparesProduction }
+    }
+
+    /// The oldest recovery point to which it is going to switch in place; `nil` once a switch has begun.
+    package var pendingRecoveryPoint: Timestamp? {
+        guard header.source == header.target, phase == .forward, !steps.contains(where: \.hasBegunSwitch) else {
+            return nil
+        }
+        let actions: [Action] = header.runbook.map(\.action)
+        let replaced: [BackupName?] = actions.filter { $0.backupAction == .switchOver }.map(\.backup)
+        return actions.filter { replaced.contains($0.backup) }.compactMap { $0.with.text(BackupAction.notBefore) }
+            .compactMap { Timestamp(written: $0) }.min()
     }
 
     /// The only agent that may run the step. A restored copy is known only to the agent that has restored it.
@@ -160,4 +186,19 @@ extension Plan {
 extension CheckDefinition {
     /// The backups that it watches.
     package var backup: BackupName? { isAboutBackups ? with.text("backup").map { BackupName($0) } : nil }
+}
+
+extension Denial {
+    /// The data-loss gate of a restore in place; `nil` if it is open.
+    package init?(restoringTo oldest: Timestamp, at now: Timestamp, beyond rpo: Duration, accepted: Duration?) {
+        let loss: Duration = now - oldest
+        guard loss > max(rpo, accepted ?? .zero) else { return nil }
+        // Enough time to type the command, but too little to cover an older backup by accident.
+        let offer: Duration = (loss + .seconds(6 * 60)).brief
+        let reason = """
+            would lose \(loss.roundedText) of writes, all since \(oldest.text); the objective is \(rpo.text) \
+            (to accept it: --accept-loss \(offer.text))
+            """
+        self.init(.dataLoss, reason, acceptLoss: offer)
+    }
 }

@@ -12,7 +12,10 @@ struct Ownership {
     init(_ state: StandaloneState, _ engine: any StandaloneEngine) async {
         let application: ApplicationID = state.plan.application
         let move: ExecutionHeader? = state.openExecution?.state.header ?? state.unfinishedMove
-        if engine.isGuardedOnThisHost {
+        if engine.isGuardedOnThisHost == nil {
+            doubts.append("an agent runs on this host, and only root can see whether it fences \(application)")
+        }
+        if engine.isGuardedOnThisHost == true {
             guards.append("a cluster guards \(application): an agent fences it on this host")
         }
         for group in state.plan.dns {
@@ -33,7 +36,7 @@ struct Ownership {
     /// Refuses a runbook that may change production.
     ///
     /// - Parameters:
-    ///   - isInPlace: whether it stays in the active region. It is then not held up by unreachable name servers.
+    ///   - isInPlace: whether it stays in the active region. It is then not held up by missing evidence.
     ///   - isOverridden: whether the operator has overridden `readiness`. That never passes a cluster.
     /// - Throws: every reason against it.
     func requireOwn(isInPlace: Bool, isOverridden: Bool) throws(CommandFailure) {
@@ -46,7 +49,7 @@ struct Ownership {
         let reasons: [String] = otherMoves + (isInPlace ? [] : doubts)
         guard reasons.isEmpty || isOverridden else {
             let remedy: String =
-                "if you are certain that nothing else is in charge, holdfast run takes --override readiness"
+                "if you are certain that nothing else is in charge, add --override readiness"
             throw CommandFailure(.refused, "\(reasons.joined(separator: "; ")) (\(remedy))")
         }
     }

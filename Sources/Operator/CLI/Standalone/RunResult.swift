@@ -33,25 +33,26 @@ struct RunResult {
         )
         if let junit = options.junit { write(report.junit, to: junit) }
         if session.output.output == .json { environment.terminal.write(try JSONText.text(of: view) + "\n") }
-        guard view.state == .ended else { throw shown(waiting(execution, resumedBy: command)) }
-        session.print([ExecutionText.ending(view)] + report.summary + nextSteps(after: view))
+        guard view.state == .ended else { throw waiting(execution, resumedBy: command).alreadyShown }
+        session.print([ExecutionText.ending(view)] + report.summary + nextSteps(after: view, execution.state.header))
         let day: Substring = (view.startedAt ?? environment.now).description.prefix { $0 != "T" }
         let path: String = options.report ?? "\(session.paths.reports)/\(day)-\(view.id).html"
         if write(report.html, to: path) { session.print([StyledText("report: ", .faint) + StyledText(path)]) }
         try? FileManager.default.removeItem(atPath: session.paths.pending)
-        guard view.isGood else { throw shown(CommandFailure(.failed, ExecutionText.ending(view).plain)) }
+        guard view.isGood else { throw CommandFailure(.failed, ExecutionText.ending(view).plain).alreadyShown }
         guard view.kind != .drill || report.meetsObjectives else {
-            throw shown(CommandFailure(.failed, "\(view.id) has missed its objectives"))
+            throw CommandFailure(.failed, "\(view.id) has missed its objectives").alreadyShown
         }
     }
 
-    private func nextSteps(after view: ExecutionView) -> [StyledText] {
-        let file: String = ShellText.word(session.paths.agentFile(of: view.target))
-        return RunText.nextSteps(
-            after: view,
-            undo: session.command("executions", "undo", view.id.rawValue),
-            discard: "holdfast agent backup discard NAME --config \(file)"
-        )
+    private func nextSteps(after view: ExecutionView, _ header: ExecutionHeader) -> [StyledText] {
+        RunText.nextSteps(after: view, undo: session.command("executions", "undo", view.id.rawValue)) { step in
+            guard let action = header.runbook.first(where: { $0.id == step })?.action, let backup = action.backup,
+                let region = action.text("region", in: header.scope)
+            else { return nil }
+            return
+                "holdfast agent backup discard \(backup) --config \(ShellText.word(session.paths.agentFile(of: RegionID(region))))"
+        }
     }
 
     /// What the execution waits for, and the options that answer it.
@@ -73,16 +74,14 @@ struct RunResult {
                 "  to confirm \(progress.step.id): \(command) --approve \(progress.step.id)\(question.inputs?.requiredOptions ?? "")"
             )
         }
+        if execution.state.header.isMove {
+            let source: RegionID = execution.state.header.source
+            lines.append("  if \(source) is still stopped, add --source-stopped \(source)")
+        }
         lines.append(
             "  to abandon the run: \(session.command("executions", "abort", execution.id.rawValue)) --reason …"
         )
         return CommandFailure(execution.halts.isEmpty ? .refused : .failed, lines.joined(separator: "\n"))
-    }
-
-    private func shown(_ failure: CommandFailure) -> CommandFailure {
-        var failure: CommandFailure = failure
-        failure.isShown = true
-        return failure
     }
 
     /// A file that cannot be written does not fail the recovery: CI would run it again.

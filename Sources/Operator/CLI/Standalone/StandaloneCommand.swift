@@ -22,7 +22,19 @@ extension StandaloneCommand {
     }
 
     /// The plan file to work on; `nil` if the command is for a cluster.
-    func planFile(in environment: CommandEnvironment) -> String? {
+    func planFile(in environment: CommandEnvironment) throws(CommandFailure) -> String? {
+        let file: String? = namedOrUsedPlan(in: environment)
+        guard file != nil || standalone.stateDir == nil else { throw .standaloneOnly }
+        guard file == nil || connection.controllers.isEmpty else {
+            throw CommandFailure(
+                .usage,
+                "a plan file runs without a cluster; remove --controller, or name the application instead"
+            )
+        }
+        return file
+    }
+
+    private func namedOrUsedPlan(in environment: CommandEnvironment) -> String? {
         if let plan = standalone.plan { return plan }
         let hasCluster: Bool = connection.namesCluster(in: environment)
         if let name = subject?.rawValue {

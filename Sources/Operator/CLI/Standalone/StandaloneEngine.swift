@@ -29,8 +29,8 @@ package protocol StandaloneEngine: OperatorLink {
 
     func ownership(of group: DNSGroup) async -> DNSOwnership
 
-    /// Whether a cluster's agent fences the application on this host.
-    var isGuardedOnThisHost: Bool { get }
+    /// Whether a cluster's agent fences the application on this host; `nil` if this user may not know.
+    var isGuardedOnThisHost: Bool? { get }
 }
 
 /// The state of a standalone plan.
@@ -44,6 +44,8 @@ package struct StandaloneState: Sendable {
     let isMoveProposed: Bool
     /// A move that has ended before it activated its target.
     let unfinishedMove: ExecutionHeader?
+    /// Cold regions that may still hold production data.
+    let vacated: Set<RegionID>
 
     package init(
         plan: Plan,
@@ -52,11 +54,12 @@ package struct StandaloneState: Sendable {
         lastExecution: Execution?,
         nextExecution: ExecutionID,
         isMoveProposed: Bool,
-        unfinishedMove: ExecutionHeader?
+        unfinishedMove: ExecutionHeader?,
+        vacated: Set<RegionID>
     ) {
         (self.plan, self.source, self.active) = (plan, source, active)
         (self.lastExecution, self.nextExecution) = (lastExecution, nextExecution)
-        (self.isMoveProposed, self.unfinishedMove) = (isMoveProposed, unfinishedMove)
+        (self.isMoveProposed, self.unfinishedMove, self.vacated) = (isMoveProposed, unfinishedMove, vacated)
     }
 
     var openExecution: Execution? { lastExecution.flatMap { $0.ending == nil ? $0 : nil } }

@@ -6,15 +6,8 @@ import Runbook
 
 /// Starts a runbook standalone, or resumes the one that the same command has started (safety contract, 3.8).
 struct StandaloneRun {
-    /// What a command runs. An execution is resumed only by a command for the same.
-    enum Job: Equatable {
-        case scenario(ScenarioID, restoreOnly: Bool)
-        case drill(DrillID)
-        case undo(ExecutionID)
-    }
-
     let session: StandaloneSession
-    let job: Job
+    let job: StandaloneJob
     let options: RunOptions
     let reason: String
     var inputs: [String: String] = [:]
@@ -35,7 +28,10 @@ struct StandaloneRun {
             session.environment.warn(
                 "\(last.id) ended while the last run was interrupted, and this is its result; to start over, run the command again"
             )
-            return try await result.report(last, resumedBy: job.command(in: session))
+            try await result.report(last, resumedBy: job.command(in: session))
+            guard !hasSameArguments(as: last.state.header, state.plan) else { return }
+            throw CommandFailure(.refused, "\(last.id) had other inputs or regions, and nothing has run now")
+                .alreadyShown
         }
         let (id, answers): (ExecutionID, GivenAnswers)
         if let open = state.openExecution, !preempts(open) {
@@ -58,6 +54,15 @@ struct StandaloneRun {
         if case .drill = job { false } else { open.state.header.kind == .drill }
     }
 
+    /// Whether the inputs and the target, as far as they are given, are those that the execution began with.
+    private func hasSameArguments(as header: ExecutionHeader, _ plan: Plan) -> Bool {
+        let hasSameInputs: Bool = (plan.scenario(header.scenario)?.inputs ?? []).allSatisfy { input in
+            inputs[input.id.rawValue].map { input.normalised($0) == header.inputs?[input.id.rawValue] } ?? true
+        }
+        return hasSameInputs && target ?? header.target == header.target
+            && stoppedRegion ?? header.source == header.source
+    }
+
     private func announce() {
         session.environment.complain("standalone", "this run holds no lease, and fences nothing", .faint)
     }
@@ -67,7 +72,7 @@ struct StandaloneRun {
     private func resume(_ open: Execution, _ state: StandaloneState) async throws(CommandFailure) -> GivenAnswers {
         let header: ExecutionHeader = open.state.header
         let choices: String = """
-            to resume it: \(Job(of: header, state.plan).command(in: session))
+            to resume it: \(StandaloneJob(of: header, state.plan).command(in: session))
             to abandon it: \(session.command("executions", "abort", open.id.rawValue)) --reason …
             """
         guard job.matches(header, state.plan), !isDryRun else {
@@ -80,20 +85,19 @@ struct StandaloneRun {
             runbook: header.runbook,
             resumed: open
         )
-        let declared: [ScenarioInput] = state.plan.scenario(header.scenario)?.inputs ?? []
-        let isSame: Bool = answers.scenarioInputs.allSatisfy { name, value in
-            declared.contains { $0.id.rawValue == name && $0.normalised(value) == header.inputs?[name] }
-        }
-        guard isSame, target ?? header.target == header.target else {
+        guard answers.scenarioInputs.keys.allSatisfy({ header.inputs?[$0] != nil }),
+            hasSameArguments(as: header, state.plan)
+        else {
             throw CommandFailure(
                 .refused,
-                "\(open.id) is not finished, and began with other inputs or another target\n\(choices)"
+                "\(open.id) is not finished, and began with other inputs or regions\n\(choices)"
             )
         }
         announce()
         try await requireOwnership(for: header.runbook, isInPlace: header.source == header.target, state)
         let began: String = open.state.startedAt.map { ", which began \(session.environment.times.relative($0))" } ?? ""
         session.print([StyledText("resuming \(open.id)\(began)")])
+        try await requireAcceptedLoss(of: open.state, state.plan)
         // The old side may have come back since.
         if header.isMove { try await confirmStopped(header.source, before: header.target) }
         await session.engine.startAgents()
@@ -121,7 +125,11 @@ struct StandaloneRun {
         announce()
         let isInPlace: Bool =
             !scenario.movesRegion && !state.plan.drills.contains { $0.scenario == scenario.id && $0.rehearses != nil }
-        try await requireOwnership(for: scenario.runbook, isInPlace: isInPlace, state)
+        try await requireOwnership(
+            for: job == .scenario(scenario.id, restoreOnly: true) ? scenario.runbook.untilRestored : scenario.runbook,
+            isInPlace: isInPlace,
+            state
+        )
         // A site that is gone must not delay its recovery, so only the checks that gates read are awaited.
         try await session.startAgents(
             awaiting: state.plan.checks.filter { scenario.movesRegion || $0.isAboutBackups },
@@ -182,6 +190,15 @@ struct StandaloneRun {
                 throw CommandFailure(
                     .usage,
                     "--input: \(name) is no output of a manual step, and a drill takes the defaults of its inputs; remove it"
+                )
+            }
+            // A scheduled job looks like an operator here (safety contract, 3.6).
+            if let region = state.plan.drill(drill)?.rehearses, state.vacated.contains(region),
+                !overrides.contains(.readiness)
+            {
+                throw CommandFailure(
+                    .refused,
+                    "\(region) may still hold production data; once that may be deleted, add --override readiness"
                 )
             }
             return .drill(drill, application: application, reason: reason)
@@ -256,10 +273,8 @@ struct StandaloneRun {
                 var denials: [Denial] = []
                 if case .run(let view) = error.view { denials = view.denials }
                 if case .move(let view) = error.view { denials = view.denials }
-                guard !isDryRun, denials.count == 1, let offer = denials[0].acceptLoss, let prompts = Prompts(session)
+                guard !isDryRun, denials.count == 1, let offer = denials[0].acceptLoss, try await accepts(denials[0])
                 else { throw error }
-                session.print([StyledText(denials[0].reason, .warning)])
-                guard try await prompts.confirms("Accept this loss?") else { throw error }
                 loss = offer
             }
         }
@@ -277,6 +292,24 @@ struct StandaloneRun {
         )
     }
 
+    /// A restore loses more the later it switches, and may be resumed days later.
+    private func requireAcceptedLoss(of execution: ExecutionState, _ plan: Plan) async throws(CommandFailure) {
+        guard let point = execution.pendingRecoveryPoint else { return }
+        session.print([StyledText("it replaces production data with that of \(point.text)")])
+        let accepted: Duration? = [acceptedLoss, execution.header.order?.acceptedLoss].compactMap(\.self).max()
+        guard let rpo = plan.objectives(of: plan.scenario(execution.header.scenario)).rpo,
+            let denial = Denial(restoringTo: point, at: session.environment.now, beyond: rpo, accepted: accepted),
+            try await !accepts(denial)
+        else { return }
+        throw CommandFailure(.refused, "denied: \(denial)")
+    }
+
+    private func accepts(_ loss: Denial) async throws(CommandFailure) -> Bool {
+        guard let prompts = Prompts(session) else { return false }
+        session.print([StyledText(loss.reason, .warning)])
+        return try await prompts.confirms("Accept this loss?")
+    }
+
     /// The operator names the region, so that a repeated command cannot move the application back.
     private func confirmStopped(_ source: RegionID, before target: RegionID) async throws(CommandFailure) {
         let risk: String =
@@ -292,37 +325,6 @@ struct StandaloneRun {
                 .refused,
                 "this would move the application from \(source) to \(target), but you have not confirmed that \(source) is stopped"
             )
-        }
-    }
-}
-
-extension StandaloneRun.Job {
-    fileprivate init(of header: ExecutionHeader, _ plan: Plan) {
-        if let drill = header.drill {
-            self = .drill(drill)
-        } else if let undone = header.order?.undoes {
-            self = .undo(undone)
-        } else {
-            self = .scenario(
-                header.scenario,
-                restoreOnly: header.isRestoreOnly
-                    && plan.scenario(header.scenario)?.runbook.count != header.runbook.count
-            )
-        }
-    }
-
-    fileprivate func matches(_ header: ExecutionHeader, _ plan: Plan) -> Bool {
-        // For a scenario that only restores, the flag makes no difference.
-        self == Self(of: header, plan)
-            || self == .scenario(header.scenario, restoreOnly: true) && header.isRestoreOnly && header.drill == nil
-    }
-
-    fileprivate func command(in session: StandaloneSession) -> String {
-        switch self {
-        case .scenario(let id, let restoreOnly):
-            session.command("run", session.file, id.rawValue) + (restoreOnly ? " --restore-only" : "")
-        case .drill(let id): session.command("drill", "run", session.file, id.rawValue)
-        case .undo(let id): session.command("executions", "undo", id.rawValue) + " --reason …"
         }
     }
 }

@@ -15,6 +15,8 @@ struct StandaloneSession: Sendable {
     let environment: CommandEnvironment
     let output: OutputOptions
     private let source: String
+    /// They keep the plan from being applied, but not an earlier run from being finished.
+    private let lintErrors: CommandFailure?
     private let stateDirectory: String?
 
     /// Runs the command with the engine beside it.
@@ -54,9 +56,12 @@ struct StandaloneSession: Sendable {
         _ base: CommandEnvironment
     ) throws(CommandFailure) {
         let findings: PlanFindings = try PlanFindings(file: file, isStandalone: true)
-        guard let plan = findings.plan, !findings.hasErrors else {
-            throw CommandFailure(.failed, "the plan has errors:\n\(findings.errors)")
+        let errors: CommandFailure = CommandFailure(.failed, "the plan has errors:\n\(findings.errors)")
+        // These names become paths.
+        guard let plan = findings.plan, plan.application.isWellFormed, plan.regions.allSatisfy(\.id.isWellFormed) else {
+            throw errors
         }
+        lintErrors = findings.hasErrors ? errors : nil
         if let subject = command.subject, subject.rawValue != file, subject != plan.application {
             throw CommandFailure(.usage, "\(file) is the plan of \(plan.application), not of \(subject)")
         }
@@ -95,6 +100,8 @@ struct StandaloneSession: Sendable {
     @discardableResult
     func applyPlan() async throws(CommandFailure) -> StandaloneState {
         let before: StandaloneState? = try await journalledState()
+        let isRecovering: Bool = before?.openExecution.map { $0.state.header.kind != .drill } ?? false
+        if let lintErrors, !isRecovering { throw lintErrors }
         do throws(PortError) { try await engine.connectAgents(for: plan) } catch { throw CommandFailure(local: error) }
         let isCurrent: Bool = before?.source == source && before?.plan == plan.forStandalone
         if let open = before?.openExecution, !isCurrent {
@@ -102,7 +109,7 @@ struct StandaloneSession: Sendable {
                 "\(file) has changed, but \(open.id) is not finished, and keeps the steps that it began with"
             )
         }
-        if before?.openExecution.map({ $0.state.header.kind == .drill }) ?? true {
+        if !isRecovering {
             _ = try await cluster.send(
                 .applyPlan(source: source, fileName: file, reason: "standalone run", dryRun: isCurrent)
             )

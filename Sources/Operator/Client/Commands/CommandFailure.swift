@@ -50,6 +50,13 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
 
     package var description: String { message }
 
+    /// The same, for a command whose output is complete.
+    package var alreadyShown: CommandFailure {
+        var failure: CommandFailure = self
+        failure.isShown = true
+        return failure
+    }
+
     /// The controllers do not know this application.
     static func unknown(_ application: ApplicationID, among known: [ApplicationID]) -> CommandFailure {
         CommandFailure(.usage, CommandName.application(application).complaint(among: known.map(\.rawValue)))

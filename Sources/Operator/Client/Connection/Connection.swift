@@ -10,7 +10,7 @@ package struct ConnectionOptions: ParsableArguments, Sendable {
         name: .customLong("controller"),
         help: ArgumentHelp("A controller's address; may be repeated.", valueName: "host[:port]")
     )
-    var controllers: [String] = []
+    package var controllers: [String] = []
 
     @Option(help: ArgumentHelp("The operator's certificate (PEM).", valueName: "file"))
     var cert: String?
@@ -100,6 +100,12 @@ package struct ConnectionSettings: Hashable, Sendable {
     package init(_ options: ConnectionOptions, in environment: CommandEnvironment) throws(CommandFailure) {
         let file = try Self.file(options, in: environment)
         let controllers = options.controllers.isEmpty ? file.controllers : options.controllers
+        if controllers.isEmpty, TextFile.exists(StandalonePaths.defaultStateDirectory) {
+            throw CommandFailure(
+                .usage,
+                "no cluster is configured; a standalone plan works with run, ready, drill, recovery-points, executions and report: see holdfast run --help"
+            )
+        }
         guard !controllers.isEmpty else { throw Self.missing("--controller", "controllers") }
         guard let certificate = options.cert ?? file.certificate else { throw Self.missing("--cert", "certificate") }
         guard let key = options.key ?? file.key else { throw Self.missing("--key", "key") }

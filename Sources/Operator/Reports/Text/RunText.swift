@@ -16,7 +16,11 @@ package enum RunText {
 
     /// Where a restore has left its data, and what can be done next. `undo` and `discard` are the commands for
     /// that, if they are not those of a cluster.
-    package static func nextSteps(after execution: ExecutionView, undo: String? = nil, discard: String? = nil)
+    package static func nextSteps(
+        after execution: ExecutionView,
+        undo: String? = nil,
+        discard: (StepID) -> String? = { _ in nil }
+    )
         -> [StyledText]
     {
         func outputs(_ name: String, of action: BackupAction) -> [String] {
@@ -30,12 +34,13 @@ package enum RunText {
             !execution.steps.contains(where: { $0.uses == BackupAction.discard.name })
         else { return [] }
         let copies: [String] = outputs("connection", of: .restore) + outputs("kept", of: .undo)
-        let cleanUp: [StyledText] = outputs("copy", of: .restore).unique.map {
-            row(
-                "to delete it",
-                (discard ?? "on the agent's host, holdfast-agent backup discard NAME") + " --copy \($0)"
-            )
-        }
+        let commands: [String] = execution.steps.filter { $0.uses == BackupAction.restore.name && $0.attempt > 0 }
+            .compactMap { step in
+                step.outputs["copy"].map {
+                    (discard(step.id) ?? "on the agent's host, holdfast-agent backup discard NAME") + " --copy \($0)"
+                }
+            }
+        let cleanUp: [StyledText] = commands.unique.map { row("to delete it", $0) }
         return copies.map { row("restored copy", $0) } + cleanUp
     }
 

@@ -38,14 +38,10 @@ actor EmbeddedCluster: StandaloneEngine {
             guard journal.isInUse else { throw error }
             throw PortError(.conditionFailed, "another holdfast is using \(paths.state); wait until it has ended")
         }
-        try DurableFile.update("\(paths.state)/.gitignore", to: "*\n")
-        try DurableFile.update(
-            "\(paths.state)/\(StandalonePaths.planPointer)",
-            to: String(paths.plan.dropFirst(paths.directory.count).drop { $0 == "/" })
-        )
+        try Self.claimState(paths)
         LoggingSystem.bootstrapHoldfast()
         var logger: Logger = Logger(label: "holdfast")
-        logger.logLevel = .error
+        logger.logLevel = .critical
         var settings: ControllerSettings = ControllerSettings(id: InProcessGateway.controller, region: "standalone")
         settings.isStandalone = true
         let ports: ControllerPorts = ControllerPorts(
@@ -59,6 +55,22 @@ actor EmbeddedCluster: StandaloneEngine {
         )
         controller = Controller(settings: settings, ports: ports, logger: logger)
         (self.paths, self.application, self.logger) = (paths, application, logger)
+    }
+
+    /// Two plans of one application, such as those of staging and production, must not resume each other's runs.
+    private static func claimState(_ paths: StandalonePaths) throws(PortError) {
+        let pointer: String = "\(paths.state)/\(StandalonePaths.planPointer)"
+        let name: String = String(paths.plan.dropFirst(paths.directory.count).drop { $0 == "/" })
+        if let owner = try? Client.TextFile.read(pointer), owner != name,
+            Client.TextFile.exists("\(paths.directory)/\(owner)")
+        {
+            throw PortError(
+                .conditionFailed,
+                "\(paths.state) belongs to \(owner); give \(name) another application name, or its own --state-dir"
+            )
+        }
+        try DurableFile.update(pointer, to: name)
+        try DurableFile.update("\(paths.state)/.gitignore", to: "*\n")
     }
 
     func run() async throws {
@@ -100,7 +112,10 @@ actor EmbeddedCluster: StandaloneEngine {
         return isComplete
     }
 
-    nonisolated var isGuardedOnThisHost: Bool { Client.TextFile.exists(AgentDirectories().leaseFile(application)) }
+    nonisolated var isGuardedOnThisHost: Bool? {
+        if access(AgentDirectories().leaseFile(application), F_OK) == 0 { return true }
+        return errno == EACCES ? nil : false
+    }
 
     // MARK: The controller
 
@@ -114,7 +129,8 @@ actor EmbeddedCluster: StandaloneEngine {
                 lastExecution: cluster.executions[state.executionID(state.executionCount)],
                 nextExecution: state.executionID(state.executionCount + 1),
                 isMoveProposed: state.openProposal != nil,
-                unfinishedMove: cluster.unfinishedMove(of: state)
+                unfinishedMove: cluster.unfinishedMove(of: state),
+                vacated: state.vacatedRegions
             )
         }
     }
@@ -130,8 +146,9 @@ actor EmbeddedCluster: StandaloneEngine {
 
     /// It counts attempts, not time, which also passes while a laptop is closed.
     private func committedState() async throws(PortError) -> ClusterState {
-        for _ in 0..<6000 {
+        for attempt in 0..<6000 {
             if let state = await controller.committedState { return state }
+            if attempt > 300, let disk = DiskSpace(at: paths.journal), disk.free < 1 << 20 { break }
             do { try await Task.sleep(for: .milliseconds(10)) } catch { throw PortError(.rejected, "interrupted") }
         }
         throw PortError(.unavailable, "the journal in \(paths.journal) cannot be written; check the free disk space")

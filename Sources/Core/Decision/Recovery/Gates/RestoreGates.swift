@@ -68,15 +68,8 @@ extension Recovery {
             denials.append(Denial(.dataLoss, reason, override: .unknownLoss))
         }
         guard let oldest = replacing.compactMap(\.reaches).min() else { return denials }
-        let loss: Duration = now.wall - oldest
-        guard loss > max(rpo, order?.acceptedLoss ?? .zero) else { return denials }
-        // Enough time to type the command, but too little to cover an older backup by accident.
-        let offer: Duration = (loss + .seconds(6 * 60)).brief
-        let reason = """
-            would lose \(loss.roundedText) of writes, all since \(oldest.text); the objective is \(rpo.text) \
-            (to accept it: --accept-loss \(offer.text))
-            """
-        return denials + [Denial(.dataLoss, reason, acceptLoss: offer)]
+        return denials
+            + [Denial(restoringTo: oldest, at: now.wall, beyond: rpo, accepted: order?.acceptedLoss)].compactMap(\.self)
     }
 
     /// A mere presumption denies only a loss that is known.

@@ -66,6 +66,7 @@ def in_ci(laptop):
     laptop.type(f"{REBUILD} --input copies=2 --retry deploy").must_be(USAGE, "--retry")
     laptop.type(f"{REBUILD} --input copies=2").must_be(REFUSED, "Rent a host", "--approve rent --input host=")
     laptop.type(f"{REBUILD} --input copies=3").must_be(REFUSED, "other inputs")
+    laptop.type("cp shop.yaml staging.yaml; holdfast run staging.yaml rebuild").must_be(REFUSED, "belongs to shop.yaml")
     laptop.type("holdfast run shop.yaml test").must_be(REFUSED, f"to resume it: {REBUILD}")
     laptop.type(f"{REBUILD} --approve rent --input host=h --junit out/run.xml").must_be(FAILED, "--retry deploy")
     expect(ElementTree.parse(laptop.file("out/run.xml")).find(".//failure") is not None, "JUnit has the failure")
