@@ -241,7 +241,10 @@ let control: [Target] = [
     ),
     // Reads the `with:` of a DNS provider or a channel, and the key files that it names.
     library("Control/ProviderSettings", ["Cryptography", "Domain", "Ports"]),
-    library("Control/DNSProviders", ["AWS", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix]),
+    library(
+        "Control/DNSProviders",
+        ["AWS", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix]
+    ),
     library("Control/Notifiers", ["Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", logging]),
     library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings"]),
     // Serves metrics, and the links in pages.

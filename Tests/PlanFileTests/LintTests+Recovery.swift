@@ -79,6 +79,12 @@ extension LintTests {
         ),
         LintSample("ttl: 5,", "ttl: 0,", "error bad-ttl \(record).ttl"),
         LintSample("ttl: 5,", "ttl: 1500ms,", "error bad-ttl \(record).ttl"),
+        LintSample(
+            "rfc2136",
+            "cloudflare",
+            and: [["server: ns.example.net, ", ""], ["key_file: /etc/key", "token_file: /etc/key"]],
+            "error bad-ttl \(record).ttl"
+        ),
         LintSample("ttl: 5,", "ttl: 61,", "warning bad-ttl \(record).ttl"),
         LintSample("name: shop.example.com", "name: shop.example.org", "error bad-record-name \(record).name"),
         LintSample("name: shop.example.com", "name: notexample.com", "error bad-record-name \(record).name"),

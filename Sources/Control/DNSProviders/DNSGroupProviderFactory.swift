@@ -9,6 +9,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     private let time: any TimeSource
     private let eventLoops: any EventLoopGroup
     private let route53: Route53Providers
+    private let cloudflare: CloudflareAPI.Shared = CloudflareAPI.Shared()
 
     /// - Parameters:
     ///   - time: its wall clock goes into signatures.
@@ -24,7 +25,12 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
         switch group.uses.kind {
         case .rfc2136: return try RFC2136Provider(for: group, eventLoops: eventLoops, time: time)
         case .route53: return try route53.provider(for: group)
-        case .cloudflare: throw PortError(.rejected, "dns.\(group.id): this build cannot change Cloudflare DNS")
+        case .cloudflare:
+            let settings: CloudflareSettings = try CloudflareSettings(group.with, of: "dns.\(group.id)")
+            return CloudflareProvider(
+                api: CloudflareAPI(settings: settings, shared: cloudflare, time: time),
+                asking: client
+            )
         case nil:
             let remedy = group.uses.name.remedy(among: DNSProviderKind.knownNames)
             throw PortError(.rejected, "dns.\(group.id): unknown provider \(group.uses); \(remedy)")
@@ -34,7 +40,8 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     package func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)? {
         guard group.isSteered else { return nil }
         let provider = try route53.provider(for: group)
-        let resolvers = DNSClient(eventLoops: eventLoops, time: time, timeout: .seconds(3))
-        return try Route53Steering(of: group, for: application, by: provider, asking: resolvers)
+        return try Route53Steering(of: group, for: application, by: provider, asking: client)
     }
+
+    private var client: DNSClient { DNSClient(eventLoops: eventLoops, time: time, timeout: .seconds(3)) }
 }

@@ -39,8 +39,8 @@ import Testing
         defer { bench.stop() }
         let (first, second) = (bench.provider, bench.provider)
         let snapshots = try await first.read([keys[0]])
-        let toWest = snapshots.map { $0.change(to: ["198.51.100.7"], epoch: 2, region: "us-west-2") }
-        let toNorth = snapshots.map { $0.change(to: ["203.0.113.7"], epoch: 2, region: "eu-north-1") }
+        let toWest = snapshots.map { $0.move(to: ["198.51.100.7"], epoch: 2, region: "us-west-2") }
+        let toNorth = snapshots.map { $0.move(to: ["203.0.113.7"], epoch: 2, region: "eu-north-1") }
 
         async let one = failure { () async throws(PortError) in try await first.replace(toWest) }
         async let two = failure { () async throws(PortError) in try await second.replace(toNorth) }
@@ -58,14 +58,14 @@ import Testing
         defer { bench.stop() }
         let provider = bench.provider
         let old = try await provider.read([keys[0]])
-        try await provider.replace(old.map { $0.change(to: ["198.51.100.7"], epoch: 2) })
+        try await provider.replace(old.map { $0.move(to: ["198.51.100.7"], epoch: 2) })
         let middle = try await provider.read([keys[0]])
         try await provider.replace(
-            middle.map { $0.change(to: ["192.0.2.1", "192.0.2.2"], epoch: 3, region: "us-east-1") }
+            middle.map { $0.move(to: ["192.0.2.1", "192.0.2.2"], epoch: 3, region: "us-east-1") }
         )
 
         let late = await failure { () async throws(PortError) in
-            try await provider.replace(old.map { $0.change(to: ["198.51.100.7"], epoch: 2) })
+            try await provider.replace(old.map { $0.move(to: ["198.51.100.7"], epoch: 2) })
         }
 
         #expect(late?.code == .conditionFailed)
@@ -94,7 +94,7 @@ import Testing
         for (what, position, spoil) in spoilers {
             var seen = snapshots
             spoil(&seen[position])
-            let changes = seen.map { $0.change(to: newValues($0.key.type), epoch: 2) }
+            let changes = seen.map { $0.move(to: newValues($0.key.type), epoch: 2) }
             let refusal = await failure { () async throws(PortError) in try await provider.replace(changes) }
             #expect(refusal?.code == .conditionFailed, "\(what): \(refusal?.message ?? "accepted")")
             #expect(try bench.everything() == before, "\(what)")
@@ -103,14 +103,14 @@ import Testing
             var seen = Array(snapshots[...1])
             for position in seen.indices { seen[position].token = token }
             let changes = [
-                seen[0].change(to: ["198.51.100.7"], epoch: 2), seen[1].change(to: ["2001:db8::9"], epoch: 2),
+                seen[0].move(to: ["198.51.100.7"], epoch: 2), seen[1].move(to: ["2001:db8::9"], epoch: 2),
             ]
             let refusal = await failure { () async throws(PortError) in try await provider.replace(changes) }
             #expect(refusal?.code == .conditionFailed, "token \(token ?? "none")")
             #expect(try bench.everything() == before)
         }
         // The same message without a spoiler is accepted: nothing else was wrong with it.
-        try await provider.replace(snapshots.map { $0.change(to: newValues($0.key.type), epoch: 2) })
+        try await provider.replace(snapshots.map { $0.move(to: newValues($0.key.type), epoch: 2) })
         #expect(try bench.values(.a("new.example.com")) == ["198.51.100.7"])
         #expect(try bench.values(.cname("shop.example.com")) == ["x.example.net."])
     }
@@ -135,7 +135,7 @@ import Testing
         #expect(reading?.message.hasSuffix("a CNAME must stand alone: delete that record, then try again") == true)
         let blind = DNSRecordSnapshot(key: key, values: [], ttl: nil, token: nil)
         let writing = await failure { () async throws(PortError) in
-            try await provider.replace([blind.change(to: ["198.51.100.7"], epoch: 2)])
+            try await provider.replace([blind.move(to: ["198.51.100.7"], epoch: 2)])
         }
         #expect(writing?.code == .conditionFailed)
         #expect(try bench.token(beside: "shop.example.com") == nil)
@@ -147,6 +147,7 @@ import Testing
         defer { bench.stop() }
         let before = try bench.everything()
         for (what, changes) in UpdateTests.forbidden {
+            let changes = changes.map(\.withPortableTTL)
             let refusal = await failure { () async throws(PortError) in try await bench.provider.replace(changes) }
             #expect(refusal?.code == .rejected, "\(what): \(refusal?.message ?? "accepted")")
         }
@@ -165,7 +166,7 @@ import Testing
         let token = "v=1;app=printapp;epoch=1;region=us-east-1"
         let blind = DNSRecordSnapshot(key: .cname("www.example.com"), values: [], ttl: nil, token: token)
         let refusal = await failure { () async throws(PortError) in
-            try await bench.provider.replace([blind.change(to: ["x.example.net"], epoch: 2)])
+            try await bench.provider.replace([blind.move(to: ["x.example.net"], epoch: 2)])
         }
         #expect(refusal?.code == .conditionFailed)
         #expect(try bench.everything() == before)
@@ -197,9 +198,22 @@ import Testing
     func theServersAnswerWhatWasWritten(_ kind: TestedDNSProvider) async throws {
         let bench = try await kind.bench(Self.zone)
         defer { bench.stop() }
-        let changes = try await bench.provider.read([keys[0]]).map { $0.change(to: ["198.51.100.7"], epoch: 2) }
+        let changes = try await bench.provider.read([keys[0]]).map { $0.move(to: ["198.51.100.7"], epoch: 2) }
         try await bench.provider.replace(changes)
         let answers = await bench.provider.answers(for: keys[0])
         #expect(answers.map(\.result) == [.success(["198.51.100.7"])])
+    }
+}
+
+extension DNSRecordSnapshot {
+    fileprivate func move(to values: [String], epoch: Epoch, region: RegionID = "us-west-2") -> DNSChange {
+        change(to: values, epoch: epoch, region: region).withPortableTTL
+    }
+}
+
+extension DNSChange {
+    /// With a TTL that every provider accepts in place of the tests' usual one, which Cloudflare rejects.
+    fileprivate var withPortableTTL: DNSChange {
+        DNSChange(expected: expected, values: values, ttl: ttl == .seconds(5) ? .seconds(60) : ttl, token: token)
     }
 }

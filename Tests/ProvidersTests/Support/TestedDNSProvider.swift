@@ -11,6 +11,7 @@ enum TestedDNSProvider: String, CaseIterable, Sendable, CustomTestStringConverti
     case bind = "BIND"
     case knot = "Knot"
     case route53 = "Route 53"
+    case cloudflare = "Cloudflare"
 
     var testDescription: String { rawValue }
 
@@ -21,6 +22,7 @@ enum TestedDNSProvider: String, CaseIterable, Sendable, CustomTestStringConverti
         case .bind: try DNSBench(try await NameServer(.bind, sample.lines))
         case .knot: try DNSBench(try await NameServer(.knot, sample.lines))
         case .route53: try DNSBench(try HostedZone(sample.sets))
+        case .cloudflare: try DNSBench(try await CloudflareZone(sample.cloudflareRecords))
         }
     }
 }
@@ -43,6 +45,13 @@ struct SampleZone: Sendable {
             + tokens.map { "_holdfast.\($0). TXT 300 \"\($1)\"" }
     }
 
+    fileprivate var cloudflareRecords: [CloudflareModel.Record] {
+        records.flatMap { key, values in
+            values.map { CloudflareModel.Record(name: key.name, type: key.type.rawValue, content: $0) }
+        }
+            + tokens.map { CloudflareModel.Record(name: "_holdfast.\($0)", type: "TXT", content: "\"\($1)\"") }
+    }
+
     fileprivate var model: DNSZoneModel {
         var model = DNSZoneModel(DNSName("example.com") ?? .root)
         for (key, values) in records { model.put(values, at: key) }
@@ -60,6 +69,7 @@ struct DNSBench: Sendable {
         case memory(InMemoryDNSProvider)
         case server(NameServer)
         case hosted(HostedZone)
+        case cloudflare(CloudflareZone)
     }
 
     fileprivate init(_ memory: InMemoryDNSProvider) {
@@ -77,6 +87,11 @@ struct DNSBench: Sendable {
         witness = .hosted(zone)
     }
 
+    fileprivate init(_ zone: CloudflareZone) throws {
+        provider = try zone.provider()
+        witness = .cloudflare(zone)
+    }
+
     func stop() {
         if case .server(let server) = witness { server.stop() }
     }
@@ -86,6 +101,8 @@ struct DNSBench: Sendable {
         case .memory(let memory): memory.zone.values(of: key)
         case .server(let server): try server.dig(key.name, key.type.rawValue)
         case .hosted(let zone): try zone.values(key.name, key.type.rawValue)
+        case .cloudflare(let zone):
+            zone.records(key.name, key.type.rawValue).compactMap { key.type.canonical($0.content) }
         }
     }
 
@@ -94,6 +111,7 @@ struct DNSBench: Sendable {
         case .memory(let memory): memory.zone.token(beside: name)
         case .server(let server): try server.dig("_holdfast.\(name)", "TXT").first
         case .hosted(let zone): try zone.values("_holdfast.\(name)", "TXT").first?.trimmingCharacters(in: ["\""])
+        case .cloudflare(let zone): zone.records("_holdfast.\(name)", "TXT").first?.content.filter { $0 != "\"" }
         }
     }
 
@@ -106,6 +124,7 @@ struct DNSBench: Sendable {
             try #require(!lines.isEmpty, "the server does not show its zone")
             return lines
         case .hosted(let zone): return try zone.sets
+        case .cloudflare(let zone): return zone.records
         }
     }
 }

@@ -205,6 +205,17 @@ struct DNSTokenText: Hashable {
             ? text.split(separator: "\n").map { Self.unquoted($0.utf8) } : [[Array(text.utf8)]]
     }
 
+    /// One plain string is the token's text. Anything else stays as in a zone file, records one a line.
+    static func text(ofQuoted values: [String]) -> String {
+        guard values.count == 1, let quoted = values.first, quoted.count > 2, quoted.hasPrefix("\""),
+            quoted.hasSuffix("\"")
+        else {
+            return values.sorted().joined(separator: "\n")
+        }
+        let text = quoted.dropFirst().dropLast()
+        return text.contains { $0 == "\"" || $0 == "\\" } ? quoted : String(text)
+    }
+
     private static let quote = UInt8(ascii: "\"")
     private static let escape = UInt8(ascii: "\\")
 

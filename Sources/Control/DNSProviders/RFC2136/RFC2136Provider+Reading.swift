@@ -3,9 +3,6 @@ import Domain
 import Ports
 
 extension RFC2136Provider {
-    /// The number of concurrent queries; more would only queue at the server.
-    private static let maxConcurrentQueries = 8
-
     package func read(_ records: [DNSRecordKey]) async throws(PortError) -> [DNSRecordSnapshot] {
         let results = await inParallel(records) { key in await snapshotResult(of: key) }
         var snapshots: [DNSRecordSnapshot] = []
@@ -137,31 +134,10 @@ extension RFC2136Provider {
         if type != .cname { set.aliasInstead = DNSRecordSet(records.filter { $0.type == .cname }).values.first }
         return set
     }
-
-    /// The results in the order of the items.
-    private func inParallel<Item: Sendable, Output: Sendable>(
-        _ items: [Item],
-        _ work: @escaping @Sendable (Item) async -> Output
-    ) async -> [Output] {
-        await withTaskGroup(of: (Int, Output).self) { group in
-            var outputs: [Int: Output] = [:]
-            for (position, item) in items.enumerated() {
-                if position >= Self.maxConcurrentQueries, let (done, output) = await group.next() {
-                    outputs[done] = output
-                }
-                group.addTask {
-                    let output = await work(item)
-                    return (position, output)
-                }
-            }
-            for await (done, output) in group { outputs[done] = output }
-            return items.indices.compactMap { outputs[$0] }
-        }
-    }
 }
 
 /// The records of one name and one type, as they came.
-private struct DNSRecordSet {
+struct DNSRecordSet {
     /// Canonical and sorted; excludes TXT data.
     var values: [String] = []
     var texts: [[[UInt8]]] = []

@@ -177,7 +177,7 @@ package struct RFC2136Settings: Hashable, Sendable {
         timeout = try parameters.timeout(usually: Self.defaultTimeout)
     }
 
-    private static func addresses(_ parameter: Parameter?, _ place: String) throws(PortError) -> [DNSServerAddress]? {
+    static func addresses(_ parameter: Parameter?, _ place: String) throws(PortError) -> [DNSServerAddress]? {
         guard let parameter else { return nil }
         guard case .list(let items) = parameter, !items.isEmpty else {
             throw PortError(.rejected, "\(place) must be a list of servers, host:port each")

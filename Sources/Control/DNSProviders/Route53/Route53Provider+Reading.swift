@@ -185,7 +185,7 @@ struct Route53Records {
         }
         guard sets(at: id.tokenName, "CNAME").isEmpty else { return Self.cnameObstacle(at: id.tokenName) }
         guard type != .cname else {
-            let other = sets[id.name]?.first { Self.leadingTypes.contains($0.type) }
+            let other = sets[id.name]?.first { DNSNeighbour.types.contains($0.type) }
             return other.map { other in
                 "\(id.name) has a record \(other.type) in Route 53, and a CNAME must stand alone: delete that record, then try again"
             }
@@ -197,33 +197,12 @@ struct Route53Records {
         "\(name) is a CNAME in Route 53, and a CNAME must stand alone: delete that record, then try again"
     }
 
-    /// The types by which clients find a server.
-    private static let leadingTypes = ["A", "AAAA", "HTTPS", "SVCB"]
-
     /// Other record sets that route clients at the same names as these.
     func neighbours(of ids: [DNSRecordSetID]) -> [DNSNeighbour] {
-        let managed = Dictionary(grouping: ids, by: \.name).mapValues { Set($0.map { "\($0.type)" }) }
-        return managed.flatMap { name, types in
-            Self.leadingTypes.filter { !types.contains($0) }.compactMap { type in
-                let places = Set(sets(at: name, type).flatMap(Self.places)).sorted().filter { place in
-                    // A service binding that targets a managed name follows that name.
-                    DNSName(place).map { managed[$0] == nil } ?? true
-                }
-                return places.isEmpty ? nil : DNSNeighbour(name: "\(name)", type: type, values: places)
+        DNSNeighbour.all(beside: ids) { name, type in
+            sets(at: name, type).flatMap { set in
+                DNSRecordType(rawValue: type).map { Self.values(of: set, $0) } ?? set.values
             }
-        }.sorted { $0.description < $1.description }
-    }
-
-    /// The targets of a record set. A service binding is written as in a zone file:
-    /// `1 . alpn="h2" ipv4hint="192.0.2.1,192.0.2.2"`.
-    private static func places(of set: RecordSet) -> [String] {
-        if let type = DNSRecordType(rawValue: set.type) { return values(of: set, type) }
-        return set.values.flatMap { value in
-            let words = value.split(separator: " ")
-            let hints = words.filter { $0.hasPrefix("ipv4hint=") || $0.hasPrefix("ipv6hint=") }.flatMap { word in
-                word.drop { $0 != "=" }.dropFirst().split(separator: ",").map { $0.filter { $0 != "\"" } }
-            }
-            return words.dropFirst().prefix(1).filter { $0 != "." }.map(String.init) + hints
         }
     }
 
@@ -234,7 +213,7 @@ struct Route53Records {
             key: key,
             values: Set(sets.flatMap { Self.values(of: $0, key.type) }).sorted(),
             ttl: sets.compactMap(\.ttl).min().map { .seconds($0) },
-            token: tokens.isEmpty ? nil : Self.token(tokens.flatMap(\.values))
+            token: tokens.isEmpty ? nil : DNSTokenText.text(ofQuoted: tokens.flatMap(\.values))
         )
         snapshot.routing = sets.filter { !$0.routing.isEmpty }
             .map { "\(Self.values(of: $0, key.type).joined(separator: ", ")) (\($0.routing.joined(separator: ", ")))" }
@@ -259,15 +238,4 @@ struct Route53Records {
 
     /// `nil` for a name with other characters than those of host names and tokens, which Route 53 writes in octal.
     static func name(of text: String) -> DNSName? { text.contains("\\") ? nil : DNSName(text) }
-
-    /// One plain string is the token's text. Anything else stays as in a zone file, records one a line.
-    private static func token(_ values: [String]) -> String {
-        guard values.count == 1, let quoted = values.first, quoted.count > 2, quoted.hasPrefix("\""),
-            quoted.hasSuffix("\"")
-        else {
-            return values.sorted().joined(separator: "\n")
-        }
-        let text = quoted.dropFirst().dropLast()
-        return text.contains { $0 == "\"" || $0 == "\\" } ? quoted : String(text)
-    }
 }

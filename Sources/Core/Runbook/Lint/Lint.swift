@@ -46,7 +46,7 @@ package enum Lint {
         StepRule(), EachAgentRule(), HookRule(), ReservedNameRule(), MoveRule(), PromotionRule(), FenceRule(),
         RejoinRule(), SourceDependencyRule(), PreparationRule(), ColdRegionRule(), BuiltAddressRule(), RehearsalRule(),
         RestoreRule(),
-        DNSRecordRule(), DNSNameRule(), DNSProviderRule(), VerificationRule(), NotFencedRule(),
+        DNSRecordRule(), DNSNameRule(), DNSProviderRule(), CloudflareRule(), VerificationRule(), NotFencedRule(),
         // Whether the plan is sufficient.
         ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), AlertingRule(),
         FileNameRule(), SecretRule(),

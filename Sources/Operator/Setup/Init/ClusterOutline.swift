@@ -133,6 +133,9 @@ struct DNSOutline: Hashable, Sendable {
     let record: String
     let server: String
     let zone: String
-    /// The TSIG key, as its file has it.
+    /// The TSIG key or Cloudflare's API token, as its file has it.
     let key: String
+
+    /// Whether `--dns-server` names Cloudflare instead of a host.
+    static func isCloudflare(_ server: String) -> Bool { server.lowercased() == DNSProviderKind.cloudflare.rawValue }
 }

@@ -119,16 +119,20 @@ struct FirstPlan {
             case (_, _): "CNAME"
             }
         let server = try JSONText.line(of: dns.server)
+        let (provider, parameters, ttl): (DNSProviderKind, String, Int) =
+            DNSOutline.isCloudflare(dns.server)
+            ? (.cloudflare, "zone: \(dns.zone), token_file: /etc/holdfast/dns.key", 60)
+            : (.rfc2136, "server: \(server), zone: \(dns.zone), key_file: /etc/holdfast/dns.key", 5)
         let values = try hosts.map { host throws(CommandFailure) in try JSONText.line(of: [host.description]) }
         return """
             dns:
               public:
-                uses: rfc2136
-                with: {server: \(server), zone: \(dns.zone), key_file: /etc/holdfast/dns.key}
+                uses: \(provider.rawValue)
+                with: {\(parameters)}
                 record:
                   name: \(dns.record)
                   type: \(type)
-                  ttl: 5
+                  ttl: \(ttl)
                   values:                            # where customers reach each region
                     \(outline.active.region): \(values[0])
                     \(outline.standby.region): \(values[1])

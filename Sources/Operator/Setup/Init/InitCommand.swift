@@ -174,13 +174,13 @@ struct InitOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The DNS name that is to follow the application.", valueName: "name"))
     var dns: String?
 
-    @Option(help: ArgumentHelp("The primary name server of its zone.", valueName: "host"))
+    @Option(help: ArgumentHelp("The primary name server of its zone, or cloudflare.", valueName: "host"))
     var dnsServer: String?
 
     @Option(help: ArgumentHelp("Its zone; by default the name without its first part.", valueName: "name"))
     var dnsZone: String?
 
-    @Option(help: ArgumentHelp("The TSIG key that may change it, as tsig-keygen writes it.", valueName: "file"))
+    @Option(help: ArgumentHelp("The TSIG key from tsig-keygen, or a Cloudflare API token.", valueName: "file"))
     var dnsKey: String?
 
     @Option(help: ArgumentHelp("Where alerts are posted.", valueName: "url"))

@@ -91,20 +91,28 @@ extension InitOptions {
             }
             return nil
         }
-        let zone = record.split(separator: ".").dropFirst().joined(separator: ".")
+        let server: String = try await interview.answer(Questions.dnsServer, given: dnsServer) {
+            text throws(CommandFailure) in
+            guard HostAndPort(text) != nil else {
+                throw CommandFailure(.usage, "write the name server's name or address, or cloudflare")
+            }
+            return text
+        }
+        let isCloudflare: Bool = DNSOutline.isCloudflare(server)
+        let labels: [Substring] = record.split(separator: ".")
+        // A top-level domain can be a private zone, but not one at Cloudflare.
+        let zone: String = isCloudflare && labels.count == 2 ? record : labels.dropFirst().joined(separator: ".")
         return DNSOutline(
             record: record,
-            server: try await interview.answer(Questions.dnsServer, given: dnsServer) { text throws(CommandFailure) in
-                guard HostAndPort(text) != nil else {
-                    throw CommandFailure(.usage, "write the name server's name or address")
-                }
-                return text
-            },
+            server: server,
             zone: try await interview.answer(Questions.dnsZone(defaultAnswer: zone), given: dnsZone, as: Self.hostName),
             key: try await interview.answer(Questions.dnsKey, given: dnsKey) { text throws(CommandFailure) in
                 guard !text.isEmpty else { throw CommandFailure(.usage, "write the path of the key's file") }
                 let key = try TextFile.read(text)
-                guard key.contains("secret") else {
+                if isCloudflare, key.split(whereSeparator: \.isWhitespace).count != 1 {
+                    throw CommandFailure(.usage, "\(text) must hold only a Cloudflare API token, in one line")
+                }
+                guard isCloudflare || key.contains("secret") else {
                     throw CommandFailure(.usage, "\(text) has no key: make one with tsig-keygen holdfast > \(text)")
                 }
                 return key
@@ -282,10 +290,10 @@ private enum Questions {
         text: "Command with which a region takes over, on its first host (none: add steps to the plan)"
     )
     static let dns = Question(option: "--dns", text: "DNS name that is to follow the application (none: not now)")
-    static let dnsServer = Question(option: "--dns-server", text: "Primary name server of its zone")
+    static let dnsServer = Question(option: "--dns-server", text: "Primary name server of its zone, or cloudflare")
     static func dnsZone(defaultAnswer: String) -> Question {
         Question(option: "--dns-zone", text: "Zone", defaultAnswer: defaultAnswer)
     }
-    static let dnsKey = Question(option: "--dns-key", text: "File of the TSIG key")
+    static let dnsKey = Question(option: "--dns-key", text: "File of the TSIG key or API token")
     static let alerts = Question(option: "--alerts", text: "URL to which alerts are posted (none: not now)")
 }

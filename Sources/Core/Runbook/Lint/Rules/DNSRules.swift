@@ -148,12 +148,13 @@ struct DNSNameRule: LintRule {
     private func name(of placed: Placed) -> Finding? {
         // A missing zone is reported on the group.
         let zone = placed.group.with.text("zone")
+        let flattensApex: Bool = placed.group.uses.kind == .cloudflare
         let error: String? =
             if !HostName.isHostName(placed.name) || placed.name.utf8.count > Self.maxNameLength {
                 "is not a valid name for a record with a _holdfast token; write a host name"
             } else if let zone, !HostName.isName(placed.name, inZone: zone) {
                 "is not in the zone \(zone) of its group; write the full name, or fix the zone"
-            } else if placed.record.type == .cname, placed.name == zone.map(HostName.canonical) {
+            } else if placed.record.type == .cname, placed.name == zone.map(HostName.canonical), !flattensApex {
                 "the zone's own name cannot be a CNAME (RFC 1034, 3.6.2); use A and AAAA records, in Route 53 with an alias"
             } else {
                 nil
