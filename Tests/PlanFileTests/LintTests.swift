@@ -9,7 +9,14 @@ import Testing
     static let samples =
         wordSamples + judgementSamples + recoverySamples + sufficiencySamples + alertingSamples + backupSamples
         + coldSamples
-        + restoreSamples
+        + restoreSamples + [standaloneSample]
+
+    private static let standaloneSample = LintSample(
+        "{id: warm,",
+        "{id: warm, timeout: 1m,",
+        facts: LintFacts(isStandalone: true),
+        "note default-timeout scenarios.region-failure.runbook[0]"
+    )
 
     @Test func theSampleHasNotesOnly() throws {
         let plan = try #require(PlanFile.read(text: SamplePlan.text, fileName: "x").plan)

@@ -1,4 +1,5 @@
 import Domain
+import Runbook
 
 @testable import PlanFile
 
@@ -106,8 +107,11 @@ enum PlanReference {
 
     private static func items(of entry: CatalogEntry) -> [(name: String, line: String)] {
         entry.parameters.map { parameter in
-            let meaning = parameter.name == "region" ? "whose agents run the step" : parameter.meaning
-            let note = parameter.isRequired ? "required" : nil
+            let meaning =
+                parameter.name == "region"
+                ? "whose agents run the step; default: the active one, [except in moves](plan.md#steps)"
+                : parameter.meaning
+            let note = parameter.isRequiredInFile ? "required" : nil
             return (
                 "`\(parameter.name)`", line(parameter.name, value: parameter.type.text, note: note, meaning: meaning)
             )

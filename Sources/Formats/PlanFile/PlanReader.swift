@@ -14,7 +14,7 @@ final class PlanReader {
     func plan(_ tree: Tree) -> Plan? {
         remember(tree, at: .root)
         return Plan.keys.read(PlanPart(tree: tree, path: .root, reader: self))?.withBackupDefaults().withSteering()
-            .withColdDefaults()
+            .withColdDefaults().withDefaultRegions()
     }
 
     func refuse(_ code: FindingCode, at path: PlanPath, _ place: TextPlace, _ message: String) {

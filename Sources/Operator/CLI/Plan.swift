@@ -76,7 +76,7 @@ private struct KindView: Encodable {
         let entry = kind.entry
         meaning = entry.meaning
         parameters = entry.parameters.map {
-            ParameterView(name: $0.name, isRequired: $0.isRequired, type: $0.type.text, meaning: $0.meaning)
+            ParameterView(name: $0.name, isRequired: $0.isRequiredInFile, type: $0.type.text, meaning: $0.meaning)
         }
         alternatives = entry.alternatives
     }
@@ -123,15 +123,20 @@ private struct PlanLintCommand: RunnableCommand {
         discussion: """
             It needs no controller. Errors keep a plan from being applied, warnings name risks, notes state facts \
             such as the longest time until a failover. holdfast plan apply --dry-run also checks the plan against \
-            the real agents.
+            the real agents, and holdfast ready FILE against the commands file of a standalone plan.
             """
     )
 
     @Argument(help: "The plan's file (YAML).") var file: String
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Check it for standalone runs, or for a cluster. Default: standalone if it has a commands file."
+    )
+    var standalone: Bool?
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let findings = try PlanFindings(file: file)
+        let findings = try PlanFindings(file: file, isStandalone: standalone)
         try findings.report(on: file, to: environment, as: output.output)
     }
 }
@@ -151,7 +156,9 @@ extension PlanFindings {
         }
         guard !hasErrors else { throw CommandFailure(.failed, "\(file): \(summary)") }
         guard form == .text else { return }
-        environment.print(StyledText("\(file) can be applied: \(summary)", .good))
+        environment.print(
+            StyledText("\(file) can be \(isStandalone ? "run standalone" : "applied"): \(summary)", .good)
+        )
     }
 }
 
@@ -175,7 +182,7 @@ private struct PlanCheckCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let findings = try PlanFindings(file: file)
+        let findings = try PlanFindings(file: file, isStandalone: live ? false : nil)
         guard live, !findings.hasErrors else {
             return try findings.report(on: file, to: environment, as: output.output)
         }
@@ -226,7 +233,7 @@ private struct PlanApplyCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let findings = try PlanFindings(file: file)
+        let findings = try PlanFindings(file: file, isStandalone: false)
         guard !findings.hasErrors else {
             throw CommandFailure(.failed, "\(file) has errors and was not applied:\n\(findings.errors)")
         }

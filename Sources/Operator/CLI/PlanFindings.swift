@@ -19,6 +19,8 @@ struct PlanFindings: Encodable {
 
     private let written: WrittenPlan
     private let findings: [LocatedFinding]
+    /// Whether the plan was linted for standalone runs.
+    let isStandalone: Bool
 
     var plan: Plan? { written.reading.plan }
     /// The plan's text as controllers get it.
@@ -35,15 +37,17 @@ struct PlanFindings: Encodable {
                 throw PortError(.unavailable, error.message)
             }
         }
+        let standalone: Bool = isStandalone ?? written.reading.plan.map { Self.hasStandaloneFiles($0, file) } ?? false
+        self.isStandalone = standalone
         findings =
             written.reading.findings
             + (written.reading.plan.map {
-                written.locate(Self.lint($0, isStandalone: isStandalone ?? Self.isStandalone($0, file)))
+                written.locate(Self.lint($0, isStandalone: standalone))
             } ?? [])
         self.written = written
     }
 
-    private static func isStandalone(_ plan: Plan, _ file: String) -> Bool {
+    private static func hasStandaloneFiles(_ plan: Plan, _ file: String) -> Bool {
         let paths: StandalonePaths = StandalonePaths(plan: file, application: plan.application, stateDirectory: nil)
         return TextFile.exists(paths.commands) && !TextFile.exists(paths.moved)
     }

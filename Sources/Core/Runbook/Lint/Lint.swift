@@ -11,10 +11,11 @@ package enum Lint {
         return Finding.Severity.allCases.flatMap { severity in findings.filter { $0.severity == severity } }
     }
 
-    /// Findings about verdicts, leases and controllers, which a standalone run does not have.
+    /// Findings about verdicts, leases, controllers, pages and schedules, which a standalone run does not have.
     private static let clusterOnly: Set<FindingCode> = [
         .controllerPlacement, .couldPrepare, .degradedMoves, .failoverBound, .fencingCost, .needsApproval, .neverStarts,
         .noRestartGrace, .noVantageCheck, .notCovered, .notFenced, .overlap, .rpoHoldsFailovers, .tooFewAgents,
+        .drillWindow, .nobodyNotified, .pagerFailsToo, .silentChannel, .unreachableContact,
     ]
 
     /// The problems that would block or impair the runbooks now, according to the agents' reports.
@@ -45,7 +46,7 @@ package enum Lint {
         // Whether the recovery works.
         StepRule(), EachAgentRule(), HookRule(), ReservedNameRule(), MoveRule(), PromotionRule(), FenceRule(),
         RejoinRule(), SourceDependencyRule(), PreparationRule(), ColdRegionRule(), BuiltAddressRule(), RehearsalRule(),
-        RestoreRule(),
+        RestoreRule(), StandaloneRule(),
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), CloudflareRule(), VerificationRule(), NotFencedRule(),
         // Whether the plan is sufficient.
         ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), AlertingRule(),

@@ -37,8 +37,9 @@ struct InputRule: LintRule {
         guard isDrilled || !context.facts.isStandalone && (isFailover || !scenario.when.verdicts.isEmpty) else {
             return nil
         }
+        let starter: String = context.facts.isStandalone ? "a drill" : "a failover, a drill or a verdict"
         let message = """
-            a failover, a drill or a verdict must be able to start it without inputs; give \(input.id) a default, or ask \
+            \(starter) must be able to start it without inputs; give \(input.id) a default, or ask \
             for the value in a manual step with outputs
             """
         return Finding(.error, .badInput, at: path, message)

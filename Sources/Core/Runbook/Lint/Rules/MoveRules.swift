@@ -18,14 +18,16 @@ struct MoveRule: LintRule {
         context.runbooks.flatMap { runbook -> [Finding] in
             guard runbook.scenario.movesRegion else { return misplaced(in: runbook) }
             let groups: [[Finding]] = [
-                missingRedirect(in: runbook), target(of: runbook, context), order(of: runbook), hooks(beside: runbook),
+                missingRedirect(in: runbook, context), target(of: runbook, context), order(of: runbook),
+                hooks(beside: runbook),
                 unmoved(by: runbook, context),
             ]
             return Array(groups.joined())
         }
     }
 
-    private func missingRedirect(in runbook: LintRunbook) -> [Finding] {
+    private func missingRedirect(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
+        if context.facts.isStandalone, !runbook.steps(StepKind.manual).isEmpty { return [] }
         guard runbook.steps(.dnsFailover).isEmpty, runbook.steps(.hook).isEmpty else { return [] }
         let message = """
             nothing redirects clients to the target; add a dns.failover step or a hook, unless a load balancer \

@@ -171,7 +171,7 @@ struct GaugeRule: LintRule {
     }
 
     private func unkept(_ plan: Plan) -> [Finding] {
-        guard plan.failoverObjectives.rpo != nil else { return [] }
+        guard let rpo = plan.failoverObjectives.rpo, rpo > .zero else { return [] }
         guard !plan.isSingleSite else {
             let message =
                 "no check watches the backups, so the loss of a restore is unknown; add a check that uses backup"

@@ -12,8 +12,20 @@ extension FindingCode {
 struct KindRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.uses.filter { $0.entry == nil }.map { use in
-            .unknown(.unknownKind, "kind of \(use.noun)", use.name, among: use.knownNames, at: use.path["uses"])
+            if use.noun == StepKind.noun, let advice = context.advice(onInlineCommand: use.name) {
+                return Finding(.error, .unknownKind, at: use.path["uses"], advice)
+            }
+            return .unknown(.unknownKind, "kind of \(use.noun)", use.name, among: use.knownNames, at: use.path["uses"])
         }
+    }
+}
+
+extension LintContext {
+    /// Where commands belong, if the word is one with which CI systems introduce them.
+    fileprivate func advice(onInlineCommand word: String) -> String? {
+        guard ["bash", "command", "exec", "run", "script", "shell", "ssh"].contains(word) else { return nil }
+        return
+            "a plan contains no commands; define a hook in \(agentFile("agent.yaml")), and write uses: hook, with: {hook: NAME}"
     }
 }
 
@@ -21,7 +33,7 @@ struct KindRule: LintRule {
 struct ParameterRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.uses.flatMap { use in
-            use.entry.map { missing(in: use, $0) + unsuitable(in: use, $0) } ?? []
+            use.entry.map { missing(in: use, $0) + unsuitable(in: use, $0, context) } ?? []
         }
     }
 
@@ -49,10 +61,11 @@ struct ParameterRule: LintRule {
         return [Finding(.error, .missingParameter, at: use.path["with"], message)]
     }
 
-    private func unsuitable(in use: LintUse, _ entry: CatalogEntry) -> [Finding] {
+    private func unsuitable(in use: LintUse, _ entry: CatalogEntry, _ context: LintContext) -> [Finding] {
         use.sortedParameters.compactMap { name, value, path in
             guard let parameter = entry.parameter(name) else {
-                let remedy = name.remedy(among: entry.parameters.map(\.name))
+                let advice: String? = use.name == AgentStep.hook.name ? context.advice(onInlineCommand: name) : nil
+                let remedy = advice ?? name.remedy(among: entry.parameters.map(\.name))
                 let message = "\(use.name) has no parameter \"\(name)\"; \(remedy)"
                 return Finding(.error, .unknownParameter, at: path, message)
             }

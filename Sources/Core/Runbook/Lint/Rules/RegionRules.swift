@@ -18,6 +18,7 @@ struct RoleRule: LintRule {
             let present = active.isEmpty ? "none is" : "\(active.joined(separator: " and ")) are"
             let message =
                 "exactly one region must be active, but \(present); set role: active for one and standby for the others"
+                + (active.isEmpty ? "" : ", or describe sites that all serve as one region")
             findings.append(Finding(.error, .activeRegion, at: path, message))
         }
         if context.plan.isSingleSite, let moving = context.plan.scenarios.first(where: \.movesRegion) {

@@ -35,6 +35,10 @@ struct StepRule: LintRule {
     }
 
     private func timeout(of step: Step, at path: PlanPath) -> [Finding] {
+        if step.action.uses.kind == .manual {
+            guard step.timeout > WaitCondition.longest else { return [] }
+            return [Finding(.error, .tooLong, at: path["timeout"], "write at most \(WaitCondition.longest.text)")]
+        }
         guard step.timeout > Self.maxTimeout else { return [] }
         return [Finding(.error, .tooLong, at: path["timeout"], "no step may take longer than a day; split it")]
     }

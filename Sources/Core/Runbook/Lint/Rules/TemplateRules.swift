@@ -22,7 +22,10 @@ struct TemplateRule: LintRule {
         do {
             return try Template(text).paths.compactMap { $0.finding(in: use.templates, at: path, context) }
         } catch {
-            return [Finding(.error, .unknownPath, at: path, error.message)]
+            // Commands of docker and kubectl contain Go templates.
+            let isForeign: Bool = text.contains(/\{\{(\w* )?\./)
+            let advice: String = isForeign ? #"; for literal braces, write {{"{{"}}"# : ""
+            return [Finding(.error, .unknownPath, at: path, error.message + advice)]
         }
     }
 }

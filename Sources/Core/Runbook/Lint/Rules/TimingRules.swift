@@ -20,7 +20,20 @@ struct PositiveTimeRule: LintRule {
             + communications(context.plan.communications)
             + (context.plan.reviews.map { [($0, PlanPath.root["reviews"])] } ?? []))
             .filter { $0.time <= .zero }
-            .map { Finding(.error, .notPositive, at: $0.path, "must be more than 0; write a time such as 5s") }
+            .compactMap { finding(about: $0, context.plan) }
+    }
+
+    /// An RPO of 0 states that a site has no data to lose. No measured loss could meet it.
+    private func finding(about value: PlacedTime, _ plan: Plan) -> Finding? {
+        let isRPO: Bool = value.path.parts.last == .name("rpo")
+        if isRPO, value.time == .zero, plan.isSingleSite, plan.gauges(of: .replicationLag).isEmpty { return nil }
+        let alternative: String = isRPO ? ", or remove the rpo if there is no data to lose" : ""
+        return Finding(
+            .error,
+            .notPositive,
+            at: value.path,
+            "must be more than 0; write a time such as 5s\(alternative)"
+        )
     }
 
     private typealias PlacedTime = (time: Duration, path: PlanPath)

@@ -1,0 +1,45 @@
+# One server with Docker Compose. Every night it writes a backup set: a dump, an archive of the uploads, and their checksums.
+#
+#   holdfast run blog.yaml wrong-data --input set=2026-12-20
+#   holdfast drill run blog.yaml weekly
+version: 1
+application: blog
+objectives: {rto: 1h}
+regions:
+  home: {role: active}
+
+scenarios:
+  wrong-data:
+    description: Data was deleted or damaged, and the server still works. Run this on the server.
+    inputs:
+      set: {description: the directory of the last good backup set}
+    runbook:
+      - {id: test, uses: hook, with: {hook: test-set, parameters: {set: "{{inputs.set}}"}}, timeout: 10m}
+      - {id: confirm, uses: approval, with: {question: "Discard every write since {{inputs.set}}?"}, needs: test}
+      - {id: stop, uses: hook, with: {hook: stop-web}, needs: confirm}
+      - {id: keep, uses: hook, with: {hook: keep-current}, needs: stop, timeout: 10m}
+      - {id: load, uses: hook, with: {hook: load-set, parameters: {set: "{{inputs.set}}"}}, needs: keep, timeout: 20m}
+      - {id: start, uses: hook, with: {hook: start}, needs: load, timeout: 5m}
+
+  server-lost:
+    description: The server is gone. Rent another, clone the repository, and run this there.
+    objectives: {rto: 4h}
+    runbook:
+      - id: fetch
+        uses: manual
+        with:
+          instructions: Copy the newest off-site backup set into backups/, and enter its name.
+          checklist: [Docker is installed, .env and the TLS files are in place]
+        outputs: [set]
+      - {id: load, uses: hook, with: {hook: load-set, parameters: {set: "{{steps.fetch.outputs.set}}"}}, needs: fetch, timeout: 20m}
+      - {id: start, uses: hook, with: {hook: start}, needs: load, timeout: 5m}
+      - {id: finish, uses: manual, with: {instructions: "Point DNS at this server, and install the backup job."}, needs: start}
+
+  restore-test:
+    runbook:
+      # The report takes its measured RPO from the output recovery_point.
+      - {id: test, uses: hook, with: {hook: test-set, parameters: {set: latest}}, timeout: 10m, outputs: [recovery_point]}
+    objectives: {rpo: 25h}
+
+drills:
+  weekly: {scenario: restore-test, every: 7d}
