@@ -265,7 +265,7 @@ let operatorTools: [Target] = [
     // `holdfast init` and the certificate authority.
     library(
         "Operator/Setup",
-        ["Client", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports", "Runbook", arguments]
+        ["Client", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports", "Runbook", "YAML", arguments]
     ),
     library("Operator/HTTPAPI", ["Client", "Cryptography", "Domain", "OperatorAPI", "Ports", "Reports", arguments]),
     library(

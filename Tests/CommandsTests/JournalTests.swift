@@ -62,6 +62,8 @@ struct JournalTests {
             JournalCheck(lastGood: 16, damage: "record 17")
         }
 
+        func lock(ownedBy controller: ControllerID) -> (any LockedStore)? { nil }
+
         func seed(from path: String, of controller: ControllerID) throws(PortError) -> JournalPosition {
             throw PortError(.unavailable, "there is no journal")
         }

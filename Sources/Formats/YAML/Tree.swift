@@ -13,6 +13,10 @@ package struct Tree: Hashable, Sendable {
         package var key: String
         package var keyPlace: TextPlace
         package var value: Tree
+
+        package init(key: String, keyPlace: TextPlace, value: Tree) {
+            (self.key, self.keyPlace, self.value) = (key, keyPlace, value)
+        }
     }
 
     package var content: Content

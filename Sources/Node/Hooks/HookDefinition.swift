@@ -16,11 +16,13 @@ package struct HookDefinition: Hashable, Sendable, Codable {
     var stopGrace: ConfiguredDuration?
     /// The shell script that ``command`` runs, if the file has one in its place.
     var run: String?
+    /// Where it starts; only agent.yaml has this key.
+    package var directory: ConfiguredPath?
     /// Set by standalone runs; agent.yaml has no key for it.
     package var location: HookLocation?
 
     private enum CodingKeys: String, CodingKey {
-        case command, run, user, timeout, inspect
+        case command, run, user, timeout, inspect, directory
         case stopGrace = "stop_grace"
     }
 
@@ -46,13 +48,15 @@ extension HookDefinition {
             timeout: try keys.decodeIfPresent(ConfiguredDuration.self, forKey: .timeout),
             inspect: try keys.decodeIfPresent(ConfiguredCommand.self, forKey: .inspect),
             stopGrace: try keys.decodeIfPresent(ConfiguredDuration.self, forKey: .stopGrace),
-            run: script
+            run: script,
+            directory: try keys.decodeIfPresent(ConfiguredPath.self, forKey: .directory)
         )
     }
 
     /// The process that runs its command, or its inspection.
     package func process(of command: ConfiguredCommand, with variables: [String: String]) -> Command {
-        Command(
+        let location: HookLocation? = directory.map { .local(directory: $0.path) } ?? location
+        return Command(
             location?.arguments(running: command.words, with: variables) ?? command.words,
             environment: variables,
             user: user

@@ -16,7 +16,7 @@ struct Holdfast {
             await EmbeddedAgentCommand.runToTheEnd(Array(arguments.dropFirst()))
         }
         let environment = ProcessInfo.processInfo.environment
-        let commandEnvironment = CommandEnvironment(
+        var commandEnvironment = CommandEnvironment(
             variables: environment,
             time: SystemTime(),
             terminal: HostTerminal(type: environment["TERM"]),
@@ -26,6 +26,7 @@ struct Holdfast {
             onHost: SecureShell.run,
             desktop: Desktop(serve: HostDesktop.serve, open: HostDesktop.open)
         )
+        commandEnvironment.validateCommands = { paths, plan throws(PortError) in _ = try CommandsFile(paths, of: plan) }
         let tool: CommandLineTool = CommandLineTool(commandEnvironment) { paths, application throws(PortError) in
             // A recovery goes on even if its output is no longer read.
             signal(SIGPIPE, SIG_IGN)

@@ -35,8 +35,16 @@ struct SQLiteJournal: StoppedJournal {
         }
     }
 
+    func lock(ownedBy controller: ControllerID) throws(PortError) -> (any LockedStore)? {
+        try SingleStore(directory, controller: controller)
+    }
+
     func export(to path: String) throws(PortError) -> JournalCheck {
         let found = try JournalRepair.exportGoodPrefix(from: directory, to: path)
         return JournalCheck(lastGood: found.lastGood, damage: found.damage?.description)
     }
+}
+
+extension SingleStore: LockedStore {
+    package var snapshot: CoordinationSnapshot { state.snapshot }
 }

@@ -132,6 +132,8 @@ struct NoJournal: StoppedJournal {
         throw PortError(.unavailable, "there is no journal")
     }
 
+    func lock(ownedBy controller: ControllerID) -> (any LockedStore)? { nil }
+
     func seed(from path: String, of controller: ControllerID) throws(PortError) -> JournalPosition {
         throw PortError(.unavailable, "there is no journal")
     }

@@ -17,6 +17,8 @@ package struct CommandEnvironment: Sendable {
     package var desktop: Desktop
     /// The controller of a standalone run, which takes the place of a cluster.
     package var embedded: (any OperatorLink)?
+    /// Throws the first mistake in the commands file of a standalone plan.
+    package var validateCommands: (@Sendable (StandalonePaths, Plan) throws(PortError) -> Void)?
 
     /// Runs a shell script as root on a host.
     package typealias OnHost = @Sendable (_ host: String, _ script: String) async -> HostAnswer

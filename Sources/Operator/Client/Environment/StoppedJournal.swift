@@ -18,6 +18,22 @@ package protocol StoppedJournal: Sendable {
     ///
     /// - Returns: the last record in etcd.
     func verifyContinuation(inEtcdOf configuration: String) async throws(PortError) -> JournalPosition
+
+    /// Locks and verifies the store of a single controller; `nil` if there is none.
+    ///
+    /// - Throws: `unavailable` while another process uses it.
+    func lock(ownedBy controller: ControllerID) throws(PortError) -> (any LockedStore)?
+}
+
+/// A single controller's store, which no other process can open while this value exists.
+package protocol LockedStore: Sendable {
+    var snapshot: CoordinationSnapshot { get }
+
+    /// Calls back with every event of the journal, in order.
+    func forEachEvent(_ body: (JournalEvent) -> Void) throws(PortError)
+
+    /// Creates a data directory from which another controller continues, and returns the path of its only file.
+    func copy(to path: String, for successor: ControllerID) throws(PortError) -> String
 }
 
 /// What a check of a journal found.

@@ -11,6 +11,8 @@ package struct StandalonePaths: Hashable, Sendable {
     /// Holds everything below.
     package let state: String
 
+    /// The embedded controller, which owns the journal.
+    package static let controller: ControllerID = "standalone"
     /// Beside the plan, with a directory for each application.
     package static let defaultStateDirectory: String = ".holdfast"
     /// The file in ``state`` that names the plan.

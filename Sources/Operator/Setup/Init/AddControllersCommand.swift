@@ -181,7 +181,7 @@ private struct ClusterExpansion {
         let script = """
             cd /etc/holdfast
             work=$(mktemp -d)
-            runuser -u holdfast -- find . ! -type d -readable \(others.joined(separator: " ")) -print0 >"$work/names"
+            runuser -u holdfast -- find . ! -type d -readable ! -path './\(CarriedFiles.folder)/*' \(others.joined(separator: " ")) -print0 >"$work/names"
             tar -czf "$work/files" --null --files-from "$work/names"
             base64 "$work/files"
             rm -r "$work"

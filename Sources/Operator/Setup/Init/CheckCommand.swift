@@ -34,7 +34,7 @@ struct CheckCommand: RunnableCommand {
         }
         let survey = try await Survey(of: setUp, in: directory, environment)
         let report = CheckReport(survey, setUp.steps(in: directory, survey.progress, environment))
-        try output.show(report, in: environment, as: report.lines(setUp.application))
+        try output.show(report, in: environment, as: report.lines(setUp.application, isSingleSite: survey.isSingleSite))
         guard !report.isGuarded else { return }
         var failure = CommandFailure(.failed, "\(setUp.application) is not guarded yet")
         failure.isShown = true
@@ -54,6 +54,7 @@ private struct Survey {
     /// Problems with steps that are already done.
     private(set) var obstacles: [ReadinessView.Obstacle] = []
     private(set) var notes: [String] = []
+    private(set) var isSingleSite: Bool = false
 
     init(of setUp: SetUp, in directory: ClusterDirectory, _ environment: CommandEnvironment)
         async throws(CommandFailure)
@@ -68,18 +69,24 @@ private struct Survey {
         }
         for host in setUp.hosts where !silent.contains(host) { note(Set(Marker.allCases), on: host, setUp) }
         for (host, answer) in await Self.ask(silent, environment) { note(answer, from: host, setUp, controllers ?? []) }
-        let ready =
+        var ready =
             controllers == nil ? nil : try await cluster.ask(.ready).first { $0.application == setUp.application }
+        if let inherited = setUp.standalone?.planVersion, ready != nil,
+            try await cluster.ask(.plan(of: setUp.application)).version == inherited
+        {
+            // The controller still has the plan of the last standalone run.
+            ready = nil
+        }
         if let ready { note(ready) }
-        progress.isPlanValid = ready != nil || Self.isValid("\(directory.path)/\(setUp.application).yaml")
+        progress.isPlanValid = ready != nil || Self.isValid(directory.planFile(setUp.application))
         let own = try? ConnectionSettings(.only(config: nil), in: environment)
         progress.isOperatorSetUp = own.map(directory.isTrusted) ?? false
-        if setUp.hosts.count(where: { $0.controller != nil }) == 1 { notes.append(SetUp.singleController) }
+        if setUp.hosts.count(where: { $0.controller != nil }) == 1 { notes.append(setUp.singleController) }
     }
 
     /// Marker files that show a host's set-up progress.
     private enum Marker: CaseIterable {
-        case agentPackage, controllerPackage, agent, controller, postgres
+        case agentPackage, controllerPackage, agent, controller, postgres, journal
 
         var file: String {
             switch self {
@@ -88,6 +95,7 @@ private struct Survey {
             case .agent: "/etc/systemd/system/multi-user.target.wants/holdfast-agent.service"
             case .controller: "/etc/systemd/system/multi-user.target.wants/holdfast-controller.service"
             case .postgres: PostgresSetUp.mark
+            case .journal: StandaloneHistory.database
             }
         }
     }
@@ -127,6 +135,7 @@ private struct Survey {
         if markers.contains(.agentPackage) { progress.withAgentPackage.insert(host.address) }
         if markers.contains(.controllerPackage) { progress.withControllerPackage.insert(host.address) }
         if host.address == setUp.primary, markers.contains(.postgres) { progress.isPrimaryPrepared = true }
+        if host.controller != nil, markers.contains(.journal) { progress.isHistoryInstalled = true }
         if host.agent == nil || markers.contains(.agent), host.controller == nil || markers.contains(.controller) {
             progress.setUp.insert(host.address)
         }
@@ -134,6 +143,7 @@ private struct Survey {
 
     private mutating func note(_ ready: ReadinessView) {
         progress.isPlanApplied = true
+        isSingleSite = ready.isSingleSite == true
         let (adoptions, others) = (ready.obstacles.filter(\.isAdoption), ready.obstacles.filter { !$0.isAdoption })
         progress.isDNSAdopted = adoptions.isEmpty
         obstacles += adoptions + others + (ready.doubt.map { [.init($0, remedy: .inspect("holdfast ready"))] } ?? [])
@@ -166,7 +176,7 @@ private struct CheckReport: Encodable {
         let open = steps.first { !$0.isDone }
         // The plan's obstacles are reported later, but customer ports must not be closed while an expected host is
         // missing.
-        let isWaiting = survey.progress.isPlanApplied || open?.closesPorts != true
+        let isWaiting = survey.progress.isPlanApplied || open?.appliesPlan != true
         self.steps = steps
         obstacles = open != nil && isWaiting ? [] : survey.obstacles
         notes = survey.notes
@@ -174,12 +184,17 @@ private struct CheckReport: Encodable {
         isGuarded = open == nil && obstacles.isEmpty
     }
 
-    func lines(_ application: ApplicationID) -> [StyledText] {
+    func lines(_ application: ApplicationID, isSingleSite: Bool) -> [StyledText] {
         let done = steps.map { StyledText($0.isDone ? "✓ " : "  ", .good) + StyledText($0.title) }
         let wrong = obstacles.map { StyledText("✗ ", .bad) + StyledText($0.reason) }
         let end =
             isGuarded
-            ? [StyledText("\(application) is guarded, and a failover would succeed now", .good)]
+            ? [
+                StyledText(
+                    "\(application) is guarded, and a \(isSingleSite ? "recovery" : "failover") would succeed now",
+                    .good
+                )
+            ]
             : next.map { [StyledText("next:"), StyledText($0, .strong)] } ?? []
         return done + wrong + notes.flatMap { StyledText.lines(of: "· \($0)") } + [""] + end
     }

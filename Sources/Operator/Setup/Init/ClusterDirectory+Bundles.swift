@@ -24,13 +24,20 @@ extension ClusterDirectory {
                 )
             }
         }
-        for bundle in bundles { try write(bundle.text, to: bundleFile(bundle.host), .ownerOnly) }
         let serving = outline.postgres == nil ? outline.active.hosts : [outline.active.first]
+        return try write(bundles, outline.controllers, serving: serving)
+    }
+
+    /// - Returns: their hosts, with those last whose agents close a port that customers use.
+    func write(_ bundles: [HostBundle], _ controllers: ControllerTopology, serving: [HostAddress])
+        throws(CommandFailure) -> [SetUp.Host]
+    {
+        for bundle in bundles { try write(bundle.text, to: bundleFile(bundle.host), .ownerOnly) }
         let hosts = bundles.map { bundle in
             SetUp.Host(
                 address: bundle.host.description,
                 agent: bundle.parts.contains { $0.program == .agent } ? bundle.host.agent : nil,
-                controller: outline.controllers.all.first { $0.host == bundle.host }?.id,
+                controller: controllers.all.first { $0.host == bundle.host }?.id,
                 isServing: serving.contains(bundle.host)
             )
         }
@@ -128,9 +135,9 @@ extension ClusterDirectory {
         return part
     }
 
-    private static let startAgent = "start holdfast-agent holdfast-boot-fence"
+    static let startAgent = "start holdfast-agent holdfast-boot-fence"
 
-    private func files(
+    func files(
         ofAgent host: HostAddress,
         in region: RegionID,
         _ configuration: String,

@@ -10,6 +10,7 @@ import Foundation
 /// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later; `REGION.dsn` is their login
 /// - `operator`, the files of ~/.config/holdfast
 /// - `APPLICATION.yaml`, the first plan
+/// - `history`, the script of a ``StandaloneHistory``
 /// - `set-up.json`, a ``SetUp``
 struct ClusterDirectory: Hashable, Sendable {
     let path: String
@@ -20,6 +21,10 @@ struct ClusterDirectory: Hashable, Sendable {
 
     var operatorFolder: String { "\(path)/operator" }
     var operatorFile: String { "\(operatorFolder)/config.yaml" }
+
+    var historyFile: String { "\(path)/history" }
+
+    func planFile(_ application: ApplicationID) -> String { "\(path)/\(application).yaml" }
 
     func bundleFile(_ host: some CustomStringConvertible) -> String { "\(path)/hosts/\(host)" }
 
@@ -32,18 +37,10 @@ struct ClusterDirectory: Hashable, Sendable {
         return (try? read(settings.trustFile))?.contains(authority) == true
     }
 
-    /// Creates the whole directory, or removes it again on failure.
     func create(_ outline: ClusterOutline, _ plan: FirstPlan, now: Timestamp) throws(CommandFailure) -> SetUp {
-        let contents = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
-        guard contents.isEmpty else {
-            let advice = "add a host with holdfast add-host, or name another directory with --dir"
-            throw CommandFailure(.refused, "\(path) is there already and stays as it is: \(advice)")
-        }
-        do throws(CommandFailure) {
-            try pki.create(cluster: outline.cluster, days: CertificateLifetime.authority, now: now)
-            for folder in ["hosts", "agents", "operator"] { try makeFolder(folder) }
-            try write(plan.text, to: "\(path)/\(plan.fileName)", .everyone)
-            try makeOperator(outline, now)
+        try create(outline.cluster, for: outline.operatorName, outline.controllers, now: now) {
+            () throws(CommandFailure) in
+            try write(plan.text, to: planFile(outline.application), .everyone)
             let setUp = SetUp(
                 application: outline.application,
                 writePorts: outline.writePorts,
@@ -53,15 +50,38 @@ struct ClusterDirectory: Hashable, Sendable {
             )
             try save(setUp)
             return setUp
+        }
+    }
+
+    /// Creates the whole directory, or removes it again on failure. `fill` adds the plan and the hosts.
+    func create(
+        _ cluster: String,
+        for name: OperatorName,
+        _ controllers: ControllerTopology,
+        now: Timestamp,
+        fill: () throws(CommandFailure) -> SetUp
+    ) throws(CommandFailure) -> SetUp {
+        let contents = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+        guard contents.isEmpty else {
+            let advice = "add a host with holdfast add-host, or name another directory with --dir"
+            throw CommandFailure(.refused, "\(path) is there already and stays as it is: \(advice)")
+        }
+        do throws(CommandFailure) {
+            try pki.create(cluster: cluster, days: CertificateLifetime.authority, now: now)
+            for folder in ["hosts", "agents", "operator"] { try makeFolder(folder) }
+            try makeOperator(name, controllers, now)
+            return try fill()
         } catch {
             try? FileManager.default.removeItem(atPath: path)
             throw error
         }
     }
 
-    private func makeOperator(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) {
-        let issued = try issue(.operator(outline.operatorName), now)
-        try write(outline.controllers.line + "\n", to: operatorFile, .everyone)
+    private func makeOperator(_ name: OperatorName, _ controllers: ControllerTopology, _ now: Timestamp)
+        throws(CommandFailure)
+    {
+        let issued = try issue(.operator(name), now)
+        try write(controllers.line + "\n", to: operatorFile, .everyone)
         try write(issued.certificate, to: "\(path)/operator/operator.crt", .everyone)
         try write(issued.key, to: "\(path)/operator/operator.key", .ownerOnly)
         try write(try read(pki.certificateFile), to: "\(path)/operator/ca.crt", .everyone)

@@ -6,13 +6,11 @@ import Runbook
 /// An application's initial plan, formatted like a handwritten one. Settings that the answers omit appear as comments
 /// to fill in.
 struct FirstPlan {
-    let outline: ClusterOutline
     let text: String
     let warnings: [Finding]
 
     /// - Throws: a lint error, if answers that are valid individually conflict with each other.
     init(_ outline: ClusterOutline) throws(CommandFailure) {
-        self.outline = outline
         let parts = [
             Self.opening(outline), try Self.regions(outline), try Self.checks(outline), try Self.dns(outline),
             try Self.scenario(outline), try Self.channels(outline),
@@ -27,8 +25,6 @@ struct FirstPlan {
         var seen: Set<String> = []
         warnings = findings.filter { $0.severity == .warning && seen.insert($0.message).inserted }
     }
-
-    var fileName: String { Self.fileName(outline) }
 
     private static func fileName(_ outline: ClusterOutline) -> String { "\(outline.application).yaml" }
 

@@ -107,10 +107,8 @@ struct HostBundle {
 
         has_systemd() { [ -d "$root/run/systemd/system" ]; }
 
-        # put FILE OWNER: writes standard input to the file. One that was there and differs is kept next to it.
-        put() {
-            file=$folder/$1
-            (umask 077 && sed "$filling" >"$file.new")
+        # Before $file.new replaces $file: one that was there and differs is kept next to it.
+        keep_old() {
             if ! [ -e "$file" ]; then
                 changed=yes
             elif [ "$(cat "$file")" != "$(cat "$file.new")" ]; then
@@ -119,6 +117,13 @@ struct HostBundle {
                 cp -p "$file" "$kept"
                 echo "$file was different: the old one is now $kept"
             fi
+        }
+
+        # put FILE OWNER: writes standard input to the file.
+        put() {
+            file=$folder/$1
+            (umask 077 && sed "$filling" >"$file.new")
+            keep_old
             if [ "$2" != root ] && [ "$(id -u)" = 0 ]; then
                 owner=$(sed -n "s/^$2:[^:]*:\([0-9]*\):.*/\1/p" "$root/etc/passwd")
                 [ -n "$owner" ] || fail "there is no user $2: the package makes it; install it again"
@@ -199,6 +204,7 @@ struct StoredBundle {
         if let earlier = text.firstRange(of: separatorComment) { text.removeSubrange(earlier.lowerBound...) }
         text.replace(/(?s) *put (controller\.\w+) \w+ <<'end of \1'\n.*?\nend of \1\n/, with: "")
         text.replace("  start holdfast-controller\n", with: "  : # See below.\n")
+        text.replace(StandaloneHistory.requirement, with: ": # The journal is in etcd.")
         text += separatorComment + bundle.text
     }
 

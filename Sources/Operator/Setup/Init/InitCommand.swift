@@ -15,27 +15,34 @@ struct InitCommand: RunnableCommand {
 
             It writes a new directory, changes nothing else, and prints the commands that bring the bundles to the hosts. \
             holdfast check says at any time which of them comes next. More hosts: holdfast add-host.
+
+            With --from it turns a standalone plan into a monitored one, with its commands and its history: one controller, \
+            no fences, and an approval for every move. Standalone runs of that plan are refused afterwards. One server is enough:
+
+            holdfast init acme --from shop.yaml --active 10.1.0.5
             """
     )
 
     @OptionGroup var answers: InitOptions
     @Option(help: ArgumentHelp("The new directory; by default the cluster's name.", valueName: "directory"))
     var dir: String?
+    @Option(help: ArgumentHelp("A standalone plan to take over, instead of writing a first plan.", valueName: "plan"))
+    var from: String?
+    @Option(help: ArgumentHelp("With --from: the --state-dir of its standalone runs.", valueName: "directory"))
+    var stateDir: String?
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        if let from { return try migrate(from, in: environment) }
+        guard stateDir == nil else {
+            throw CommandFailure(.usage, "--state-dir needs --from: name the standalone plan")
+        }
         let outline = try await answers.outline(in: environment)
         let plan = try FirstPlan(outline)
         let directory = ClusterDirectory(path: dir ?? outline.cluster)
         let setUp = try directory.create(outline, plan, now: environment.now)
-        let report = InitReport(
-            directory: directory.path,
-            plan: "\(directory.path)/\(plan.fileName)",
-            operator: directory.operatorFolder,
-            hosts: setUp.hosts.map { HostView($0.address, in: directory) },
-            steps: setUp.steps(in: directory, SetUpProgress(isPlanValid: outline.postgres != nil), environment)
-        )
-        try output.show(report, in: environment, as: report.lines(outline))
+        let report = InitReport(setUp, in: directory, isPlanValid: outline.postgres != nil, environment)
+        try output.show(report, in: environment, as: report.lines(outline.cluster, hints: report.hints(outline)))
         guard output.output == .text else { return }
         for warning in plan.warnings { environment.warn("\(report.plan): \(warning.message)") }
         if outline.startup.needsDatabase, outline.takeOver.isEmpty {
@@ -43,7 +50,20 @@ struct InitCommand: RunnableCommand {
                 "no step starts the application after a move: add --take-over, or have its service restart without a limit"
             )
         }
-        if outline.controllers.isSingle { environment.warn(SetUp.singleController) }
+        if outline.controllers.isSingle { environment.warn(setUp.singleController) }
+    }
+
+    private func migrate(_ file: String, in environment: CommandEnvironment) throws(CommandFailure) {
+        let migration: StandaloneMigration = try StandaloneMigration(self, from: file, in: environment)
+        let setUp: SetUp = try migration.run(now: environment.now)
+        let warnings: [String] = migration.warnings + [setUp.singleController]
+        var report: InitReport = InitReport(setUp, in: migration.directory, isPlanValid: true, environment)
+        (report.carriedOver, report.warnings) = (migration.carriedOver, warnings)
+        let hints: [StyledText] =
+            migration.carriedOver.map { StyledText("Carried over \($0).") }
+            + [StyledText("\(file) no longer runs standalone. From now on, edit \(report.plan).")]
+        try output.show(report, in: environment, as: report.lines(migration.cluster, hints: hints))
+        if output.output == .text { warnings.forEach(environment.warn) }
     }
 }
 
@@ -56,20 +76,34 @@ private struct InitReport: Encodable {
     /// In the order in which to set them up.
     var hosts: [HostView]
     var steps: [SetUpStep]
+    /// Only with `--from`.
+    var carriedOver: [String]?
+    var warnings: [String]?
 
-    func lines(_ outline: ClusterOutline) -> [StyledText] {
+    init(_ setUp: SetUp, in directory: ClusterDirectory, isPlanValid: Bool, _ environment: CommandEnvironment) {
+        self.directory = directory.path
+        plan = directory.planFile(setUp.application)
+        self.operator = directory.operatorFolder
+        hosts = setUp.hosts.map { HostView($0.address, in: directory) }
+        steps = setUp.steps(in: directory, SetUpProgress(isPlanValid: isPlanValid), environment)
+    }
+
+    func hints(_ outline: ClusterOutline) -> [StyledText] {
         let isForgotten = outline.postgres == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
         let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
         let standby =
             "The page must answer in the standby, without a database. If it cannot, remove \(directory) and add --needs-database."
-        var lines: [StyledText] = [StyledText("\(directory) has the cluster \(outline.cluster). Next:", .good)]
+        return (isForgotten ? [StyledText(database, .warning)] : [])
+            + (outline.postgres != nil && !outline.startup.needsDatabase ? [StyledText(standby)] : [])
+    }
+
+    func lines(_ cluster: String, hints: [StyledText]) -> [StyledText] {
+        var lines: [StyledText] = [StyledText("\(directory) has the cluster \(cluster). Next:", .good)]
         for (index, step) in steps.enumerated() {
             lines.append(StyledText("\(index + 1). \(step.title)"))
             lines.append(StyledText("   \(step.command)", .strong))
         }
-        if isForgotten { lines.append(StyledText(database, .warning)) }
-        if outline.postgres != nil, !outline.startup.needsDatabase { lines.append(StyledText(standby)) }
-        return lines + [
+        return lines + hints + [
             StyledText("At any time, holdfast check says what is done and what comes next."),
             StyledText("Keep \(directory) safe and off the hosts: it has their keys, and can issue certificates."),
         ]
@@ -104,7 +138,7 @@ struct InitOptions: ParsableArguments {
     var active: String?
 
     @Option(help: ArgumentHelp("The region that takes over.", valueName: "region=host,host"))
-    var standby: String?
+    var standby: [String] = []
 
     @Option(
         help: ArgumentHelp(
@@ -112,7 +146,7 @@ struct InitOptions: ParsableArguments {
             valueName: "region=host,host"
         )
     )
-    var witness: String?
+    var witness: [String] = []
 
     @Option(
         help: ArgumentHelp(

@@ -4,7 +4,7 @@ import Domain
 extension InitOptions {
     /// Builds the outline from the options, and prompts on a terminal for missing ones.
     func outline(in environment: CommandEnvironment) async throws(CommandFailure) -> ClusterOutline {
-        let isComplete = self.cluster != nil && self.active != nil && self.standby != nil
+        let isComplete = self.cluster != nil && self.active != nil && !self.standby.isEmpty
         let interview = Interview(
             environment: environment,
             isAsking: !isComplete && environment.terminal.isInteractive
@@ -18,10 +18,12 @@ extension InitOptions {
         let active = try await interview.answer(Questions.active, given: active) { text throws(CommandFailure) in
             try RegionHosts(text)
         }
-        let standby = try await interview.answer(Questions.standby, given: standby) { text throws(CommandFailure) in
+        let standby = try await interview.answer(Questions.standby, given: standby.last) {
+            text throws(CommandFailure) in
             try RegionHosts(text, besides: [active])
         }
-        let witness = try await interview.answer(Questions.witness, given: witness) { text throws(CommandFailure) in
+        let witness = try await interview.answer(Questions.witness, given: witness.last) {
+            text throws(CommandFailure) in
             try text.isEmpty ? nil : RegionHosts(text, besides: [active, standby])
         }
         let count = try await interview.answer(
@@ -121,7 +123,7 @@ extension InitOptions {
     }
 
     /// Root does not identify an individual, so `SUDO_USER` takes precedence.
-    private func operatorName(in environment: CommandEnvironment) throws(CommandFailure) -> OperatorName {
+    func operatorName(in environment: CommandEnvironment) throws(CommandFailure) -> OperatorName {
         if let name = self.operator { return OperatorName(try Self.name(name)) }
         let names = ["SUDO_USER", "USER"].compactMap { environment.variables[$0].map { OperatorName($0) } }
         return names.first { $0.isWellFormed } ?? "operator"
@@ -131,8 +133,12 @@ extension InitOptions {
 // Parsers for user input.
 extension InitOptions {
     private static func name(_ text: String) throws(CommandFailure) -> String {
+        try name(text, example: "--application shop")
+    }
+
+    static func name(_ text: String, example: String) throws(CommandFailure) -> String {
         guard !text.isEmpty else {
-            throw CommandFailure(.usage, "write a name, as in holdfast init acme --application shop")
+            throw CommandFailure(.usage, "write a name, as in holdfast init acme \(example)")
         }
         guard ApplicationID(text).isWellFormed else {
             throw CommandFailure(.usage, "\"\(text)\" is not valid: \(RegionHosts.rule)")

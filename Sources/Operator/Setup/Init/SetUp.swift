@@ -13,6 +13,13 @@ struct SetUp: Codable, Hashable, Sendable {
         var isServing = false
     }
 
+    /// What a cluster has taken over from a standalone plan.
+    struct Standalone: Codable, Hashable, Sendable {
+        /// The last version in the standalone journal; `nil` without one.
+        let planVersion: PlanVersion?
+        let dnsGroups: [DNSGroupID]
+    }
+
     let application: ApplicationID
     let writePorts: [UInt16]
     /// In the order in which to set them up.
@@ -20,11 +27,14 @@ struct SetUp: Codable, Hashable, Sendable {
     /// The host of the PostgreSQL primary; `nil` where the plan has to be completed by hand.
     let primary: String?
     let hasDNS: Bool
+    var standalone: Standalone?
 
     static let fileName = "set-up.json"
 
-    static let singleController =
-        "there is one controller: if its host is lost, customers cannot write after 15 s, and no one is paged"
+    var singleController: String {
+        let cost: String = standalone == nil ? "customers cannot write after 15 s" : "nothing is monitored"
+        return "there is one controller: if its host is lost, \(cost), and no one is paged"
+    }
 }
 
 /// What is known to be done.
@@ -36,6 +46,7 @@ struct SetUpProgress {
     var isOperatorSetUp = false
     var isPlanValid = false
     var isPrimaryPrepared = false
+    var isHistoryInstalled: Bool = false
     var isPlanApplied = false
     var isDNSAdopted = false
 }
@@ -48,13 +59,17 @@ struct SetUpStep: Encodable, Hashable {
     let isDone: Bool
     /// Whether customers wait while it is under way.
     var closesPorts = false
+    /// Whether it needs the hosts of the earlier steps to be connected.
+    var appliesPlan: Bool = false
+
+    private enum CodingKeys: String, CodingKey { case title, command, isDone, closesPorts }
 }
 
 extension SetUp {
     /// The steps that lead to a protected application.
     func steps(in directory: ClusterDirectory, _ done: SetUpProgress, _ environment: CommandEnvironment) -> [SetUpStep]
     {
-        let plan = ShellText.word("\(directory.path)/\(application).yaml")
+        let plan = ShellText.word(directory.planFile(application))
         let bundle = { (host: String) in "< \(ShellText.word(directory.path))/hosts/\(host)" }
         let waiting = hosts.filter { !done.setUp.contains($0.address) }
         let (first, last) = (
@@ -62,8 +77,11 @@ extension SetUp {
         )
         let serving = hosts.filter(\.isServing).map(\.address).joined(separator: " and ")
         let ports = writePorts.map(String.init).joined(separator: " and ")
-        let reason = #"--reason "first plan""#
+        let reason = standalone == nil ? #"--reason "first plan""# : #"--reason "now monitored""#
         let applying = done.isPlanApplied ? [] : ["holdfast plan apply \(plan) \(reason)"]
+        let adopting: [String] = (standalone?.dnsGroups ?? ["public"]).map {
+            "holdfast dns adopt \(application) \($0) \(reason)"
+        }
         let steps: [SetUpStep?] = [
             Self.installing("agent", on: hosts.filter { $0.agent != nil }, but: done.withAgentPackage),
             Self.installing("controller", on: hosts.filter { $0.controller != nil }, but: done.withControllerPackage),
@@ -72,7 +90,7 @@ extension SetUp {
                 command: Self.operatorCommand(directory, environment),
                 isDone: done.isOperatorSetUp
             ),
-            primary != nil && done.isPlanValid
+            (primary != nil || standalone != nil) && done.isPlanValid
                 ? nil
                 : SetUpStep(
                     title: "read and complete the plan, until this finds no error",
@@ -87,25 +105,36 @@ extension SetUp {
                     isDone: done.isPrimaryPrepared
                 )
             },
+            standalone?.planVersion.flatMap { _ in hosts.first }.map {
+                SetUpStep(
+                    title: "give the controller the standalone history",
+                    command: "ssh root@\($0.address) sh < \(ShellText.word(directory.historyFile))",
+                    isDone: done.isHistoryInstalled
+                )
+            },
             SetUpStep(
-                title: "set up the hosts that serve no customers" + (primary == nil ? "" : ", and the standby"),
+                title: "set up the hosts" + (standalone == nil ? " that serve no customers" : "")
+                    + (primary == nil ? "" : ", and the standby"),
                 command: Self.loop(first) { "ssh root@\($0) sh \(bundle($0))" },
                 isDone: first.isEmpty
             ),
             SetUpStep(
-                title: "set up \(serving) and apply the plan: in between, port \(ports) is closed there",
+                title: standalone != nil
+                    ? "apply the plan"
+                    : "set up \(serving) and apply the plan: in between, port \(ports) is closed there",
                 // Without a leader the plan could not be applied, and the port would stay closed.
                 command: (["holdfast controllers"] + last.map { "ssh root@\($0) sh \(bundle($0))" } + applying).joined(
                     separator: " && "
                 ),
                 isDone: last.isEmpty && done.isPlanApplied,
-                closesPorts: true
+                closesPorts: standalone == nil,
+                appliesPlan: true
             ),
             !hasDNS
                 ? nil
                 : SetUpStep(
                     title: "let Holdfast change the DNS record",
-                    command: "holdfast dns adopt \(application) public \(reason)",
+                    command: adopting.joined(separator: " && "),
                     isDone: done.isDNSAdopted
                 ),
         ]

@@ -36,6 +36,10 @@ struct CommandsFile {
             let remedy: String = unknown.rawValue.remedy(among: plan.regions.map(\.id.rawValue))
             throw located("regions.\(unknown): the plan has no such region; \(remedy)")
         }
+        _ = try hooks(of: contents.own, at: "")
+        for region in plan.regions.map(\.id) {
+            _ = try hooks(of: contents.shared.regions?[region], at: "regions.\(region).")
+        }
     }
 
     /// What the region's agent can do. This also writes the file from which its built-in steps read their settings.
@@ -67,6 +71,9 @@ struct CommandsFile {
         var hooks: [HookName: HookDefinition] = [:]
         for (name, written) in sections?.own.hooks ?? [:] {
             var hook: HookDefinition = written.own
+            guard hook.directory == nil else {
+                throw located("\(key)hooks.\(name).directory: is for agent.yaml; use cd in a run: script")
+            }
             // The same people write the plan, so its step's timeout is the only limit by default.
             hook.timeout = hook.timeout ?? ConfiguredDuration(CommandLimits.day)
             hook.location = written.shared.ssh.map(HookLocation.remote) ?? .local(directory: paths.directory)

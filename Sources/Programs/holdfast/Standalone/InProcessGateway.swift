@@ -1,3 +1,4 @@
+import Client
 import Domain
 import Host
 import Ports
@@ -5,7 +6,7 @@ import Synchronization
 
 /// Connects an embedded controller to the agents and the operator in the same process.
 final class InProcessGateway: AgentGateway {
-    static let controller: ControllerID = "standalone"
+    static let controller: ControllerID = StandalonePaths.controller
 
     private struct State {
         var links: [AgentID: InProcessLink] = [:]

@@ -93,6 +93,7 @@ NOT_RUN = {
     "holdfast declare": "all_of_etcd_is_lost_and_a_backup_restored does it: it is for the time after a restore",
     "holdfast drill run shop rehearsal": "deploy/applications does it, with a cold region",
     "holdfast executions undo": "deploy/applications does it, after a restore",
+    "holdfast init acme --from": "Tests/AgentProgramTests does it, and has a standalone plan with a history",
     "holdfast journal export": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
     "holdfast journal import": "it is for the host of a controller that is stopped",
     "holdfast journal verify": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
