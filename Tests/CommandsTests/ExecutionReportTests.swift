@@ -23,6 +23,7 @@ private struct History {
               - {id: database, uses: backup.test, with: {region: east, backup: nightly}}
               - {id: files, uses: hook, outputs: [recovery_point], description: Restores the uploads.}
               - {id: clean, uses: hook, teardown: true}
+          sums: {runbook: [{id: work, uses: backup.test}]}
           restart: {runbook: [{id: work, uses: hook}]}
           lossy: {runbook: [{id: work, uses: postgres.promote}]}
           lossless: {runbook: [{id: work, uses: postgres.promote, with: {at_least: 0/1}}]}
@@ -212,6 +213,15 @@ struct ExecutionReportTests {
     @Test(arguments: [(6, "notMeasured"), (30, "1d6h missed")])
     func anUnreadableRecoveryPointNeitherPassesNorHidesAMiss(age: Int, expected: String) async throws {
         #expect(try await History.drill(databaseAge: age) { _ in "last night" }.figures().rpo.text == expected)
+    }
+
+    @Test func verifyingChecksumsMeasuresNeitherObjective() async throws {
+        var history = try History()
+        history.start("sums")
+        history.run("work", for: 2, ["backup": "nightly"])
+        history.end()
+        let figures = try await history.figures()
+        #expect([figures.rto.text, figures.rpo.text] == ["notMeasured", "notMeasured"])
     }
 
     @Test func aFailoverCountsFromTheFirstSymptom() async throws {

@@ -132,23 +132,24 @@ package struct PlanDocument {
         return blocks + others.flatMap { ScenarioChapter($0, of: plan).blocks(under: $0.heading) }
     }
 
-    /// A scenario that only operators and drills start counts as a test, unless the plan has no other way to recover.
+    /// A drilled scenario without a trigger counts as a test, unless the plan has no other way to recover.
     private var failureScenarios: [Scenario] {
         let candidates: [Scenario] = plan.scenarios.filter { !$0.when.verdicts.isEmpty || !isRoutine($0) }
         let certain: [Scenario] = candidates.filter { scenario in
-            !scenario.when.verdicts.isEmpty || plan.replacesProductionData(in: scenario)
-                || !plan.drills.contains { $0.scenario == scenario.id }
+            !scenario.when.verdicts.isEmpty || !plan.drills.contains { $0.scenario == scenario.id }
         }
         return certain.isEmpty ? candidates : certain
     }
 
-    /// Whether it is a planned move, a rehearsal or a test of backups.
+    /// Whether it is a planned move, a rehearsal, or only tests backups or writes manifests.
     private func isRoutine(_ scenario: Scenario) -> Bool {
         if scenario.movesRegion {
             return ["switchover", "failback"].contains(scenario.id) || scenario.waitsForLastWrite
         }
-        return !plan.replacesProductionData(in: scenario)
-            && scenario.runbook.contains { $0.action.backupAction == .test || $0.isTeardown == true }
+        let actions: [Action] = scenario.runbook.map(\.action).filter { $0.controllerStep != .notify }
+        return plan.drills.contains { $0.scenario == scenario.id && $0.rehearses != nil }
+            || !actions.isEmpty
+                && actions.allSatisfy { $0.backupAction == .test || $0.agentStep == .service(.manifest) }
     }
 
     // MARK: Communication

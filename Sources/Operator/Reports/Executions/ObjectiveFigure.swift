@@ -53,7 +53,13 @@ extension ExecutionReport {
         guard header.preparing == nil else {
             return ObjectiveFigure(nil, against: objectives.rto, ["The execution only prepared a move."])
         }
-        let isTrial: Bool = header.kind == .drill || header.isRestoreOnly
+        let backups: [StepView] = steps.filter { $0.step.action.backupAction != nil }.map(\.view)
+        let onlyTests: Bool = !backups.isEmpty && header.runbook.allSatisfy(\.action.sparesProduction)
+        // Of some backups, backup.test only verifies the checksums.
+        if onlyTests, backups.allSatisfy({ $0.outputs[Self.builtInOutput] == nil }) {
+            return ObjectiveFigure(nil, against: objectives.rto, ["No step reported a restore."])
+        }
+        let isTrial: Bool = header.kind == .drill || onlyTests
         let symptom: Timestamp? = isTrial ? nil : trail.firstSymptom
         let began: Timestamp = symptom ?? trail.move?.at ?? start
         let origin: String =
@@ -64,7 +70,6 @@ extension ExecutionReport {
         ]
         if symptom == nil { sentences.append("Excludes the time to detect a disaster and decide to recover.") }
         if header.isMove { sentences.append("Clients may cache DNS records for longer.") }
-        let backups: [BackupAction] = header.runbook.compactMap(\.action.backupAction)
         if isTrial, !backups.isEmpty { sentences.append("Excludes putting the restored copy into production.") }
         let omitted: [String] = execution.steps.filter { [.failed, .skipped].contains($0.state) }.map(\.id.rawValue)
         if !omitted.isEmpty { sentences.append("Failed or skipped: \(omitted.joined(separator: ", ")).") }
@@ -89,6 +94,8 @@ extension ExecutionReport {
 
     /// The output in which a hook or a manual step states the time of the data that it has restored.
     private static let recoveryPointOutput: String = "recovery_point"
+    /// The same for the backup steps.
+    private static let builtInOutput: String = "reaches"
     /// A recovery point may lie this far after the end of its step, because another host's clock has dated it.
     private static let maxClockSkew: Duration = .seconds(60)
 
@@ -106,8 +113,9 @@ extension ExecutionReport {
         let scope: [String] =
             restores.contains { $0.loss != nil }
             ? ["The age of the oldest restored data at the start of the runbook."] : []
+        let later: [String] = header.runbook.switchesData ? ["Excludes writes to the original after that start."] : []
         let texts: [String] = evidence.map(\.text)
-        let known = ObjectiveFigure(evidence.compactMap(\.loss).max(), against: objectives.rpo, scope + texts)
+        let known = ObjectiveFigure(evidence.compactMap(\.loss).max(), against: objectives.rpo, scope + later + texts)
         let isConclusive: Bool = known.result == .missed || evidence.allSatisfy { $0.loss != nil }
         return isConclusive ? known : ObjectiveFigure(nil, against: objectives.rpo, texts)
     }
@@ -120,7 +128,7 @@ extension ExecutionReport {
         guard view.state == .succeeded, let start = execution.startedAt else {
             return (nil, "Step \(step.id) has not succeeded.")
         }
-        guard let written = view.outputs[isBuiltIn ? "reaches" : Self.recoveryPointOutput] else {
+        guard let written = view.outputs[isBuiltIn ? Self.builtInOutput : Self.recoveryPointOutput] else {
             return (nil, "Step \(step.id) reported no recovery point.")
         }
         guard let point = Timestamp(written: written) else {

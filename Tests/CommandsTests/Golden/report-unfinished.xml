@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<testsuites name="shop-1" tests="7" failures="1" errors="1" time="3.0">
+  <testsuite name="shop.restore" tests="7" failures="1" errors="1" time="3.0" skipped="5" timestamp="2026-11-23T06:15:02">
+    <testcase classname="shop.restore" name="confirm" time="0.0">
+      <skipped message="skipped by bob: by phone">skipped by bob: by phone</skipped>
+    </testcase>
+    <testcase classname="shop.restore" name="database" time="3.0">
+      <failure message="no &quot;space&quot;&#10;&lt;left&gt;">no &quot;space&quot;
+&lt;left&gt;</failure>
+      <system-out>�[2J�]]&gt;�&amp;</system-out>
+    </testcase>
+    <testcase classname="shop.restore" name="files" time="0.0">
+      <skipped message="nothing more starts: database failed or in doubt">nothing more starts: database failed or in doubt</skipped>
+    </testcase>
+    <testcase classname="shop.restore" name="clean" time="0.0">
+      <skipped message="waits to find an agent connected again">waits to find an agent connected again</skipped>
+    </testcase>
+    <testcase classname="shop.restore" name="execution result" time="0.0">
+      <error message="not finished; waiting for a controller to resume it">not finished; waiting for a controller to resume it</error>
+    </testcase>
+    <testcase classname="shop.restore" name="RTO is met" time="0.0">
+      <skipped message="not measured, objective 30m. The execution has not ended.">not measured, objective 30m. The execution has not ended.</skipped>
+    </testcase>
+    <testcase classname="shop.restore" name="RPO is met" time="0.0">
+      <skipped message="not measured, objective 1d. Step database has not succeeded. Step files has not succeeded.">not measured, objective 1d. Step database has not succeeded. Step files has not succeeded.</skipped>
+    </testcase>
+  </testsuite>
+</testsuites>
