@@ -368,7 +368,7 @@ let testing: [Target] = [
         "ConfigurationFileTests",
         ["ConfigurationFile", "Cryptography", "Domain", "Ports", "TestSupport"]
     ),
-    suite("PlanFileTests", ["Domain", "PlanFile", "Ports", "Runbook", "TestSupport"]),
+    suite("PlanFileTests", ["Domain", "PlanFile", "Ports", "Runbook", "TestSupport"], exclude: ["validate.py"]),
     suite(
         "AgentProtocolTests",
         ["AgentProtocol", "Domain", "TestSupport"],

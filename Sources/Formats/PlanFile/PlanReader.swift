@@ -147,7 +147,8 @@ extension Parameter {
         "true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false,
     ]
 
-    private static func plain(_ text: String) -> Parameter {
+    /// The value of an unquoted scalar.
+    static func plain(_ text: String) -> Parameter {
         switch text {
         case "", "~", "null", "Null", "NULL": return .nothing
         default:

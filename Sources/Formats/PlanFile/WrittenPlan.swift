@@ -11,6 +11,9 @@ package struct WrittenPlan: Sendable {
     package let source: String
     private let files: [TextPlace: TextBeside]
 
+    /// The keys whose value may be in a file.
+    static let textKeys: [String] = ["text", "over"]
+
     /// Reads a plan and the files that it names.
     ///
     /// - Parameters:
@@ -162,5 +165,5 @@ struct TextInsertion {
 
 extension PlanPath {
     /// Whether the value is human-readable text: that of an announcement or a message.
-    fileprivate var isText: Bool { [.name("text"), .name("over")].contains(parts.last) }
+    fileprivate var isText: Bool { WrittenPlan.textKeys.contains { parts.last == .name($0) } }
 }

@@ -17,7 +17,7 @@ struct PlanCommand: ParsableCommand {
             """,
         subcommands: [
             PlanKindsCommand.self, PlanLintCommand.self, PlanCheckCommand.self, PlanApplyCommand.self,
-            PlanDiffCommand.self,
+            PlanDiffCommand.self, PlanSchemaCommand.self,
             PlanShowCommand.self, PlanHistoryCommand.self,
             PlanRenderCommand.self, PlanReviewCommand.self, PlanIAMCommand.self,
         ]

@@ -5,12 +5,19 @@ extension DNSGroup {
         DNSGroup(id: "", uses: "", with: [:], records: []),
         .required("uses", \.uses, .kind(), "the kind of DNS provider"),
         .parameters(\.with, of: \.uses),
-        Key(name: "record", value: "a table", meaning: "a single record, instead of `records`"),
+        Key(
+            name: "record",
+            value: "a table",
+            schema: DNSRecordPlan.keys.schema,
+            meaning: "a single record, instead of `records`"
+        ),
         Key(
             name: "records",
             value: "a list of tables",
+            schema: .array(of: DNSRecordPlan.keys.schema),
             meaning: "the records of the group, which move together",
             fallback: "required, or `record`",
+            sectionRule: .exactlyOne(of: [["record"], ["records"]]),
             then: { group, section in group.readRecords(in: section) },
             write: { group in .list(group.records.map(DNSRecordPlan.keys.outline)) }
         )
@@ -77,6 +84,7 @@ extension Notation<[String]> {
         let values = Notation.list(of: .text)
         return Notation(
             text: "\(values.text), or in Route 53 `{alias: {name: NAME, zone: ID}}`",
+            schema: .anyOf([values.schema, Alias.keys.schema]),
             read: { part in
                 guard case .table = part.tree.content else { return values.read(part) }
                 if let alias = part.aliasFromOutputs { return [alias] }
@@ -117,6 +125,7 @@ extension Notation<Duration> {
     fileprivate static var timeToLive: Notation {
         Notation(
             "a number of seconds or a duration such as 5s",
+            schema: .anyOf([.wholeNumber, .duration]),
             read: { text in Int32(text).map { .seconds($0) } ?? Duration(text: text) },
             write: duration.write
         )

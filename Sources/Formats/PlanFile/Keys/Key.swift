@@ -6,12 +6,15 @@ struct Key<Model: Sendable>: Sendable {
     let name: String
     /// The syntax of its value, for documentation.
     let value: String
+    let schema: Schema
     /// A one-line description.
     let meaning: String
     /// What to do where the key is missing; `nil` if it may be missing.
     var remedy: String?
     /// The documented default, if it derives from other keys or is not a value of the model.
     var fallback: String?
+    /// What the JSON Schema requires of the whole section because of this key.
+    var sectionRule: Schema?
     /// Reads the key's value into the model.
     var read: @Sendable (inout Model, PlanPart) -> Void = { _, _ in }
     /// What follows from the key or its absence, such as the defaults of the keys below it.
@@ -45,6 +48,7 @@ extension Key {
         Key(
             name: name,
             value: notation.text,
+            schema: notation.schema,
             meaning: meaning,
             fallback: fallback,
             read: { model, part in if let value = notation.read(part) { model[keyPath: property] = value } },
@@ -58,10 +62,12 @@ extension Key {
         _ property: WritableKeyPath<Model, Parameters> & Sendable,
         of use: KeyPath<Model, Use<SomeKind>> & Sendable
     ) -> Key {
-        .optional("with", property, .parameters, "the parameters of this kind") { model, _ in
+        var key: Key = .optional("with", property, .parameters, "the parameters of this kind") { model, _ in
             guard let entry = model[keyPath: use].kind?.entry else { return }
             model[keyPath: property] = entry.completing(model[keyPath: property])
         }
+        key.sectionRule = SomeKind.parametersRule
+        return key
     }
 
     /// For a property that is `nil` without the key.
@@ -75,6 +81,7 @@ extension Key {
         Key(
             name: name,
             value: notation.text,
+            schema: notation.schema,
             meaning: meaning,
             fallback: fallback,
             read: { model, part in if let value = notation.read(part) { model[keyPath: property] = value } },
@@ -93,6 +100,7 @@ extension Key {
         Key(
             name: name,
             value: value,
+            schema: .choice([value]),
             meaning: meaning,
             remedy: remedy,
             read: { _, part in
@@ -105,7 +113,7 @@ extension Key {
 
 /// The keys of one kind of section, in the order in which a plan is shown.
 ///
-/// Reading, the advice about unknown keys, `plan show` and the reference in the guide all go by this table.
+/// Reading, the advice about unknown keys, `plan show`, `plan schema` and the reference in the guide all go by this table.
 struct KeyTable<Model: Sendable>: Sendable {
     /// The section without any key: its defaults.
     let start: Model

@@ -1,10 +1,11 @@
 import Domain
 import Foundation
 
-/// A value's syntax: its description, its parser and its formatter.
+/// A value's syntax: its description, its schema, its parser and its formatter.
 struct Notation<Value: Sendable>: Sendable {
     /// The expected syntax, such as `a whole number`.
     let text: String
+    let schema: Schema
     /// `nil`, with a finding, if something else is written.
     let read: @Sendable (PlanPart) -> Value?
     let write: @Sendable (Value) -> Outline
@@ -14,11 +15,13 @@ struct Notation<Value: Sendable>: Sendable {
 extension Notation {
     init(
         _ text: String,
+        schema: Schema = .text,
         read: @escaping @Sendable (String) -> Value?,
         write: @escaping @Sendable (Value) -> Outline
     ) {
         self.init(
             text: text,
+            schema: schema,
             read: { part in
                 guard let written = part.text() else { return nil }
                 let value = read(written)
@@ -36,6 +39,7 @@ extension Notation<String> {
     static var timeZone: Notation {
         Notation(
             text: "a time zone such as America/New_York",
+            schema: .string,
             read: { part in
                 guard let name = part.text() else { return nil }
                 if TimeZone(identifier: name) != nil { return name }
@@ -52,6 +56,7 @@ extension Notation<String> {
     static var textOrFile: Notation {
         Notation(
             text: "a text, or {file: NAME} of one beside the plan",
+            schema: .textOrFile,
             read: { text.read($0)?.withoutLastBreaks },
             write: text.write
         )
@@ -74,32 +79,42 @@ extension Notation where Value: Identifier {
 extension Notation {
     /// The value of `uses:`. Lint rejects unknown kinds.
     static func kind<SomeKind: Kind>() -> Notation where Value == Use<SomeKind> {
-        Notation("a text", read: { Use($0) }, write: { .text($0.name) })
+        Notation("a text", schema: SomeKind.nameSchema, read: { Use($0) }, write: { .text($0.name) })
     }
 }
 
 extension Notation<Duration> {
     static var duration: Notation {
-        Notation("a duration such as 2s, 1h30m or 250ms", read: { Duration(text: $0) }, write: { .duration($0) })
+        Notation(
+            "a duration such as 2s, 1h30m or 250ms",
+            schema: .duration,
+            read: { Duration(text: $0) },
+            write: { .duration($0) }
+        )
     }
 }
 
 extension Notation<Int> {
     static var wholeNumber: Notation {
-        Notation("a whole number", read: { Int($0) }, write: { .raw(String($0)) })
+        Notation("a whole number", schema: .wholeNumber, read: { Int($0) }, write: { .raw(String($0)) })
     }
 }
 
 extension Notation<Bool> {
     static var flag: Notation {
-        Notation("true or false", read: { Parameter.flags[$0] }, write: { .raw(String($0)) })
+        Notation("true or false", schema: .flag, read: { Parameter.flags[$0] }, write: { .raw(String($0)) })
     }
 }
 
 extension Notation where Value: RawRepresentable & CaseIterable, Value.RawValue == String {
     static var choice: Notation {
-        let names = Value.allCases.map(\.rawValue).joined(separator: ", ")
-        return Notation("one of \(names)", read: { Value(rawValue: $0) }, write: { .text($0.rawValue) })
+        let names: [String] = Value.allCases.map(\.rawValue)
+        return Notation(
+            "one of \(names.joined(separator: ", "))",
+            schema: .choice(names),
+            read: { Value(rawValue: $0) },
+            write: { .text($0.rawValue) }
+        )
     }
 }
 
@@ -109,6 +124,7 @@ extension Notation {
     static func list<Item>(of item: Notation<Item>) -> Notation where Value == [Item] {
         Notation(
             text: "a list, each item \(item.text)",
+            schema: .list(of: item.schema),
             read: { $0.items.compactMap(item.read) },
             write: { .list($0.map(item.write)) }
         )
@@ -118,8 +134,11 @@ extension Notation {
     static func choices<Choice>() -> Notation
     where Value == [Choice], Choice: RawRepresentable & CaseIterable & Sendable, Choice.RawValue == String {
         let list = Notation.list(of: .choice)
+        let word: String = Schema.alternation(of: Choice.allCases.map(\.rawValue))
+        let withCommas: Schema = .matching("^(?=.*,)(\(word)([, ]+|$))+$")
         return Notation(
             text: list.text,
+            schema: .list(of: .anyOf([Notation<Choice>.choice.schema, withCommas])),
             read: { part in
                 part.items.flatMap(\.tree.words).compactMap { word in
                     Notation<Choice>.choice.read(PlanPart(tree: word, path: part.path, reader: part.reader))
@@ -130,7 +149,7 @@ extension Notation {
     }
 
     static func section(_ table: KeyTable<Value>) -> Notation {
-        Notation(text: "a table", read: { table.read($0) }, write: { table.outline(of: $0) })
+        Notation(text: "a table", schema: table.schema, read: { table.read($0) }, write: { table.outline(of: $0) })
     }
 
     /// A table of sections keyed by user-defined names.
@@ -140,6 +159,7 @@ extension Notation {
     ) -> Notation where Value == [Element] {
         Notation(
             text: "a table of names",
+            schema: .map(of: table.schema),
             read: { part in
                 part.table()?.compactMap { entry in
                     var element = table.start
@@ -156,6 +176,7 @@ extension Notation {
     where Value == [Name: Item], Name: ExpressibleByStringLiteral & Sendable, Name.StringLiteralType == String {
         Notation(
             text: "a table of names, each with \(item.text)",
+            schema: .map(of: item.schema),
             read: { part in
                 let pairs = part.table()?.compactMap { entry in
                     item.read(part.value(of: entry)).map { (Name(stringLiteral: entry.key), $0) }
@@ -174,6 +195,7 @@ extension Notation<Parameters> {
     static var parameters: Notation {
         Notation(
             text: "a table",
+            schema: Schema(["type": "object"]),
             read: { part in
                 guard part.table() != nil, case .table(let parameters) = Parameter(part.tree) else { return nil }
                 return parameters

@@ -38,6 +38,7 @@ extension Notation<Fencing> {
     fileprivate static var fencing: Notation {
         Notation(
             text: choice.text,
+            schema: choice.schema,
             read: { part in
                 guard case .scalar("confirmed", _) = part.tree.content else { return choice.read(part) }
                 let remedy = "write fencing: lease, or fencing: none with mode: approval"

@@ -91,6 +91,7 @@ extension Notation<[Step]> {
     fileprivate static var runbook: Notation {
         Notation(
             text: "a list of steps",
+            schema: .array(of: Step.keys.schema),
             read: { part in
                 guard case .list = part.tree.content else {
                     part.refuse(.wrongType, "must be a list of steps, not \(part.tree.kind)")
