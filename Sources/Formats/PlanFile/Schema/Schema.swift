@@ -40,7 +40,7 @@ extension Schema {
         Schema(["enum": .list(words.flatMap { [Parameter.plain($0), .text($0)].unique })])
     }
 
-    /// - Parameter words: free of characters that are special in a pattern.
+    /// A pattern for any of the words, which must have no special characters.
     static func alternation(of words: [String]) -> String { "(\(words.joined(separator: "|")))" }
 }
 

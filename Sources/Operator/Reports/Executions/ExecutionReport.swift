@@ -108,6 +108,8 @@ extension ExecutionReport {
             ("Started by", request?.by.rawValue ?? "Holdfast"),
             ("Reason", reason),
             ("Inputs", Self.assignments(header.inputs ?? [:]).joined(separator: ", ")),
+            ("Undoes", request?.undoes?.rawValue),
+            ("Confirmed as stopped, without a fence", request?.standalone?.stoppedRegion?.rawValue),
             ("Accepted data loss", request?.acceptedLoss?.text),
             ("Overridden gates", request?.overrides.map(\.rawValue).joined(separator: ", ")),
             ("Started", execution.startedAt?.toTheSecond),

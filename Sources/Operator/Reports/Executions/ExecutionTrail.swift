@@ -99,7 +99,7 @@ struct ExecutionTrail: Sendable {
         case .answered(let id, let isApproved, let by, let reason, _):
             guard let question = openQuestions.removeValue(forKey: id) else { return }
             var decision = Decision(at: time, by: by, action: isApproved ? .approved : .rejected, reason: reason)
-            decision.question = ([question.text] + (question.checklist ?? [])).joined(separator: "\n")
+            decision.question = question.text
             switch question.subject {
             case .step(let id, let step):
                 decision.step = step
