@@ -100,7 +100,7 @@ private struct History {
     mutating func move(
         _ scenario: ScenarioID,
         cause: FailoverCause,
-        loss: String? = nil,
+        loss: Duration? = nil,
         preparation: ExecutionID? = nil
     ) {
         let proposal = Proposal(
@@ -116,12 +116,7 @@ private struct History {
         )
         add(.failover(.proposalOpened(proposal)))
         add(.failover(.epochCommitted(proposal, planVersion: 1, votes: ["a"])), after: 5)
-        add(
-            .incident(
-                .noted(id: "INC-1", text: "", by: nil, keys: loss.map { [IncidentKey("loss", "shop", "west", $0)] })
-            )
-        )
-        start(scenario) { ($0.epoch, $0.target) = (2, "west") }
+        start(scenario) { ($0.epoch, $0.target, $0.lossBound) = (2, "west", loss) }
         run("work", for: 20)
         end()
     }
@@ -232,8 +227,7 @@ struct ExecutionReportTests {
             after: 10
         )
         history.approve(.scenario("lossy", target: "west"), by: "bob")
-        let loss = LossEstimate(loss: .seconds(3), gapBytes: nil, sampleAge: .seconds(9))
-        history.move("lossy", cause: .scenario("lossy", verdict: .failed), loss: "loses at most \(loss.summary)")
+        history.move("lossy", cause: .scenario("lossy", verdict: .failed), loss: .seconds(3))
         let failover = try await history.figures()
         #expect([failover.rto.text, failover.rpo.text] == ["35s met", "3s met"])
         #expect(failover.decisions.map { $0["by"] } == ["bob"])

@@ -38,7 +38,9 @@ struct SchemaTests {
 
     @Test func everyExampleValidatesAsWrittenAndNormalised() throws {
         let examples = folder.appending(path: "../../deploy/examples")
-        let files = try FileManager.default.contentsOfDirectory(at: examples, includingPropertiesForKeys: nil)
+        let files = try [examples, examples.appending(path: "standalone")].flatMap {
+            try FileManager.default.contentsOfDirectory(at: $0, includingPropertiesForKeys: nil)
+        }
         let written = try files.filter { $0.pathExtension == "yaml" && !$0.path.hasSuffix(".commands.yaml") }
             .map { try String(contentsOf: $0, encoding: .utf8) }
         let normalised = try written.map { text in

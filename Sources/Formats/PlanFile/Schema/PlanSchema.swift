@@ -1,4 +1,5 @@
 import Domain
+import Runbook
 
 /// The JSON Schema of a plan, generated from the reader's key tables and the catalogue of kinds.
 ///
@@ -53,7 +54,7 @@ extension CatalogEntry {
             let schema: Schema = WrittenPlan.textKeys.contains(parameter.name) ? .textOrFile : parameter.type.schema
             return (parameter.name, schema.described(as: "\(parameter.meaning) (\(parameter.type.text))"))
         }
-        let required: [String] = parameters.filter(\.isRequired).map(\.name)
+        let required: [String] = parameters.filter(\.isRequiredInFile).map(\.name)
         let rules: [Schema] = alternatives.isEmpty ? [] : [.exactlyOne(of: alternatives)]
         let with: Schema = .object(properties, required: required).constrained(by: rules)
         return .having([("with", with)], required: required.isEmpty && rules.isEmpty ? [] : ["with"])

@@ -28,8 +28,6 @@ struct ExecutionTrail: Sendable {
     private(set) var move: (proposal: Proposal, at: Timestamp)?
     /// Since when its source had been unhealthy at the start.
     private(set) var firstSymptom: Timestamp?
-    /// The upper bound on lost writes, which is journalled for automatic moves only.
-    private(set) var lossBound: Duration?
     private(set) var decisions: [Decision] = []
     /// When each step was first attempted.
     private(set) var starts: [StepID: Timestamp] = [:]
@@ -62,10 +60,9 @@ struct ExecutionTrail: Sendable {
         case .plan(.applied(let version, let plan, _, let by, _)):
             if header == nil, version == execution.planVersion { applied = (plan, by, time) }
         case .failover(let event): if header == nil { apply(event, at: time) }
-        case .incident(let event): if header == nil { apply(event) }
         case .question(let event): apply(event, at: time)
         case .execution(let event): apply(event, at: time)
-        case .controllers, .agent, .freeze, .notification, .dns, .exposure, .followUp, .access: break
+        case .controllers, .agent, .freeze, .incident, .notification, .dns, .exposure, .followUp, .access: break
         }
     }
 
@@ -76,19 +73,9 @@ struct ExecutionTrail: Sendable {
         case .proposalOpened(let proposal):
             if proposal.epoch.next == execution.epoch { move = (proposal, time) }
         case .epochCommitted(let proposal, _, _):
-            lossBound = nil
             // A standby's problems were no outage.
             if proposal.target == execution.source { firstSymptom = nil }
         case .epochCreated, .proposalClosed, .epochActivated, .held: break
-        }
-    }
-
-    /// The key `loss` holds the application, the target and a clause whose first duration is the bound.
-    private mutating func apply(_ event: IncidentEvent) {
-        guard case .noted(_, _, _, let keys?) = event else { return }
-        let subject: [String] = [execution.application.rawValue, execution.target.rawValue]
-        for key in keys where key.kind == "loss" && key.values.starts(with: subject) {
-            lossBound = key.values.last?.split(separator: " ").compactMap { Duration(text: $0) }.first
         }
     }
 
@@ -136,7 +123,7 @@ struct ExecutionTrail: Sendable {
     private mutating func begin(_ started: ExecutionHeader) {
         if started.id == execution.id {
             header = started
-            if !started.isMove { (move, lossBound) = (nil, nil) }
+            if !started.isMove { move = nil }
         }
         if header == nil || preparation == nil || preparation != move?.proposal.preparation {
             (decisions, starts, printed) = (pendingApproval.map { [$0] } ?? [], [:], [:])

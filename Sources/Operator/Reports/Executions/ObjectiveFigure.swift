@@ -155,9 +155,11 @@ extension ExecutionReport {
         if ran?.waitsForLastWrite == true {
             return (.zero, "Each database was promoted after it had the last write of \(header.source).")
         }
-        if let bound = trail.lossBound {
-            return (bound, "At the failover, \(header.target) lacked at most \(bound.text) of writes.")
+        if let bound = header.lossBound {
+            return (
+                bound, "When the move was committed, \(header.target) lacked at most \(bound.roundedText) of writes."
+            )
         }
-        return promotions.isEmpty ? nil : (nil, "The journal does not record the replication lag at this move.")
+        return promotions.isEmpty ? nil : (nil, "The replication lag at this move is unknown.")
     }
 }
