@@ -4,16 +4,17 @@ import OperatorAPI
 extension Execution {
     /// The operator-facing view of the execution, as of now.
     package func view(at now: Moment) -> ExecutionView {
-        ExecutionView(
+        let upcoming: [UpcomingTry] = state.upcoming
+        return ExecutionView(
             header: state.header,
             state: viewState,
             outcome: ending,
             reason: state.phase == .forward ? nil : state.phase.reason,
-            waitingFor: waitingFor(at: now),
+            waitingFor: waitingFor(upcoming, at: now),
             startedAt: state.startedAt,
             endedAt: state.endedAt,
             took: state.startedAt.map { max((state.endedAt ?? now.wall) - $0, .zero) },
-            steps: state.steps.map { view(of: $0, at: now) }
+            steps: state.steps.map { view(of: $0, upcoming, at: now) }
         )
     }
 
@@ -60,7 +61,7 @@ extension Execution {
     }
 
     /// One line for each step that is waited for, or that needs an operator.
-    private func waitingFor(at now: Moment) -> [String] {
+    private func waitingFor(_ upcoming: [UpcomingTry], at now: Moment) -> [String] {
         guard ending == nil else { return [] }
         guard isLive || !isMoving else { return ["\(isStandalone ? "an operator" : "a controller") to resume it"] }
         guard !state.isPrepared else { return ["the gates to be checked again"] }
@@ -68,7 +69,7 @@ extension Execution {
             return ["writes to work in \(state.header.target): \(refusedWrites)"]
         }
         return state.steps.compactMap { progress in
-            if let text = movingText(of: progress, at: now) {
+            if let text = movingText(of: progress, upcoming, at: now) {
                 return "\(progress.isBeingUndone ? "undoing " : "")\(progress.step.id) \(text)"
             }
             guard needsIntervention(progress) else { return nil }
@@ -82,9 +83,9 @@ extension Execution {
         }
     }
 
-    private func movingText(of progress: StepProgress, at now: Moment) -> String? {
+    private func movingText(of progress: StepProgress, _ upcoming: [UpcomingTry], at now: Moment) -> String? {
         if progress.isRunning { return runningText(of: progress) }
-        guard let next = state.upcoming.first(where: { $0.step == progress.step.id }) else { return nil }
+        guard let next = upcoming.first(where: { $0.step == progress.step.id }) else { return nil }
         guard let track = progress.trackBetweenTries, case .betweenTries(let reason) = track.stage else {
             return "to find an agent connected again"
         }
@@ -113,7 +114,7 @@ extension Execution {
         return "failed (\(reason))"
     }
 
-    private func view(of progress: StepProgress, at now: Moment) -> StepView {
+    private func view(of progress: StepProgress, _ upcoming: [UpcomingTry], at now: Moment) -> StepView {
         let undo = progress.compensation.stage
         return StepView(
             id: progress.step.id,
@@ -123,7 +124,7 @@ extension Execution {
             attempt: progress.attempt,
             since: progress.forward.since,
             took: progress.forward.took(at: now.wall),
-            reason: reason(of: progress, at: now),
+            reason: reason(of: progress, upcoming, at: now),
             question: isStandalone ? nil : progress.openQuestion?.id,
             outputs: progress.outputs,
             compensation: undo == .waiting ? nil : undo.view,
@@ -131,11 +132,11 @@ extension Execution {
         )
     }
 
-    private func reason(of progress: StepProgress, at now: Moment) -> String? {
+    private func reason(of progress: StepProgress, _ upcoming: [UpcomingTry], at now: Moment) -> String? {
         switch progress.forward.stage {
         case .waiting, .running, .betweenTries:
             watches[progress.step.id]?.mode == .performing
-                ? nil : movingText(of: progress, at: now).map { "waits \($0)" } ?? waitText(of: progress)
+                ? nil : movingText(of: progress, upcoming, at: now).map { "waits \($0)" } ?? waitText(of: progress)
         case .succeeded, .failed, .inDoubt, .passedOver, .skipped: progress.forward.stage.reason
         }
     }

@@ -20,6 +20,8 @@ package struct ExecutionState: Hashable, Sendable {
     package internal(set) var phase = Phase.forward
     /// In the order of the runbook.
     package internal(set) var steps: [StepProgress]
+    /// The positions in ``steps`` by ID, and by name in the plan. An imported runbook may have hundreds.
+    private var positions: [StepID: [Int]] = [:]
     /// The steps that succeeded, oldest first.
     package internal(set) var succeeded: [StepID] = []
     package internal(set) var startedAt: Timestamp?
@@ -28,17 +30,20 @@ package struct ExecutionState: Hashable, Sendable {
     init(header: ExecutionHeader) {
         self.header = header
         steps = header.runbook.map(StepProgress.init(step:))
+        for (index, step) in header.runbook.enumerated() {
+            for name in Set([step.id, step.nameInPlan]) { positions[name, default: []].append(index) }
+        }
         for prepared in header.prepared ?? [] { take(prepared) }
     }
 
     package var hasDoneEveryStep: Bool { steps.allSatisfy(\.isDone) }
 
-    package func progress(of step: StepID) -> StepProgress? { steps.first { $0.step.id == step } }
+    package func progress(of step: StepID) -> StepProgress? { index(of: step).map { steps[$0] } }
 
-    func index(of step: StepID) -> Int? { steps.firstIndex { $0.step.id == step } }
+    func index(of step: StepID) -> Int? { positions[step]?.first { steps[$0].step.id == step } }
 
     /// The step, or its per-agent parts if this is its name in the plan.
-    func parts(of step: StepID) -> [StepProgress] { steps.filter { $0.step.id == step || $0.step.nameInPlan == step } }
+    func parts(of step: StepID) -> [StepProgress] { positions[step, default: []].map { steps[$0] } }
 
     /// Whether it ends, instead of waiting for an operator, when a step fails or is in doubt.
     var endsWhenHalted: Bool { header.kind == .drill && phase == .forward }
