@@ -49,6 +49,12 @@ extension BackupDefinition {
         if pgbackrest != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
         }
+        if let restore, restore.replaces != nil, restore.programs == nil {
+            throw PortError(
+                .rejected,
+                "\(key).restore.programs is missing: name the programs of the server that it replaces"
+            )
+        }
         try pgbackrest?.validate(at: "\(key).pgbackrest")
         try files?.validate(at: "\(key).files")
         try command?.validate(at: "\(key).command")

@@ -27,6 +27,8 @@ struct BackupInventory: Hashable, Sendable {
     var log: Log?
     /// Why backups that are newer than all in ``whole`` cannot be restored.
     var defects: [String] = []
+    /// How long until a file that has just been written counts as complete.
+    var settlesIn: Duration?
     /// If so, a newer file that is no backup of PostgreSQL does not reduce the loss.
     var isRestoredByAgent: Bool = false
 
@@ -95,7 +97,8 @@ struct BackupInventory: Hashable, Sendable {
     func problems(by limits: BackupLimits, at now: Timestamp) -> [String] {
         guard let newest = whole.last else {
             let begun = unfinished.last.map { "; \($0) is incomplete" } ?? ""
-            return defects + ["there is no backup\(begun)"]
+            let hint: String = settlesIn == nil ? "" : ", or less than a minute old"
+            return defects + ["there is no backup\(begun)\(hint)"]
         }
         return defects
             + [problem(about: newest, limits.size), lossProblem(limits, at: now), depthProblem(limits, at: now)]

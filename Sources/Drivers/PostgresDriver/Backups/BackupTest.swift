@@ -16,7 +16,12 @@ struct BackupTest: Sendable {
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why the backup is unusable or could not be tested.
     func run() async throws(PortError) {
-        let inventory = try await backups.inventory()
+        var inventory: BackupInventory = try await backups.inventory()
+        if inventory.whole.isEmpty, let rest = inventory.settlesIn {
+            print("the first backup has just been written: waiting \(rest.rough) to see that it is complete")
+            try? await Task.sleep(for: rest + .seconds(1))
+            inventory = try await backups.inventory()
+        }
         if let defect = inventory.defects.first { throw PortError(.rejected, defect) }
         guard let newest = inventory.whole.last(where: { $0.kind == .full }) else {
             throw PortError(
@@ -98,7 +103,7 @@ struct BackupTest: Sendable {
     ) async throws(PortError) {
         let (definition, name) = (try backups.requireDefinition(), backups.name)
         try await backups.requireScratch()
-        let path = "\(definition.scratch)/holdfast-restore-\(name)"
+        let path = "\(definition.scratchPath)/holdfast-restore-\(name)"
         guard let lock = try FileLock.take("\(path).lock", .exclusive) else {
             throw PortError(.unavailable, "another process is already testing a backup of \(name)")
         }

@@ -128,6 +128,9 @@ struct BackupDirectory: Sendable {
             let old = known[name].flatMap { $0.top == top ? $0.backup : nil }
             guard let backup = old ?? FileTree(at: path(of: name)).flatMap({ backup(name, $0, at: now) }) else {
                 inventory.unfinished.append(name)
+                if !top.isDirectory, top.end <= now {
+                    inventory.settlesIn = max(inventory.settlesIn ?? .zero, Backup.settled - (now - top.end))
+                }
                 continue
             }
             inventory.whole.append(backup)

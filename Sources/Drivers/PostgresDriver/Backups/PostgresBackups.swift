@@ -63,7 +63,7 @@ package struct PostgresBackups: BackupDriver {
         var problems = inventory.problems(by: limits, at: now)
         if let definition, let newest = inventory.whole.last, newest.version != nil, clock.instant < deadline {
             let programs = OwnerPrograms(user: definition.owner, limit: deadline - clock.instant)
-            let version = await programs.version(in: definition.programs.path)
+            let version = await programs.version(in: definition.programsPath)
             if let version, let problem = newest.mismatch(with: version, of: name) { problems.append(problem) }
         }
         return .success(
@@ -111,7 +111,23 @@ package struct PostgresBackups: BackupDriver {
 
     func requireScratch() async throws(PortError) {
         let definition = try requireDefinition()
-        let (path, owner) = (definition.scratch.path, OwnerPrograms(user: definition.owner))
+        guard Account(name: definition.owner) != nil else {
+            throw PortError(
+                .rejected,
+                "there is no user \(definition.owner) on this host: install the PostgreSQL server, or set backups.\(name).restore.user"
+            )
+        }
+        let (path, owner) = (definition.scratchPath, OwnerPrograms(user: definition.owner))
+        guard definition.scratch != nil else {
+            // Any user could have taken the name.
+            let script: String = #"mkdir -p -m 700 "$1" && test ! -L "$1" && test -O "$1""#
+            let (end, _) = await owner.end(of: ["sh", "-c", script, "sh", path])
+            guard end == .exited(1) else { return }
+            throw PortError(
+                .rejected,
+                "\(path) is not a directory of \(definition.owner): remove it, or set backups.\(name).restore.scratch"
+            )
+        }
         guard await owner.end(of: ["test", "-d", path, "-a", "-w", path]).0 == .exited(1) else { return }
         let message = "\(path) is not a directory that \(definition.owner) may write to; create one"
         throw PortError(.rejected, "backups.\(name).restore.scratch: \(message)")

@@ -1,3 +1,4 @@
+import Glibc
 import Host
 import Ports
 import Synchronization
@@ -66,6 +67,18 @@ struct ScratchPrograms: Sendable {
     var isUrgent: Bool = false
     /// For a backup tool that reads from another host.
     var hasNetwork: Bool = false
+    /// If not, only the permissions of the user confine them.
+    var isIsolated: Bool = true
+
+    /// Whether the kernel lets this process isolate programs.
+    static var areNamespacesAllowed: Bool {
+        get async { await end(of: Command(unshare + ["--net", "true"])).0 != .exited(1) }
+    }
+
+    /// An ordinary user may mount only in a user namespace (user_namespaces(7)).
+    private static var unshare: [String] {
+        ["unshare", "--mount"] + (geteuid() == 0 ? [] : ["--map-current-user", "--keep-caps"])
+    }
 
     /// The command that runs a program in this way, in the directory; it ends with this process.
     ///
@@ -75,10 +88,12 @@ struct ScratchPrograms: Sendable {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
         let environment = account.environment.merging(Command.plainLocale) { $1 }
-        let namespaces: [String] = ["unshare", "--mount"] + (hasNetwork ? [] : ["--net"])
+        let namespaces: [String] = Self.unshare + (hasNetwork ? [] : ["--net"])
         let priority: [String] = isUrgent ? Self.ordinary : Self.modest
-        let enclosed: [String] = Command.withoutSecrets + priority + namespaces + Self.enclosed + [directory]
-        return Command(enclosed + account.setpriv + Command.endingWithThis + arguments, environment: environment)
+        let entry: [String] = isIsolated ? namespaces + Self.enclosed : ["env", "--chdir"]
+        let enclosed: [String] = Command.withoutSecrets + priority + entry + [directory]
+        let unprivileged: [String] = account.id == geteuid() ? ["setpriv", "--inh-caps=-all", "--"] : account.setpriv
+        return Command(enclosed + unprivileged + Command.endingWithThis + arguments, environment: environment)
     }
 
     /// Runs a program to its end, or until the task is cancelled.

@@ -25,6 +25,7 @@ struct CopyDirectory: Sendable {
     let backups: BackupName
     let definition: RestoreDefinition
     var isTest: Bool = false
+    var isIsolated: Bool = true
     let print: @Sendable (String) -> Void
 
     var data: String { "\(path)/data" }
@@ -37,21 +38,23 @@ struct CopyDirectory: Sendable {
     var switchMark: String { "\(path)/switched" }
 
     var owner: OwnerPrograms { OwnerPrograms(user: definition.owner) }
-    var enclosed: ScratchPrograms { ScratchPrograms(directory: path, user: definition.owner, isUrgent: !isTest) }
+    var enclosed: ScratchPrograms {
+        ScratchPrograms(directory: path, user: definition.owner, isUrgent: !isTest, isIsolated: isIsolated)
+    }
 
     /// How many processes restore in parallel.
     static var jobs: Int { min(max(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 1), 32) }
 
-    func program(_ name: String) -> String { "\(definition.programs)/\(name)" }
+    func program(_ name: String) -> String { "\(definition.programsPath)/\(name)" }
 
     func control() async throws(PortError) -> ControlData {
-        try await owner.control(of: data, by: definition.programs.path)
+        try await owner.control(of: data, by: definition.programsPath)
     }
 
     func requirePrograms(for backup: Backup) async throws(PortError) {
-        guard let version = await owner.version(in: definition.programs.path) else {
+        guard let version = await owner.version(in: definition.programsPath) else {
             let message =
-                "\(definition.owner) cannot run \(program("pg_controldata")); name the directory of PostgreSQL's programs"
+                "\(definition.owner) cannot run \(program("pg_controldata")); name the directory of PostgreSQL's programs, or install its server"
             throw PortError(.rejected, "backups.\(backups).restore.programs: \(message)")
         }
         if let mismatch = backup.mismatch(with: version, of: backups) { throw PortError(.rejected, mismatch) }
@@ -109,7 +112,37 @@ struct CopyDirectory: Sendable {
             throw PortError(.rejected, "\(backup.name) is neither a base backup nor a dump")
         }
         let file = try await store.fetch(backup, nil, into: path, for: definition.owner, print: print).path
-        return try await DumpLoad(backup: backup, dump: dump, file: file, copy: self).run(then: finish)
+        var copy: CopyDirectory = self
+        // Unlike WAL, a dump is loaded without the paths of production.
+        if await !ScratchPrograms.areNamespacesAllowed {
+            guard definition.isolation == .preferred else {
+                throw PortError(
+                    .rejected,
+                    "this host allows no namespaces to isolate the copy: allow them, or set backups.\(backups).restore.isolation to preferred"
+                )
+            }
+            print("this host allows no namespaces: the dump is loaded without file system and network isolation")
+            copy.isIsolated = false
+        }
+        return try await DumpLoad(backup: backup, dump: dump, file: try await readable(file), copy: copy).run(
+            then: finish
+        )
+    }
+
+    /// The path of a dump, or of a private copy if only root may read it. tar follows no links, and writes as the owner.
+    private func readable(_ file: String) async throws(PortError) -> String {
+        guard geteuid() == 0, let account = Account(name: definition.owner), let name = file.split(separator: "/").last,
+            await owner.end(of: ["test", "-r", file]).0 == .exited(1)
+        else { return file }
+        print("copying the dump, which \(definition.owner) may not read")
+        let folder: String = "\(path)/fetched"
+        try await owner.run(["mkdir", "-p", folder])
+        let script: String = #"tar -C "${1%/*}" --no-unquote -cf - "./${1##*/}" | "${@:3}" tar -C "$2" -xf -"#
+        let command: Command = Command(
+            Command.withoutSecrets + ["bash", "-o", "pipefail", "-c", script, "bash", file, folder] + account.setpriv
+        )
+        _ = try await BackupTool(command, named: "copying \(name)").output(atMost: 0)
+        return "\(folder)/\(name)"
     }
 
     /// Runs the plan's queries in a database of the running server.
@@ -163,15 +196,24 @@ struct CopyDirectory: Sendable {
 
     private func linkSocket() throws(PortError) {
         guard socket != path, symlink(path, socket) != 0, errno != EEXIST else { return }
-        throw PortError(.rejected, "\(socket) cannot be created: \(errorText(errno))")
+        throw PortError(
+            .rejected,
+            "\(socket) cannot be created: \(errorText(errno)); choose a shorter backups.\(backups).restore.scratch"
+        )
     }
 
     var session: SuperuserSession {
-        SuperuserSession(host: socket, port: RestoredServer.port, owner: owner, programs: definition.programs.path)
+        SuperuserSession(
+            host: socket,
+            port: RestoredServer.port,
+            owner: owner,
+            superuser: definition.superuser,
+            programs: definition.programsPath
+        )
     }
 
     func server(_ database: String) -> RestoredServer {
-        RestoredServer(in: socket, database: database, superuser: definition.owner)
+        RestoredServer(in: socket, database: database, superuser: definition.superuser)
     }
 
     func ask<Value: Sendable>(

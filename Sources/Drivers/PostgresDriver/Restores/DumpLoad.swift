@@ -15,7 +15,7 @@ struct DumpLoad: Sendable {
         // The authentication applies once an empty host has this cluster in production.
         try await copy.owner.run([
             copy.program("initdb"), "--no-sync", "--encoding=UTF8", "--locale=C.UTF-8", "--auth-local=peer",
-            "--auth-host=scram-sha-256", "--username=\(copy.definition.owner)", copy.data,
+            "--auth-host=scram-sha-256", "--username=\(copy.definition.superuser)", copy.data,
         ])
         try await copy.configure(["wal_level": "minimal", "max_wal_senders": "0", "max_locks_per_transaction": "1024"])
         let settings = ["full_page_writes": "off", "synchronous_commit": "off", "maintenance_work_mem": "256MB"]
@@ -39,16 +39,20 @@ struct DumpLoad: Sendable {
         // An SQL file without CREATE DATABASE does not say which database a switch is to replace.
         let isNameNeeded = !copy.isTest && copy.definition.replaces != nil
         let variables: [String] = [
-            "bin=\(copy.definition.programs)", "file=\(file)", "reader=\(reader)", "survey=\(Self.survey)",
-            "filter=\(Self.filter)", "trailer=\(dump.trailer)", "superuser=\(copy.definition.owner)",
+            "bin=\(copy.definition.programsPath)", "file=\(file)", "reader=\(reader)", "survey=\(Self.survey)",
+            "filter=\(Self.filter)", "trailer=\(dump.trailer)", "superuser=\(copy.definition.superuser)",
             "database=\(copy.definition.database ?? (isNameNeeded ? "" : copy.definition.queried))",
             "key=backups.\(copy.backups).restore.database", "jobs=\(dump.format == .tar ? 1 : CopyDirectory.jobs)",
+            "replaces=\(copy.definition.replaces?.rawValue ?? "")",
             "admin=\(copy.session.connection(to: "template1"))",
             "target=\(copy.session.connection(to: copy.definition.queried))",
         ]
         let shell: [String] = ["env"] + variables + ["bash", "-euo", "pipefail", "-c"]
         do throws(PortError) {
             try await copy.enclosed.run(shell + [dump.isSQL ? Self.sqlPreparation : Self.archivePreparation])
+            if FileTree(at: "\(copy.path)/foreign") != nil {
+                copy.print("the locale of the dump is not installed: text in the copy sorts as in the C locale")
+            }
             // Some of them exist, or are reserved. A cluster's dump creates its own.
             if dump.format != .cluster {
                 _ = await copy.owner.end(
@@ -79,16 +83,32 @@ struct DumpLoad: Sendable {
     private static let archivePreparation: String = #"""
         if [ "$reader" != cat ]; then $reader <"$file" >expanded; file=expanded; fi
         "$bin/pg_restore" --create --schema-only --file=- "$file" | awk "$survey" >roles
+        \#(localeCheck)
+        [ -e foreign ] || exit 0
+        \#(databaseCreation)
+        """#
+
+    /// A laptop often lacks the server's locale. That matters only for a copy that may go into production.
+    private static let localeCheck: String = #"""
+        [ -n "$replaces" ] || [ ! -e locales ] || while read -r name; do
+            [ -z "$(env LC_ALL="$name" locale 2>&1 >/dev/null)" ] || : >foreign
+        done <locales
         """#
 
     private static let archiveLoad: String = #"""
         [ "$reader" = cat ] || file=expanded
-        exec "$bin/pg_restore" --create --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" --dbname="$admin" "$file"
+        if [ -e foreign ]; then set -- --dbname="$target"; else set -- --create --dbname="$admin"; fi
+        exec "$bin/pg_restore" "$@" --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" "$file"
         """#
 
     private static let sqlPreparation: String = #"""
         $reader <"$file" | awk "$survey" >roles
+        \#(localeCheck)
         [ ! -e connects ] || exit 0
+        \#(databaseCreation)
+        """#
+
+    private static let databaseCreation: String = #"""
         [ -n "$database" ] || { echo "it does not name its database: set $key"; exit 1; }
         [ "$database" != postgres ] || exit 0
         encoding=$(cat encoding) locale=C
@@ -98,6 +118,7 @@ struct DumpLoad: Sendable {
 
     private static let sqlLoad: String = #"""
         [ ! -e connects ] || target=$admin
+        export foreign=; [ ! -e foreign ] || foreign=yes
         $reader <"$file" | awk "$filter" 2>/dev/null | "$bin/psql" -Xq -o /dev/null -v ON_ERROR_STOP=1 -v VERBOSITY=terse --dbname="$target"
         """#
 
@@ -115,6 +136,7 @@ struct DumpLoad: Sendable {
         /^COPY .* FROM stdin;$/ { rows = 1 }
         /^\\connect / { print "" >"connects" }
         /^SET client_encoding = / && !encoded++ { split($0, part, "'"); print part[2] >"encoding" }
+        /^CREATE DATABASE / && match($0, / (LOCALE|LC_COLLATE) = '/) { split(substr($0, RSTART), part, "'"); print part[2] >"locales" }
         /^ALTER / { after(" OWNER TO ") }
         /^(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|CREATE POLICY) / { after(" TO "); after(" FROM "); after(" FOR ROLE ") }
         /^ALTER ROLE / { after("ROLE ") }
@@ -135,6 +157,7 @@ struct DumpLoad: Sendable {
         preamble && ($0 == "CREATE ROLE " ENVIRON["superuser"] ";" || $0 == "CREATE ROLE \"" ENVIRON["superuser"] "\";") { next }
         database && /^CREATE DATABASE "?(postgres|template1)"? / || /^SET default_tablespace = .*;$/ { next }
         database && /^CREATE DATABASE / { sub(/ TABLESPACE = .*;$/, ";") }
+        database && /^CREATE DATABASE / && ENVIRON["foreign"] { sub(/( (LOCALE|LC_COLLATE|LC_CTYPE) = '[^']*')+/, " LOCALE = 'C'") }
         { print }
         """#
 

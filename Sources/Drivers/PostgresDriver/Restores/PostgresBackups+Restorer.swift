@@ -77,7 +77,10 @@ extension PostgresBackups: Restorer {
     }
 
     package func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError) {
-        guard replaced != nil else { return try await directory(beside: nil, context).remove() }
+        guard replaced != nil else {
+            if definition?.scratch == nil { try await requireScratch() }
+            return try await directory(beside: nil, context).remove()
+        }
         let (directory, databases) = try switches(to: copy, context)
         let files = directory.server.files
         guard try files.exists(directory.copy.path) else { return }
@@ -114,7 +117,7 @@ extension PostgresBackups: Restorer {
     private func directory(beside server: ReplacedServer?, _ context: RestoreContext) throws(PortError) -> CopyDirectory
     {
         let definition = try requireDefinition()
-        let prefix = server.map { "\($0.copies)/" } ?? "\(definition.scratch)/holdfast-copy-"
+        let prefix = server.map { "\($0.copies)/" } ?? "\(definition.scratchPath)/holdfast-copy-"
         return CopyDirectory(
             path: "\(prefix)\(name)+\(context.copy)",
             backups: name,

@@ -60,7 +60,7 @@ struct ReplacedServer: Sendable {
         var isAlike = own.owner == other.owner
         if isAlike, own.programs != other.programs {
             let version = await files.version
-            isAlike = await copy.owner.version(in: other.programs.path) == version
+            isAlike = await copy.owner.version(in: other.programsPath) == version
         }
         guard isAlike else {
             let keys = "backups.\(copy.backups).restore and databases.\(operation.name).server"

@@ -9,12 +9,13 @@ struct SuperuserSession: Sendable {
     let host: String
     let port: Int
     let owner: OwnerPrograms
+    let superuser: String
     /// The directory of PostgreSQL's programs.
     let programs: String
 
     func connection(to database: String) -> String {
         let options = "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on"
-        return [("host", host), ("port", "\(port)"), ("user", owner.user), ("dbname", database), ("options", options)]
+        return [("host", host), ("port", "\(port)"), ("user", superuser), ("dbname", database), ("options", options)]
             .map { "\($0)=\(ConnectionString.quoted($1))" }.joined(separator: " ")
     }
 
@@ -61,7 +62,13 @@ extension SuperuserSession {
             throw PortError(.unavailable, "the server in \(files.data) does not run: start it, and try again")
         }
         let host = !lines[4].isEmpty ? lines[4] : lines[5] == "*" ? "localhost" : lines[5]
-        self.init(host: host, port: port, owner: files.programs, programs: files.definition.programs.path)
+        self.init(
+            host: host,
+            port: port,
+            owner: files.programs,
+            superuser: files.programs.user,
+            programs: files.definition.programs.path
+        )
     }
 }
 
