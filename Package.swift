@@ -267,6 +267,13 @@ let operatorTools: [Target] = [
         "Operator/Setup",
         ["Client", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports", "Runbook", "YAML", arguments]
     ),
+    .systemLibrary(
+        name: "CMarkGFM",
+        path: "Sources/Operator/CMarkGFM",
+        providers: [.apt(["libcmark-gfm-dev", "libcmark-gfm-extensions-dev"])]
+    ),
+    // Turns a Markdown document into the draft of a plan.
+    library("Operator/PlanImport", ["CMarkGFM", "Domain", "PlanFile", "Runbook"]),
     library("Operator/HTTPAPI", ["Client", "Cryptography", "Domain", "OperatorAPI", "Ports", "Reports", arguments]),
     library(
         "Operator/Console",
@@ -279,7 +286,8 @@ let operatorTools: [Target] = [
     library(
         "Operator/CLI",
         [
-            "AgentFile", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile", "Ports",
+            "AgentFile", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile",
+            "PlanImport", "Ports",
             "Reports", "Runbook", "Setup", arguments,
         ]
     ),
@@ -369,6 +377,7 @@ let testing: [Target] = [
         ["ConfigurationFile", "Cryptography", "Domain", "Ports", "TestSupport"]
     ),
     suite("PlanFileTests", ["Domain", "PlanFile", "Ports", "Runbook", "TestSupport"], exclude: ["validate.py"]),
+    suite("PlanImportTests", ["Domain", "PlanFile", "PlanImport", "Runbook", "TestSupport", "YAML"]),
     suite(
         "AgentProtocolTests",
         ["AgentProtocol", "Domain", "TestSupport"],

@@ -63,9 +63,9 @@ indirect enum Outline {
 }
 
 /// Formats strings as YAML scalars.
-enum YAMLScalar {
+package enum YAMLScalar {
     /// The text, in double quotes wherever a reader could take it for something else than this very text.
-    static func text(_ text: String) -> String {
+    package static func text(_ text: String) -> String {
         isPlain(text) ? text : "\"" + text.unicodeScalars.map(escaped).joined() + "\""
     }
 

@@ -16,6 +16,7 @@ struct PlanCommand: ParsableCommand {
             A plan is the YAML file that says how one application is monitored and recovered.
             """,
         subcommands: [
+            PlanImportCommand.self,
             PlanKindsCommand.self, PlanLintCommand.self, PlanCheckCommand.self, PlanApplyCommand.self,
             PlanDiffCommand.self, PlanSchemaCommand.self,
             PlanShowCommand.self, PlanHistoryCommand.self,

@@ -44,6 +44,12 @@ struct LintContext: Sendable {
             && plan.scenarios.first(where: \.movesRegion)?.id != scenario.id
     }
 
+    /// Whether the plan is a set of runbooks for one site, and does not watch for its failure.
+    var isOnlyRunbooks: Bool {
+        plan.isSingleSite && !plan.checks.contains(where: \.isCritical)
+            && plan.scenarios.allSatisfy(\.when.verdicts.isEmpty)
+    }
+
     /// Everything with `uses:`.
     var uses: [LintUse] {
         let checks = plan.checks.map { check in

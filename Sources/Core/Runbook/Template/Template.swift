@@ -19,12 +19,19 @@ package struct Template: Hashable, Sendable {
             guard let closing = inside.firstRange(of: "}}") else {
                 throw TemplateError("{{\(inside) is not closed; write }} after it")
             }
-            parts.append(.value(try TemplatePath(inside[..<closing.lowerBound].trimmed)))
+            let content: Substring = inside[..<closing.lowerBound].trimmed
+            parts.append(content == Self.quotedBraces ? .literal("{{") : .value(try TemplatePath(content)))
             rest = inside[closing.upperBound...]
         }
         if !rest.isEmpty { parts.append(.literal(String(rest))) }
         self.parts = parts
     }
+
+    /// The template that renders as exactly this text.
+    package static func escaping(_ text: String) -> String { text.replacing("{{", with: "{{\(quotedBraces)}}") }
+
+    /// As in Go's templates, `{{"{{"}}` stands for two opening braces.
+    private static let quotedBraces: String = #""{{""#
 
     /// What it looks up, in order.
     package var paths: [TemplatePath] {

@@ -97,6 +97,7 @@ NOT_RUN = {
     "holdfast journal export": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
     "holdfast journal import": "it is for the host of a controller that is stopped",
     "holdfast journal verify": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
+    "holdfast plan import": "Tests/CommandsTests does it, and has the document",
     "holdfast restore": "all_of_etcd_is_lost_and_a_backup_restored does it",
     "holdfast run shop restore": "deploy/applications does it, and makes the backups",
     "holdfast-agent backup": "Tests/AgentProgramTests does it, and makes the backups",

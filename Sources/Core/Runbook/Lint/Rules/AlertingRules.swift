@@ -40,6 +40,7 @@ struct CommunicationRule: LintRule {
         let channels = context.plan.communications.staffChannels
         let pagers = channels.filter { $0.uses.kind != .log }
         guard pagers.isEmpty else { return sharedFailureDomain(of: pagers, context) }
+        if context.isOnlyRunbooks, context.plan.checks.isEmpty, context.plan.drills.isEmpty { return [] }
         // Someone is on call.
         guard context.plan.communications.onCall == nil else { return [] }
         let message = """

@@ -77,6 +77,7 @@ struct DrillRule: LintRule {
     }
 
     private func untried(_ context: LintContext) -> [Finding] {
+        guard !context.isOnlyRunbooks else { return [] }
         let drilled = Set(context.plan.drills.map(\.scenario))
         return context.runbooks.compactMap { runbook in
             guard !runbook.scenario.movesRegion, !drilled.contains(runbook.scenario.id) else { return nil }

@@ -9,10 +9,17 @@ struct SecretRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let texts = context.uses.flatMap(\.texts)
         let webhooks = context.uses.filter { $0.kind as? ChannelKind == .webhook }.map { $0.path["with"]["url"] }
+        let prose: Set<PlanPath> = Set(
+            context.uses.filter { $0.kind as? StepKind == .manual }.flatMap(\.texts).map(\.path)
+        )
         return (texts + endpoints(context)).compactMap { text, path in
             let isWebhook = webhooks.contains(path)
             let keys = isWebhook && WebAddress(text)?.hasUserInfo != true ? "url_file" : Self.standardKeys
-            if let error = certainty(text, at: path) { return finding(.error, error, at: path, keys) }
+            let isProse: Bool = prose.contains(path)
+            if let error = certainty(text, at: path) ?? (isProse ? nil : secret(inURL: text)) {
+                return finding(.error, error, at: path, keys)
+            }
+            if isProse, let warning = secret(inProse: text) { return finding(.warning, warning, at: path, keys) }
             if isWebhook, SecretURL.containsKey(text) {
                 return finding(.warning, "seems to contain a key", at: path, keys)
             }
@@ -24,6 +31,16 @@ struct SecretRule: LintRule {
         if SecretText.isPrivateKey(text) { return "is a private key" }
         if SecretText.isCloudKey(text) { return "is the key of a cloud account" }
         if SecretText.isName(ofSecret: path) && !SecretText.isLookUp(text) { return "has the name of a secret" }
+        return nil
+    }
+
+    /// Instructions show example URLs, in which `$TOKEN` or `<password>` stands for the secret.
+    private func secret(inProse text: String) -> String? {
+        text.split(whereSeparator: \.isWhitespace).lazy.filter { !$0.contains(where: "$<".contains) }
+            .compactMap { secret(inURL: String($0)) }.first
+    }
+
+    private func secret(inURL text: String) -> String? {
         if SecretText.isInQuery(of: text) { return "has a secret in its query" }
         return text.contains("://") && WebAddress(text)?.hasUserInfo == true ? "contains a user or a password" : nil
     }
@@ -45,11 +62,11 @@ struct SecretRule: LintRule {
 }
 
 /// Recognises secrets, and texts that look like one.
-enum SecretText {
-    static func isPrivateKey(_ text: String) -> Bool { text.contains("PRIVATE KEY-----") }
+package enum SecretText {
+    package static func isPrivateKey(_ text: String) -> Bool { text.contains("PRIVATE KEY-----") }
 
     /// AWS: https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_identifiers.html, "Unique identifiers".
-    static func isCloudKey(_ text: String) -> Bool {
+    package static func isCloudKey(_ text: String) -> Bool {
         words(of: text).contains { ($0.hasPrefix("AKIA") || $0.hasPrefix("ASIA")) && $0.count == 20 }
     }
 
@@ -87,7 +104,7 @@ enum SecretText {
     /// Whether a word of the text is long and as mixed as keys are. Human-written words, even joined ones, change
     /// between upper case, lower case and digits much more seldom than the 6 in 10 of random base64. Hexadecimal is not
     /// judged: digests and commits, which plans may well name, look no different.
-    static func looksRandom(_ text: String) -> Bool {
+    package static func looksRandom(_ text: String) -> Bool {
         words(of: text).contains { word in
             let classes = word.utf8.map(Class.init)
             guard word.count >= minKeyLength, Set(classes).count == 3 else { return false }

@@ -154,6 +154,7 @@ struct CoverageRule: LintRule {
     func findings(in context: LintContext) -> [Finding] { gaps(context) + overlaps(context) }
 
     private func gaps(_ context: LintContext) -> [Finding] {
+        guard !context.isOnlyRunbooks else { return [] }
         let covered = Set(context.plan.scenarios.flatMap(\.when.verdicts))
         let path = PlanPath.root["scenarios"]
         return [Verdict.failed, .unreachable, .degraded].filter { !covered.contains($0) }.map { verdict in

@@ -1,0 +1,178 @@
+import ArgumentParser
+import Client
+import Cryptography
+import Domain
+import Foundation
+import PlanFile
+import PlanImport
+import Runbook
+
+/// `holdfast plan import`: works without a controller.
+struct PlanImportCommand: RunnableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "import",
+        abstract: "Turns a disaster recovery plan in Markdown into a draft that runs.",
+        discussion: """
+            It writes APPLICATION.yaml, and APPLICATION.commands.yaml if the document has commands, and overwrites nothing. \
+            Every imported step is manual: no command of the document runs until you enable it.
+            """
+    )
+
+    @Argument(help: "The document (Markdown).") var file: String
+    @Option(help: "The application's name. Default: from the document's title or path.") var application: String?
+    @Option(
+        help: ArgumentHelp(
+            "A directory of PostgreSQL dumps: adds a check and the drill restore-test.",
+            valueName: "directory"
+        )
+    ) var backups: String?
+    @Option(help: "Where to write the files.") var directory: String = "."
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let draft: Draft = try draft()
+        let files: [String] = try write(draft)
+        let plan: String = ShellText.word(files[0])
+        var report: ImportReport = ImportReport(
+            files: files,
+            summary: draft.summary,
+            next: ["holdfast ready \(plan)", "holdfast drill run \(plan) \(Dumps.drill)"]
+        )
+        if backups == nil {
+            report.next = draft.summary.scenarios.prefix(1).map { "holdfast run \(plan) \($0.id)" }
+            if draft.mentionsDumps {
+                report.summary.notes.append(
+                    "To rehearse a restore of your PostgreSQL dumps, delete the draft and import again with --backups DIRECTORY."
+                )
+            }
+        }
+        try output.show(report, in: environment, as: report.lines)
+    }
+
+    private func draft() throws(CommandFailure) -> Draft {
+        if let application, !ApplicationID(application).isWellFormed {
+            throw CommandFailure(.usage, "--application: write 1 to 63 letters, digits, - or _, such as shop")
+        }
+        let text: String = try TextFile.read(file)
+        guard text.contains(where: \.isLetter), !text.utf8.contains(0), !file.hasSuffix(".yaml"),
+            !file.hasSuffix(".yml")
+        else {
+            throw CommandFailure(
+                .failed,
+                "\(file) is empty or not Markdown: name the document that describes your recovery"
+            )
+        }
+        guard text.utf8.count <= Draft.maxDocumentSize else {
+            throw CommandFailure(
+                .failed,
+                "\(file) is larger than \(Draft.maxDocumentSize >> 10) KiB: remove embedded images, or import it in parts"
+            )
+        }
+        let draft: Draft = Draft(
+            markdown: text,
+            path: URL(fileURLWithPath: file).standardized.path,
+            application: application,
+            dumps: try dumps()
+        )
+        let reading = PlanFile.read(text: draft.plan, fileName: draft.planFile)
+        let findings: [Finding] = reading.plan.map { Lint.findings(in: $0) } ?? reading.findings.map(\.finding)
+        if let error = findings.first(where: { $0.severity == .error }) {
+            throw CommandFailure(
+                .failed,
+                "\(file) gives no valid plan (\(error.path): \(error.message)): import it in parts"
+            )
+        }
+        return draft
+    }
+
+    private func dumps() throws(CommandFailure) -> Dumps? {
+        guard let backups else { return nil }
+        guard let names = try? FileManager.default.contentsOfDirectory(atPath: backups) else {
+            throw CommandFailure(
+                .failed,
+                "--backups: \(backups) is not a directory that you may read: name the one with the dumps, or run this as its owner"
+            )
+        }
+        // A link such as latest.dump is no backup of its own.
+        let entries: [(changed: Date, name: String)] = names.compactMap { name in
+            guard let facts = try? FileManager.default.attributesOfItem(atPath: "\(backups)/\(name)"),
+                facts[.type] as? FileAttributeType != .typeSymbolicLink
+            else { return nil }
+            return (facts[.modificationDate] as? Date ?? .distantPast, name)
+        }
+        // A relative path in the commands file starts at that file.
+        return Dumps(
+            directory: directory == "." ? backups : URL(fileURLWithPath: backups).path,
+            entries: entries.sorted(by: >).map(\.name)
+        )
+    }
+
+    /// Writes all files or none, and returns their paths. A commands file that is already there would become part of the new plan.
+    private func write(_ draft: Draft) throws(CommandFailure) -> [String] {
+        let paths: [String] = [draft.planFile, draft.commandsFile].map { directory == "." ? $0 : "\(directory)/\($0)" }
+        if let taken = paths.first(where: TextFile.exists) {
+            throw CommandFailure(
+                .failed,
+                "\(taken) already exists: remove it, or choose another name with --application"
+            )
+        }
+        var written: [String] = []
+        for case (let path, let text?) in zip(paths, [draft.plan, draft.commands]) {
+            do throws(CryptographyError) { try PEMFile.create(path, text, access: .everyone) } catch {
+                for path in written { unlink(path) }
+                throw CommandFailure(.failed, error.message)
+            }
+            written.append(path)
+        }
+        return written
+    }
+}
+
+private struct ImportReport: Encodable {
+    var files: [String]
+    var summary: ImportSummary
+    /// The commands to run next.
+    var next: [String]
+
+    var lines: [StyledText] {
+        let objectives: String = summary.objectives.sorted(by: >).map { "\($0) \($1)" }.joined(separator: ", ")
+        let parts: [[StyledText]] = [
+            [
+                StyledText("Wrote \(files.joined(separator: " and ")).", .good)
+                    + " Every imported step is manual until you enable it.",
+                StyledText(
+                    "Objectives: \(objectives.isEmpty ? "none found" : objectives). Contacts: \(summary.contacts)."
+                ),
+            ],
+            scenarios, unplaced, summary.notes.map { StyledText($0, .warning) },
+            ["Next:"] + next.map { StyledText("  \($0)", .strong) },
+        ]
+        return Array(parts.filter { !$0.isEmpty }.joined(separator: [StyledText()]))
+    }
+
+    private var scenarios: [StyledText] {
+        var table: Table = Table("SCENARIO", "LINE", "STEPS", "COMMANDS", "SUGGESTED")
+        for scenario in summary.scenarios {
+            let kinds: String = Set(scenario.suggestions.map(\.uses)).sorted().joined(separator: ", ")
+            table.add(
+                StyledText(scenario.id, .strong),
+                StyledText("\(scenario.line)"),
+                StyledText("\(scenario.steps)"),
+                StyledText("\(scenario.commands)"),
+                StyledText(kinds)
+            )
+        }
+        return table.lines()
+    }
+
+    private var unplaced: [StyledText] {
+        guard !summary.unplaced.isEmpty else { return [] }
+        return ["Not placed, and kept as comments at the end of the plan:"]
+            + summary.unplaced.map { passage in
+                let place: String =
+                    passage.firstLine == passage.lastLine
+                    ? "line \(passage.firstLine)" : "lines \(passage.firstLine)-\(passage.lastLine)"
+                return StyledText("  \(place) ", .faint).padded(to: 18) + StyledText(passage.heading).clipped(to: 80)
+            }
+    }
+}
