@@ -69,7 +69,7 @@ import Testing
     @Test func twoRegionsStayWhereTheyMovedAndGetNoLeases() async throws {
         let commands = "  start: {run: \"true\"}\nregions: {east: {hooks: {start: {run: touch back}}}}\n"
         let desk = try Workstation(plan: Self.twoRegions, commands: Self.hooks + commands)
-        try desk.succeed("holdfast run shop.yaml region-failure --source-stopped")
+        try desk.succeed("holdfast run shop.yaml region-failure --source-stopped east")
         let output = try desk.succeed("holdfast init acme --from shop.yaml \(Self.bothRegions)")
         #expect(output.contains("west as the active region") && output.contains("fencing: none"), "\(output)")
         let plan = try #require(desk.scratch.text("acme/shop.yaml"))
