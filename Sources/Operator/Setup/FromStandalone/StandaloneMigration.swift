@@ -49,7 +49,9 @@ struct StandaloneMigration {
     var warnings: [String] {
         let noHistory: String = "there is no journal in \(paths.journal), so the cluster starts without a history"
         let restores: [String] = plan.plan.regions.map { "\(paths.agent(of: $0.id))/restores" }
-            .filter { (try? FileManager.default.contentsOfDirectory(atPath: $0))?.isEmpty == false }
+            .filter {
+                (try? FileManager.default.contentsOfDirectory(atPath: $0))?.contains { $0.hasSuffix(".json") } == true
+            }
             .map { "the agents cannot undo or discard the standalone restores that are recorded in \($0)" }
         return (history == nil ? [noHistory] : []) + plan.warnings + agents.warnings + restores
     }
