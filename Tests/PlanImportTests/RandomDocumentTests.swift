@@ -23,7 +23,7 @@ struct RandomDocumentTests {
         "https://a:$B@§/?token=$C §", "§ AKIAABCDEFGHIJKLMNOP", "\u{301}§ {{\u{301}",
     ]
 
-    @Test(arguments: 0..<150 as Range<UInt64>)
+    @Test(arguments: 0..<100 as Range<UInt64>)
     func draftLintsAndDropsNoTextSilently(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         var count = 0

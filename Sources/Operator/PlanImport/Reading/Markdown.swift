@@ -195,7 +195,7 @@ extension String {
     }
 
     var stripped: String {
-        String(String(drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace)).reversed())
+        lastIndex { !$0.isWhitespace }.map { String(self[...$0].drop(while: \.isWhitespace)) } ?? ""
     }
 }
 
