@@ -105,7 +105,11 @@ struct DNSWork: Sendable {
                     return .unusable(reason: refusals.map(\.description).joined(separator: "; "))
                 }
             }
-            if case .refused(let reason) = await clock() { return .unusable(reason: reason) }
+            switch await clock() {
+            case .refused(let reason): return .unusable(reason: reason)
+            case .unseen: return .unusable(reason: "the name server does not answer")
+            case .ahead: break
+            }
             return .available(pointingTo: snapshots.compactMap(\.token).first.flatMap { DNSToken($0)?.region })
         } catch {
             return .unusable(reason: error.message)

@@ -67,7 +67,10 @@ struct ReadyCommand: StandaloneCommand {
         try await session.startAgents(awaiting: state.plan.checks, in: state.plan.regions.map(\.id))
         let ownership: Ownership = await Ownership(state, session.engine)
         var views: [ReadinessView] = try await session.cluster.ask(.ready)
-        for index in views.indices { views[index].add(ownership.obstacles) }
+        for index in views.indices {
+            views[index].add(ownership.obstacles)
+            views[index].notes = (views[index].notes ?? []) + session.lintWarnings.map { "\($0.path): \($0.message)" }
+        }
         try show(views, in: session.environment)
     }
 }

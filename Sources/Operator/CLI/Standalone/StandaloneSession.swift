@@ -14,6 +14,7 @@ struct StandaloneSession: Sendable {
     let engine: any StandaloneEngine
     let environment: CommandEnvironment
     let output: OutputOptions
+    let lintWarnings: [Finding]
     private let source: String
     /// They keep the plan from being applied, but not an earlier run from being finished.
     private let lintErrors: CommandFailure?
@@ -61,6 +62,7 @@ struct StandaloneSession: Sendable {
         guard let plan = findings.plan, plan.application.isWellFormed, plan.regions.allSatisfy(\.id.isWellFormed) else {
             throw errors
         }
+        lintWarnings = findings.warnings
         lintErrors = findings.hasErrors ? errors : nil
         if let subject = command.subject, subject.rawValue != file, subject != plan.application {
             throw CommandFailure(.usage, "\(file) is the plan of \(plan.application), not of \(subject)")

@@ -114,5 +114,5 @@ def mistakes_are_named(laptop):
     laptop.type("holdfast ready shop.yaml").must_be(FAILED, "shop.commands.yaml:5", "home")
     laptop.write("shop.commands.yaml", COMMANDS.replace("slow: {", "slow: {command: [x], "))
     laptop.type("holdfast ready shop.yaml").must_be(FAILED, "shop.commands.yaml:4", "either command or run")
-    laptop.write("shop.commands.yaml", "")
+    laptop.file("shop.commands.yaml").unlink()
     laptop.type("holdfast run shop.yaml test").must_be(REFUSED, "hook deploy", ".commands.yaml")
