@@ -21,8 +21,10 @@ package final class Scratch: Sendable {
 
     /// Writes a shell script and returns its path.
     package func script(_ name: String, _ text: String) throws -> String {
-        try write(name, "#!/bin/sh\n" + text + "\n")
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: file(name))
+        // A child that another thread spawns may hold this process's files open, and then they cannot be executed (ETXTBSY).
+        try write("\(name).text", "#!/bin/sh\n" + text + "\n")
+        _ = try Program(["/usr/bin/install", file("\(name).text"), file(name)])
+        try remove("\(name).text")
         return file(name)
     }
 

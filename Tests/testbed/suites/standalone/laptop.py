@@ -44,6 +44,11 @@ class Laptop(Host):
     def lines(self, path: str) -> list[str]:
         return self.read(path).splitlines() if self.file(path).exists() else []
 
+    def preload(self, name: str) -> str:
+        """Compiles a C file of this folder, and returns the assignment that loads it into a command."""
+        run("gcc", "-shared", "-fPIC", "-o", self.file(f"{name}.so"), Path(__file__).with_name(f"{name}.c"))
+        return f"LD_PRELOAD={self.file(name)}.so"
+
     def forget(self, *files: str) -> None:
         """Removes the journal, and these files."""
         shutil.rmtree(self.home / ".holdfast", ignore_errors=True)

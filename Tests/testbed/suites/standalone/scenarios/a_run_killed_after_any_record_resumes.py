@@ -2,9 +2,7 @@
 
 import signal
 from itertools import count
-from pathlib import Path
 
-from testbed.support import programs
 from testbed.support.answer import DONE, expect
 
 SECONDS = 45
@@ -31,11 +29,11 @@ RUN = "holdfast run shop.yaml move --source-stopped east --approve rent --input 
 def run(laptop):
     laptop.write("shop.yaml", PLAN)
     laptop.write("shop.commands.yaml", COMMANDS)
-    programs.run("gcc", "-shared", "-fPIC", "-o", laptop.file("die.so"), Path(__file__).parents[1] / "die_after_sync.c")
+    preload = laptop.preload("die_after_sync")
     doubts = 0
     for sync in count(1):
         laptop.forget()
-        answer = laptop.type(f": >effects; DIE_AFTER={sync} LD_PRELOAD=$PWD/die.so exec {RUN}")
+        answer = laptop.type(f": >effects; DIE_AFTER={sync} {preload} exec {RUN}")
         # Closing the journal syncs it once more, after the result is shown.
         if answer.text:
             break

@@ -60,7 +60,7 @@ def run(laptop):
     laptop.do(f"{RESTORE} --approve ask; echo damaged >uploads/a")
     laptop.forget()
     laptop.type(RESTORE).must_be(REFUSED, "--approve ask")
-    tomorrow = f"DONT_FAKE_MONOTONIC=1 faketime -m -f +1d {RESTORE} --approve ask"
+    tomorrow = f"{laptop.preload('tomorrow')} {RESTORE} --approve ask"
     laptop.type(tomorrow).must_be(REFUSED, "--accept-loss")
     expect(laptop.lines("uploads/a") == ["damaged"], "production is unchanged")
     laptop.do(f"{tomorrow} --accept-loss 2d")

@@ -1,0 +1,10 @@
+// With LD_PRELOAD, puts the wall clock one day ahead.
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+int clock_gettime(clockid_t clock, struct timespec *time) {
+    int result = syscall(SYS_clock_gettime, clock, time);
+    if (result == 0 && clock == CLOCK_REALTIME) time->tv_sec += 24 * 3600;
+    return result;
+}
