@@ -108,7 +108,7 @@ import Testing
                 ),
                 Step(
                     id: "b",
-                    action: Action(uses: "hook"),
+                    action: Action(uses: "hook", with: ["region": "{{source}}"]),
                     needs: ["a"],
                     condition: #"steps.a.outputs.x == "1""#,
                     timeout: .seconds(90),

@@ -59,7 +59,7 @@ class Programs:
         for _ in range(MOST_MISSING):
             code, answer = self.run(call)
             # What comes after the arguments were read begins with a small letter.
-            if code != USAGE or answer.startswith("error: "):
+            if code != USAGE or re.search("^error: ", answer, re.MULTILINE):
                 return None
             missing = MISSING.search(answer)
             if not is_mention or not missing:
