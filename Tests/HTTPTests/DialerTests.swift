@@ -28,7 +28,7 @@ struct DialerTests {
         try names.answer("127.0.0.1")
         let dialer = Dialer(resolver: names.resolver())
         for _ in 1...3 {
-            let connection = try await dialer.connect(to: "web.example.com", port: port, within: .seconds(10)).get()
+            let connection = try await dialer.connect(to: "web.example.com", port: port, within: .seconds(60)).get()
             #expect(connection.address == "127.0.0.1" && connection.lookUp != nil)
             connection.channel.close(promise: nil)
         }

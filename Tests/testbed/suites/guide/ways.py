@@ -74,6 +74,7 @@ WAYS = {
     "holdfast switchover": "at us-east-1; {}",
 }
 
+STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"
 #: Why others are not run, by how they begin. `deploy/commands` compares their words with the program all the same.
 NOT_RUN = {
     "deploy/test": "it is run for every commit",
@@ -100,6 +101,11 @@ NOT_RUN = {
     "holdfast plan import": "Tests/CommandsTests does it, and has the document",
     "holdfast restore": "all_of_etcd_is_lost_and_a_backup_restored does it",
     "holdfast run shop restore": "deploy/applications does it, and makes the backups",
+    "holdfast drill run shop.yaml": STANDALONE,
+    "holdfast executions abort shop-3 --plan": STANDALONE,
+    "holdfast ready shop.yaml": STANDALONE,
+    "holdfast recovery-points shop.yaml": STANDALONE,
+    "holdfast run shop.yaml": STANDALONE,
     "holdfast-agent backup": "Tests/AgentProgramTests does it, and makes the backups",
     "holdfast-agent database": "scenarios of deploy/end-to-end do it, each after the failure that it is for",
     "holdfast-agent fence": "a_database_elsewhere_takes_no_writes_without_its_lease does it",
