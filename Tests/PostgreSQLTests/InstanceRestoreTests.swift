@@ -138,7 +138,7 @@ import Testing
         var east = try Region()
         var west = try Region("us-west-2", of: east.rds)
         west.definition.own.instance = east.rds.name
-        // The stand-in reports whole seconds, and the order of these events matters.
+        // Times with moto's microseconds are read as whole seconds, and the order of these events matters.
         try await Task.sleep(for: .seconds(1))
         _ = try await west.switchOver(to: try await west.restore(.latest))
         try await Task.sleep(for: .seconds(1))
