@@ -194,7 +194,7 @@ extension JournalEvent: Codable {
 package enum JournalKinds {
     /// Increment it with every new kind of event or subject, and define the fallback for older readers in
     /// ``JournalEvent/readable(by:)``.
-    package static let newest = 6
+    package static let newest = 7
     /// The first version that has all pages, follow-ups and approvals.
     package static let people = 3
     /// The first version that has tokens and idempotency keys.
@@ -203,6 +203,8 @@ package enum JournalKinds {
     package static let fences = 5
     /// The first version that understands plans with restores, cold standbys, inputs, or objectives per scenario.
     package static let restores: Int = 6
+    /// The first version that has fail-open fences, pauses, watch-only plans, replicated files and the removal of plans.
+    package static let dayTwo: Int = 7
 }
 
 extension JournalEvent {
