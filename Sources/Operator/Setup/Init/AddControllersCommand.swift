@@ -48,6 +48,7 @@ private struct ClusterExpansion {
     private let operatorFile: String?
     private let environment: CommandEnvironment
 
+    private var remote: RemoteHosts { RemoteHosts(environment) }
     private var old: ControllerNode { topology.all[0] }
     private var new: [ControllerNode] { Array(topology.all.dropFirst()) }
 
@@ -62,12 +63,7 @@ private struct ClusterExpansion {
         cluster = try connection.cluster(in: environment)
         operatorFile = connection.file(in: environment)
         let settings = try ConnectionSettings(connection, in: environment)
-        guard directory.isTrusted(by: settings) else {
-            throw CommandFailure(
-                .usage,
-                "\(directory.path) is not the directory of this cluster: name that of holdfast init with --dir"
-            )
-        }
+        try directory.requireTrust(connection, environment)
         let members = try await cluster.ask(.controllers).controllers.filter { $0.role == .member }
         let status = try await cluster.ask(.status)
         guard members.count == 1,
@@ -134,9 +130,9 @@ private struct ClusterExpansion {
             try directory.save(controllerBundle: bundle)
             guard node != old else { continue }
             report("starting \(node.id) on \(node.host)")
-            try await run(bundle.text, on: node.host.description)
+            try await remote.run(bundle.text, on: node.host.description)
         }
-        try await wait(for: "the new controllers: journalctl -u holdfast-controller on their hosts says why") {
+        try await remote.wait(for: "the new controllers: journalctl -u holdfast-controller on their hosts says why") {
             () async throws(CommandFailure) in
             let there = try await cluster.ask(.controllers).controllers.filter(\.isThere).map(\.id)
             return new.allSatisfy { there.contains($0.id) }
@@ -148,7 +144,7 @@ private struct ClusterExpansion {
         }
         report("giving \(new[0].id) and \(new[1].id) their votes")
         _ = try await cluster.send(.changeControllers(.add(new.map(\.id)), reason: reason))
-        try await wait(for: "the old leases to end: holdfast controllers shows how far that is", .seconds(600)) {
+        try await remote.wait(for: "the old leases to end: holdfast controllers shows how far that is", .seconds(600)) {
             () async throws(CommandFailure) in
             try await cluster.ask(.controllers).controllers.count { $0.role == .member } == 3
         }
@@ -162,7 +158,8 @@ private struct ClusterExpansion {
 
     /// The lines of the first controller's file, as they were before this command.
     private func ownSettings() async throws(CommandFailure) -> [String] {
-        var lines = Array(try await read("cat /etc/holdfast/controller.yaml; echo").prefix { $0 != Self.added })
+        let file: [String] = try await remote.read("cat /etc/holdfast/controller.yaml; echo", on: old.host.description)
+        var lines = Array(file.prefix { $0 != Self.added })
         while lines.last == "" { lines.removeLast() }
         if let line = lines.first(where: { $0.isAbout(["etcd", "tls", "data_dir"]) || $0.hasPrefix("{") }) {
             throw Self.byHand("controller.yaml on \(old.host) has the line \"\(line)\"")
@@ -186,7 +183,7 @@ private struct ClusterExpansion {
             base64 "$work/files"
             rm -r "$work"
             """
-        let text = try await read(script).joined(separator: "\n")
+        let text = try await remote.read(script, on: old.host.description).joined(separator: "\n")
         guard text.utf8.count < HostAnswer.maxScriptSize / 2 else {
             throw Self.byHand("/etc/holdfast on \(old.host) has too much to be copied")
         }
@@ -198,15 +195,15 @@ private struct ClusterExpansion {
             let script = """
                 systemctl cat holdfast-etcd >/dev/null 2>&1 || { echo 'install the package holdfast-controller of this version there'; exit 1; }
                 """
-            try await run(script, on: node.host.description)
+            try await remote.run(script, on: node.host.description)
         }
         for agent in agents {
             let script = #"""
                 grep -q '^controllers: *\[.*\]' /etc/holdfast/agent.yaml ||
                     { echo 'write controllers: [...] on one line of /etc/holdfast/agent.yaml'; exit 1; }
-                \#(Self.checking("holdfast-agent", "/etc/holdfast/agent.yaml"))
+                \#(RemoteHosts.checking("holdfast-agent", "/etc/holdfast/agent.yaml"))
                 """#
-            try await run(script, on: agent.host)
+            try await remote.run(script, on: agent.host)
         }
     }
 
@@ -218,10 +215,10 @@ private struct ClusterExpansion {
         for node in topology.all {
             var bundle = try directory.bundle(for: node.host, environment.now)
             bundle.parts = [try directory.etcdMember(of: node, among: topology, environment.now)]
-            try await run(bundle.text, on: node.host.description)
+            try await remote.run(bundle.text, on: node.host.description)
             bundles.append(bundle)
         }
-        try await wait(for: "etcd: the three hosts have to reach each other on the ports 7424 and 7425") {
+        try await remote.wait(for: "etcd: the three hosts have to reach each other on the ports 7424 and 7425") {
             await environment.onHost(old.host.description, topology.etcdHealth).hasSucceeded
         }
         return bundles
@@ -236,7 +233,7 @@ private struct ClusterExpansion {
             cp -p controller.yaml controller.yaml.new
             cat >controller.yaml.new <<'end of controller.yaml'
             \(settings)end of controller.yaml
-            \(Self.checking("holdfast-controller", "controller.yaml.new"))
+            \(RemoteHosts.checking("holdfast-controller", "controller.yaml.new"))
             grep -qxF '\(Self.added)' controller.yaml || cp -p controller.yaml controller.yaml.single
             mv controller.yaml.new controller.yaml
             systemctl restart holdfast-controller || {
@@ -245,7 +242,7 @@ private struct ClusterExpansion {
                 exit 1
             }
             """
-        try await run(script, on: old.host.description)
+        try await remote.run(script, on: old.host.description)
     }
 
     private func restart(_ agent: AgentID, on host: String) async throws(CommandFailure) {
@@ -254,53 +251,15 @@ private struct ClusterExpansion {
             cd /etc/holdfast
             cp -p agent.yaml agent.yaml.new
             sed 's/^controllers: *\[.*\]/\#(topology.line)/' agent.yaml >agent.yaml.new
-            \#(Self.checking("holdfast-agent", "agent.yaml.new"))
+            \#(RemoteHosts.checking("holdfast-agent", "agent.yaml.new"))
             mv agent.yaml.new agent.yaml
             systemctl restart holdfast-agent
             """#
-        try await run(script, on: host)
-        try await wait(for: "\(agent) to get grants of all controllers: journalctl -u holdfast-agent there says why") {
+        try await remote.run(script, on: host)
+        try await remote.wait(for: "\(agent) to get grants of all controllers: journalctl -u holdfast-agent there says why") {
             () async throws(CommandFailure) in
             guard let view = try await cluster.ask(.agents).first(where: { $0.agent == agent }) else { return false }
             return view.isConnected && view.leases.allSatisfy { $0.remaining == nil || $0.held.count == 3 }
-        }
-    }
-
-    // MARK: Hosts and time
-
-    /// A command that ends the script with the program's errors, if it finds any in that file.
-    private static func checking(_ program: String, _ file: String) -> String {
-        #"said=$(\#(program) --config \#(file) --check 2>&1) || { echo "$said" | grep -v '^ok\|^warning'; exit 1; }"#
-    }
-
-    @discardableResult
-    private func run(_ script: String, on host: String) async throws(CommandFailure) -> [String] {
-        let answer = await environment.onHost(host, script)
-        guard answer.hasSucceeded else {
-            let output = answer.lines.suffix(5).joined(separator: "\n")
-            throw CommandFailure(.failed, "on \(host): \(output)\nwhen that is repaired, run this command again")
-        }
-        return answer.lines
-    }
-
-    /// A command's output on the first controller's host, without ssh banners.
-    private func read(_ command: String) async throws(CommandFailure) -> [String] {
-        let lines = try await run("set -e\necho '<<<'\n\(command)\necho '>>>'", on: old.host.description)
-        return Array(lines.drop { $0 != "<<<" }.dropFirst().prefix { $0 != ">>>" })
-    }
-
-    private func wait(
-        for what: String,
-        _ longest: Duration = OutageTolerance.maxDuration,
-        until condition: () async throws(CommandFailure) -> Bool
-    ) async throws(CommandFailure) {
-        let end = environment.time.now.instant + longest
-        // A controller that has just been restarted does not answer at once.
-        while (try? await condition()) != true {
-            guard environment.time.now.instant < end else {
-                throw CommandFailure(.failed, "timed out waiting for \(what)")
-            }
-            try await environment.wait(.milliseconds(500))
         }
     }
 }
@@ -324,11 +283,7 @@ extension ClusterDirectory {
 
     /// Updates every controller list in the directory, and optionally in an operator's configuration file.
     func write(_ topology: ControllerTopology, alsoIn own: String?) throws(CommandFailure) {
-        let listed = ["agents", "hosts"].flatMap { folder in
-            ((try? FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")) ?? []).map {
-                "\(path)/\(folder)/\($0)"
-            }
-        }
+        let listed = ["agents", "hosts"].flatMap(files(in:))
         for file in (listed + [operatorFile] + (own.map { [$0] } ?? [])).filter(TextFile.exists) {
             let text = try TextFile.read(file).replacing(/(?m)^controllers: *\[.*\]/, with: topology.line)
             try TextFile.replace(file, with: text, .ownerOnly)

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Client
 import Domain
-import Foundation
 import OperatorAPI
 import PlanFile
 import Runbook
@@ -27,7 +26,7 @@ struct CheckCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let directory = ClusterDirectory(path: dir ?? Self.onlyDirectory())
+        let directory = ClusterDirectory(named: dir)
         guard let setUp = try directory.setUp() else {
             let advice = "name the directory of holdfast init with --dir. Of an older cluster, ask holdfast ready"
             throw CommandFailure(.usage, "there is no \(directory.setUpFile): \(advice)")
@@ -39,12 +38,6 @@ struct CheckCommand: RunnableCommand {
         var failure = CommandFailure(.failed, "\(setUp.application) is not guarded yet")
         failure.isShown = true
         throw failure
-    }
-
-    private static func onlyDirectory() -> String {
-        let folders = ["."] + ((try? FileManager.default.contentsOfDirectory(atPath: ".")) ?? [])
-        let found = folders.filter { TextFile.exists("\($0)/\(SetUp.fileName)") }
-        return found.count == 1 ? found[0] : "."
     }
 }
 

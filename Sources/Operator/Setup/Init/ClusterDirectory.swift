@@ -86,10 +86,38 @@ struct ClusterDirectory: Hashable, Sendable {
         try write(issued.key, to: "\(path)/operator/operator.key", .ownerOnly)
         try write(try read(pki.certificateFile), to: "\(path)/operator/ca.crt", .everyone)
     }
-
 }
 
 extension ClusterDirectory {
+    /// The directory of `--dir`; by default the working directory, or the only cluster directory in it.
+    init(named option: String?) {
+        let folders: [String] = ["."] + ((try? FileManager.default.contentsOfDirectory(atPath: ".")) ?? [])
+        let found: [String] = folders.filter { TextFile.exists("\($0)/\(SetUp.fileName)") }
+        path = option ?? (found.count == 1 ? found[0] : ".")
+    }
+
+    /// Refuses to mix this directory with the controllers of another cluster.
+    func requireTrust(_ connection: ConnectionOptions, _ environment: CommandEnvironment) throws(CommandFailure) {
+        guard isTrusted(by: try ConnectionSettings(connection, in: environment)) else {
+            throw CommandFailure(
+                .usage,
+                "\(path) is not the directory of this cluster: name that of holdfast init with --dir"
+            )
+        }
+    }
+
+    /// The paths in one of its folders, sorted.
+    func files(in folder: String) -> [String] {
+        let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")) ?? []
+        return names.sorted().map { "\(path)/\(folder)/\($0)" }
+    }
+
+    /// The bundles of all hosts, without copies under other names, such as an editor's backups.
+    func bundles() throws(CommandFailure) -> [StoredBundle] {
+        try files(in: "hosts").filter { !$0.contains(/\/\.[^\/]*$/) }.map(StoredBundle.init)
+            .filter { $0.text.contains("# Sets up Holdfast on \($0.host), ") }
+    }
+
     /// Creates bundles for additional hosts without changing existing files.
     func add(_ hosts: RegionHosts, now: Timestamp) throws(CommandFailure) {
         let (region, file) = (hosts.region, agentFile(hosts.region))

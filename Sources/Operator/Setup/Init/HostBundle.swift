@@ -166,7 +166,9 @@ struct HostBundle {
 /// An existing bundle, possibly from an older version. It may have been edited, so only the named parts are changed.
 struct StoredBundle {
     let path: String
-    private var text: String
+    var text: String
+
+    var host: String { String(path.split(separator: "/").last ?? "") }
 
     init(_ path: String) throws(CommandFailure) {
         self.path = path
