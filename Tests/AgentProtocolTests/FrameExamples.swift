@@ -72,7 +72,18 @@ enum FrameExamples {
                     lasted: .seconds(1)
                 )
             ),
-            LeaseReport(application: "billing", highestEpoch: 9, fencedSince: 40, remaining: nil, margin: -2),
+            LeaseReport(
+                application: "billing",
+                highestEpoch: 9,
+                fencedSince: 40,
+                remaining: nil,
+                margin: -2,
+                failOpen: FailOpenReport(
+                    held: Permit(process: 7, report: 30),
+                    isInEffect: true,
+                    released: Permit(process: 6, report: 2)
+                )
+            ),
         ],
         host: HostReport(loopLag: .milliseconds(3), clockStepMilliseconds: -20, fencesFoundOpen: ["billing": 2]),
         assignmentVersion: 5
@@ -114,7 +125,8 @@ enum FrameExamples {
                 application: "billing",
                 assignment: Assignment(epoch: 9, region: "us-west-2", activatedEpoch: 8),
                 openProposal: 5,
-                awaitedPromotions: ["postgres.promote.main"]
+                awaitedPromotions: ["postgres.promote.main"],
+                permit: PermitOrder(.revoke, Permit(process: 7, report: 30))
             ),
         ],
         outsideTurns: 67

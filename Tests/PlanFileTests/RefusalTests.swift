@@ -21,7 +21,7 @@ import Testing
             ["bad-value 1 h", "unknown-key mtd"]
         ),
         ("application: shop", "application: shop\nfencing: maybe", ["bad-value maybe"]),
-        ("application: shop", "application: shop\nfencing: confirmed", ["not-supported confirmed"]),
+        ("application: shop", "application: shop\nfencing: confirm", ["bad-value confirm"]),
         ("{role: witness}", "{role: boss}", ["bad-value boss"]),
         ("{role: witness}", "{}", ["missing-key {}"]),
         ("critical: true", "critical: yes", ["bad-value yes"]),

@@ -60,6 +60,25 @@ import Testing
         #expect(try server.execute("SELECT string_agg(number::text, ',' ORDER BY number) FROM orders") == "1,4")
     }
 
+    /// Safety contract, 3.9.
+    @Test func aSuccessorEndsAPermissionWithoutDeadlineButNotALease() async throws {
+        let (server, first) = try guarded()
+        let write = { refusal { try server.execute("INSERT INTO orders VALUES (1)") } }
+        #expect(await first.open(until: .never))
+        let successor = try fence(of: server)
+        await successor.close()
+        #expect(write() == nil)
+        #expect(await successor.endFailOpen())
+        #expect(write() == readOnly)
+        #expect(await successor.open(until: .never))
+        #expect(write() == nil)
+        #expect(await successor.open(until: clock.instant + .seconds(60)))
+        #expect(await successor.endFailOpen())
+        #expect(write() == nil)
+        await successor.close()
+        #expect(write() == readOnly)
+    }
+
     /// Rule S1: nothing is there any more that could close it.
     @Test func writesEndWithTheLeaseWithoutAnyAgent() async throws {
         let (server, fence) = try guarded()

@@ -21,6 +21,8 @@ extension AgentMachine {
         case promotionsChanged([ApplicationID: Set<HookName>])
         /// The result of re-closing a fence that was already closed.
         case fenceClosedAgain(ApplicationID, ClosedAgain)
+        /// An operator has run `holdfast-agent fence open`.
+        case forcedOpen(ApplicationID)
         /// A timer tick; arrives several times per report interval.
         case ticked
     }
@@ -40,6 +42,7 @@ extension AgentMachine {
         case closeAgain(ApplicationID)
         case open(ApplicationID, until: Instant)
         case extend(ApplicationID, until: Instant)
+        case release(ApplicationID, Permit)
         /// Send when all earlier effects for that application are done.
         case sendAfterFence(ApplicationID, AgentMessage, to: ControllerID?)
         case carryOut(HookRequest)

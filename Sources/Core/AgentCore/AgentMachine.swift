@@ -72,6 +72,9 @@ package struct AgentMachine: Sendable {
             return start(fence.application, at: now)
         case .fenceClosedAgain(let application, let found):
             return noteClosedAgain(application, found, at: now)
+        case .forcedOpen(let application):
+            let permit: Permit = Permit(process: settings.savedState.process, report: nextReport)
+            return inform(leaseHolderOf: application, .forcedOpen(permit), at: now)
         case .ticked: return tick(at: now)
         }
     }
@@ -269,6 +272,11 @@ package struct AgentMachine: Sendable {
         }
         let effects = ack.leases.flatMap { answer in
             var answer = answer
+            if let order = answer.permit, order.action == .hold, order.permit.process != ack.process,
+                !isPlanted(.anyProcessTakesPermits)
+            {
+                answer.permit = nil
+            }
             answer.awaitedPromotions.removeAll { promotions[answer.application]?.contains($0) != true }
             return inform(
                 leaseHolderOf: answer.application,
@@ -325,6 +333,7 @@ package struct AgentMachine: Sendable {
         let effects = carryOut(holderEffects, of: application)
         watches.change(application) { $0.follow(after, from: before, at: now) }
         // Reported at once: a controller waits for it before voting, and an operator before the next step.
+        if case .releaseEnded(_, isConfirmed: true) = event { return effects + report(at: now) }
         return before == after ? effects : effects + reportFence(of: application, at: now)
     }
 
@@ -343,6 +352,7 @@ package struct AgentMachine: Sendable {
             case .close: return .close(application)
             case .open(let until): return .open(application, until: until)
             case .extend(let until): return .extend(application, until: until)
+            case .release(let permit): return .release(application, permit)
             case .wake: return nil
             }
         }

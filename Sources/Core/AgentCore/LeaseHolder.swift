@@ -2,7 +2,8 @@ import Domain
 
 /// One application's write lease on one host: decides when writes are possible (safety contract, 3.1 rules 1 and 2).
 ///
-/// It holds the lease while a majority of the controllers has live grants for one epoch, and fences as soon as it does not.
+/// It holds the lease while a majority of the controllers has live grants for one epoch, and fences as soon as it does not,
+/// unless it has a permit (3.9).
 package struct LeaseHolder: Sendable {
     /// Whether writes are possible.
     package enum FenceState: Hashable, Sendable {
@@ -38,6 +39,10 @@ package struct LeaseHolder: Sendable {
         case promoted(HookName, Epoch)
         /// The host was paused, so its clock may not have counted down the lease.
         case hostPaused
+        /// An operator on the host has accepted the risk of opening the fence without the controllers.
+        case forcedOpen(Permit)
+        /// The result of `release`.
+        case releaseEnded(Permit, isConfirmed: Bool)
         /// The time given by `wake` has come.
         case woken
     }
@@ -51,6 +56,8 @@ package struct LeaseHolder: Sendable {
         case close
         case open(until: Instant)
         case extend(until: Instant)
+        /// Have the fence confirm that all its write permissions expire.
+        case release(Permit)
         case wake(at: Instant)
     }
 
@@ -77,6 +84,11 @@ package struct LeaseHolder: Sendable {
     private var confirmedUntil = Instant.boot
     private var closings = FenceClosingHistory()
     private var promotions = AwaitedPromotions()
+    private var permit: HeldPermit = HeldPermit()
+    /// The open fence is changing between a deadline and none. No renewal may overtake that.
+    private var isChangingMode: Bool = false
+    /// When a fence under a permit is next opened or restored.
+    private var permitDue: Instant = .boot
 
     /// Starts fenced, unless the previous process saved a lease that is still valid.
     package init(
@@ -99,7 +111,9 @@ package struct LeaseHolder: Sendable {
         grants = inherited.deadlines.mapValues {
             HeldGrant(epoch: inherited.epoch, deadline: $0, report: 0, proposalsOver: 0)
         }
-        if let awaited = inherited.awaitedPromotions {
+        if let held = inherited.permit {
+            permit.take(held)
+        } else if let awaited = inherited.awaitedPromotions {
             promotions.take(awaited, in: inherited.epoch)
         } else {
             confirmedUntil = inherited.controllerSet.end(of: inherited.deadlines) ?? .boot
@@ -108,6 +122,11 @@ package struct LeaseHolder: Sendable {
 
     /// The first effects after the start.
     package mutating func start(at now: Instant) -> [Effect] {
+        if permit.current != nil {
+            // It is open already, so a full disk must not close it.
+            (fenceState, requestedUntil, confirmedUntil) = (.open, .never, .never)
+            return review(at: now)
+        }
         if let end = leaseEnd(at: now) { return lift(until: end, at: now) }
         if confirmedUntil > .boot { closings.noteClosed(by: .agentDown, under: highestEpoch, at: confirmedUntil) }
         return fence()
@@ -121,7 +140,7 @@ package struct LeaseHolder: Sendable {
         case .answered(let controller, let report, let answer):
             return handle(answer, from: controller, report: report, at: now)
         case .fenceClosed:
-            return noteClosed()
+            return noteClosed() + release(at: now)
         case .fenceFoundOpen:
             return noteFoundOpen()
         case .fenceOpened(let deadline):
@@ -134,6 +153,12 @@ package struct LeaseHolder: Sendable {
             return review(at: now)
         case .hostPaused:
             return distrustClock(at: now)
+        case .forcedOpen(let own):
+            permit.take(own)
+            return review(at: now)
+        case .releaseEnded(let ended, let isConfirmed):
+            permit.endRelease(of: ended, isConfirmed: isConfirmed, at: now)
+            return []
         case .woken:
             return review(at: now)
         }
@@ -173,8 +198,15 @@ package struct LeaseHolder: Sendable {
             count(grant, from: controller, report: report, at: now)
         }
         promotions.take(answer.awaitedPromotions, in: answer.assignment.epoch)
-        // Fencing because of a new proposal or a later epoch is planned, so it is not recorded as an unplanned closing.
-        if before != (highestEpoch, proposalHeard), isLifted, leaseEnd(at: now) == nil { return effects + fence() }
+        let hadPermit: Bool = permit.current != nil
+        if let order = answer.permit, answer.assignment.epoch == highestEpoch {
+            permit.obey(order, hasLease: leaseEnd(at: now) != nil)
+        }
+        if let assignment, assignment.region != region { permit.giveUp() }
+        // Fencing because of a new proposal, a later epoch or a revoked permit is planned, so it is not recorded as an unplanned closing.
+        if hadPermit || before != (highestEpoch, proposalHeard), isLifted, permittedUntil(at: now) == nil {
+            return effects + fence()
+        }
         return effects + review(at: now)
     }
 
@@ -196,9 +228,12 @@ package struct LeaseHolder: Sendable {
     // MARK: The fence
 
     /// Re-evaluates the lease and opens, extends or closes the fence accordingly.
-    private mutating func review(at now: Instant) -> [Effect] {
-        let end = leaseEnd(at: now)
+    private mutating func review(at now: Instant) -> [Effect] { reviewFence(at: now) + release(at: now) }
+
+    private mutating func reviewFence(at now: Instant) -> [Effect] {
+        let end = permittedUntil(at: now)
         switch fenceState {
+        case .fenced where end == .never && now < permitDue: return [.wake(at: permitDue)]
         case .fenced: return end.map { lift(until: $0, at: now) } ?? []
         case .withheld:
             guard let end else { return fence() }
@@ -216,34 +251,56 @@ package struct LeaseHolder: Sendable {
     }
 
     private mutating func lift(until end: Instant, at now: Instant) -> [Effect] {
-        fenceState = promotions.isWaiting(in: highestEpoch) ? .withheld : .opening
-        let promise = min(end, now + LeaseTerms.maxPromise)
-        requestedUntil = promise
+        fenceState = promotions.isWaiting(in: highestEpoch) && end != .never ? .withheld : .opening
+        let promise = request(until: end, at: now)
         guard fenceState == .opening else {
             return [.saveLeaseForSuccessor(inheritableLease(at: now)), .wake(at: promise)]
         }
         return [.saveLeaseForSuccessor(inheritableLease(at: now)), .open(until: promise), .wake(at: promise)]
     }
 
+    /// - Returns: the next deadline for the fence.
+    private mutating func request(until end: Instant, at now: Instant) -> Instant {
+        let promise: Instant = end == .never ? end : min(end, now + LeaseTerms.maxPromise)
+        requestedUntil = promise
+        if end == .never { permitDue = now + HeldPermit.interval }
+        return promise
+    }
+
     /// A long lease is passed to the fence in slices, the next one when a third of the current slice has elapsed.
     private func isDue(until end: Instant, at now: Instant) -> Bool {
+        guard end != .never else { return permitDue <= now }
         let promised = requestedUntil ?? .boot
         return end <= now + LeaseTerms.maxPromise
             ? end > promised : now + LeaseTerms.maxPromise * 2 / 3 >= promised
     }
 
     private mutating func stay(open end: Instant, at now: Instant) -> [Effect] {
+        guard !isChangingMode else { return [.wake(at: end)] }
+        guard (end == .never) == (requestedUntil == .never) else {
+            // Unlike a renewal, `open` waits for the disk: a successor must find the same mode.
+            isChangingMode = true
+            let promise: Instant = request(until: end, at: now)
+            return [.saveLeaseForSuccessor(inheritableLease(at: now)), .open(until: promise), .wake(at: promise)]
+        }
         guard isDue(until: end, at: now) else { return [.wake(at: min(end, requestedUntil ?? .boot))] }
-        let promise = min(end, now + LeaseTerms.maxPromise)
-        requestedUntil = promise
+        let promise = request(until: end, at: now)
         return [.saveLeaseForSuccessor(inheritableLease(at: now)), .extend(until: promise), .wake(at: promise)]
+    }
+
+    /// A permit is released only once the disk and the fence have been updated.
+    private mutating func release(at now: Instant) -> [Effect] {
+        guard fenceState != .opening, fenceState != .closing, !isChangingMode, requestedUntil != .never else {
+            return []
+        }
+        return permit.beginRelease(at: now).map { [.release($0)] } ?? []
     }
 
     /// Closing waits for no disk. But the fence counts as closed only after the stored lease is removed, so that no successor opens it
     /// again: `fenceClosed` is reported after both.
     private mutating func fence() -> [Effect] {
         fenceState = .closing
-        (requestedUntil, confirmedUntil) = (nil, .boot)
+        (requestedUntil, confirmedUntil, isChangingMode) = (nil, .boot, false)
         return [.close, .saveLeaseForSuccessor(nil)]
     }
 
@@ -293,14 +350,15 @@ package struct LeaseHolder: Sendable {
     /// reopened, and be mistaken for the completion of a third close.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
         forgetGrants()
-        return isLifted ? fence(unplanned: .clockJumped, at: now) : []
+        return isLifted && permit.current == nil ? fence(unplanned: .clockJumped, at: now) : []
     }
 
     private mutating func noteOpened(until deadline: Instant?, at now: Instant) -> [Effect] {
         guard fenceState == .opening || fenceState == .open else { return [] }
-        guard leaseEnd(at: now) != nil else { return fence(unplanned: .leaseExpired, at: now) }
+        guard permittedUntil(at: now) != nil else { return fence(unplanned: .leaseExpired, at: now) }
         guard let deadline else { return fence(unplanned: .renewalFailed, at: now) }
         (fenceState, confirmedUntil) = (.open, deadline)
+        if deadline == requestedUntil { isChangingMode = false }
         closings.noteOpen(at: now)
         return review(at: now)
     }
@@ -329,6 +387,17 @@ extension Assignment {
 }
 
 extension LeaseHolder {
+    /// Until when a permit or a lease allows writes; `nil` if neither does.
+    package func permittedUntil(at now: Instant) -> Instant? { permit.current == nil ? leaseEnd(at: now) : .never }
+
+    package var failOpen: FailOpenReport {
+        FailOpenReport(
+            held: permit.current,
+            isInEffect: permit.current != nil && confirmedUntil == .never && !isChangingMode,
+            released: permit.released
+        )
+    }
+
     /// When the lease that a majority of the controllers has granted for the highest epoch expires; `nil` without one.
     ///
     /// With grants sorted by expiry, latest first, the one that completes the majority decides. During a change of the
@@ -369,14 +438,15 @@ extension LeaseHolder {
 
     /// The part of the lease that a successor of this process may continue.
     func inheritableLease(at now: Instant) -> InheritedLease? {
-        guard let controllerSet else { return nil }
+        guard controllerSet != nil || permit.current != nil else { return nil }
         let held = grants.filter { $0.value.epoch == highestEpoch && $0.value.proposalsOver >= proposalHeard }
         return InheritedLease(
             application: application,
             epoch: highestEpoch,
             controllerSet: controllerSet,
             deadlines: held.mapValues { min($0.deadline, now + LeaseTerms.maxPromise) },
-            awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil
+            awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil,
+            permit: permit.current
         )
     }
 
@@ -389,21 +459,24 @@ extension LeaseHolder {
             remaining: leaseEnd(at: now).map { $0 - now },
             margin: margin(at: now),
             held: grants.filter { isLive($0.value, at: now) }.mapValues(\.report),
-            pending: leaseEnd(at: now) == nil || fenceState.fencedSince != nil || openUntil(at: now) != nil
+            pending: permittedUntil(at: now) == nil || fenceState.fencedSince != nil || openUntil(at: now) != nil
                 ? nil : fenceState == .withheld ? .promotion : .fence,
-            closings: closings.report(at: now)
+            closings: closings.report(at: now),
+            failOpen: failOpen
         )
     }
 
     /// Until when writes are known to get through: the lease is valid and the fence has confirmed it. `nil` if not now.
     package func openUntil(at now: Instant) -> Instant? {
-        now < confirmedUntil ? leaseEnd(at: now).map { min($0, confirmedUntil) } : nil
+        now < confirmedUntil ? permittedUntil(at: now).map { min($0, confirmedUntil) } : nil
     }
 
     package var unplannedClosings: Int { closings.count }
 
     /// Whether `/active` answers 200: this region is active, the runbook has activated it, and the fence is open.
     package func isActive(at now: Instant) -> Bool {
+        // Only an activated region gets permits, and no controller may be left to say so.
+        if failOpen.isInEffect { return true }
         guard let assignment, assignment.region == region, assignment.epoch == highestEpoch, assignment.isActivated
         else { return false }
         return fenceState == .open && openUntil(at: now) != nil

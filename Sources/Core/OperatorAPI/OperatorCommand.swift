@@ -62,6 +62,11 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case move(MoveRequest)
     case freeze(application: ApplicationID?, reason: String, duration: Duration?)
     case unfreeze(application: ApplicationID?, reason: String)
+    /// Keeps fences open without leases, and moves nothing. After `duration`, alerts are unmuted and reminders begin.
+    case pause(application: ApplicationID?, reason: String, duration: Duration?)
+    case resume(application: ApplicationID?, reason: String)
+    /// States that a host with a fail-open fence is stopped.
+    case confirmStopped(agent: AgentID, reason: String)
     case drain(agent: AgentID, reason: String)
     /// Lets an agent receive leases again.
     /// - Parameter hasRejoined: no server there that was replaced without being fenced still accepts writes.
@@ -99,7 +104,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .move, .run, .runWithOptions, .undo: isQuestion ? .look : .act
         case .answer, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan: .answer
         // Even the dry run of a plan has the controller open the files and addresses that it names.
-        case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .drain, .undrain, .declare, .adoptDNS,
+        case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .pause, .resume, .confirmStopped, .drain,
+            .undrain, .declare, .adoptDNS,
             .testChannel, .changeControllers, .addToken, .removeToken:
             .act
         }
@@ -143,9 +149,11 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .drill(let drill, let application, _):
             (changes: true, names: [.application(application), .drill(drill, of: application)])
         case .answer(let question, _, _, _): (changes: true, names: [.question(question)])
-        case .freeze(let application, _, _), .unfreeze(let application, _), .testChannel(_, let application):
+        case .freeze(let application, _, _), .unfreeze(let application, _), .pause(let application, _, _),
+            .resume(let application, _), .testChannel(_, let application):
             (changes: true, names: [application.map(CommandName.application)])
-        case .drain(let agent, _), .undrain(let agent, _, _): (changes: true, names: [.agent(agent)])
+        case .drain(let agent, _), .confirmStopped(let agent, _), .undrain(let agent, _, _):
+            (changes: true, names: [.agent(agent)])
         case .declare(let application, let region, _):
             (changes: true, names: [.application(application), .region(region, of: application)])
         case .adoptDNS(let application, let group, _, _):
@@ -315,6 +323,8 @@ package struct MoveRequest: Hashable, Codable, Sendable {
     /// For the scenario that moves it; `nil` for none.
     package var inputs: [String: String]?
     package var standalone: StandaloneMove?
+    /// The active region, if the operator states that it is stopped.
+    package var stoppedRegion: RegionID?
 
     package init(
         kind: Kind,
@@ -324,7 +334,8 @@ package struct MoveRequest: Hashable, Codable, Sendable {
         acceptedLoss: Duration? = nil,
         overrides: [GateOverride] = [],
         dryRun: Bool = false,
-        inputs: [String: String] = [:]
+        inputs: [String: String] = [:],
+        stoppedRegion: RegionID? = nil
     ) {
         self.kind = kind
         self.application = application
@@ -333,6 +344,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
         self.acceptedLoss = acceptedLoss
         self.overrides = overrides
         self.dryRun = dryRun
+        self.stoppedRegion = stoppedRegion
         self.inputs = inputs.isEmpty ? nil : inputs
     }
 
@@ -348,6 +360,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
             inputs: inputs
         )
         request.standalone = standalone
+        request.stoppedRegion = stoppedRegion
         return switch kind {
         case .failover: .failover(request)
         case .switchover: .switchover(request)

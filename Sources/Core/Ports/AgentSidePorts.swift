@@ -14,11 +14,16 @@ package protocol Fence: Sendable {
     /// Blocks writes; when it returns, writes are impossible. A fence that cannot block them kills what it guards.
     func close() async
 
-    /// Allows writing until the deadline. Returns whether writing is possible now.
+    /// Allows writing until the deadline, which may be `Instant.never`. Returns whether writing is possible now.
     func open(until deadline: Instant) async -> Bool
 
     /// Moves the deadline of an open fence.
     func extend(until deadline: Instant) async -> Renewal
+
+    /// Ends any permission without a deadline that closing or reopening has left, also one of an earlier process.
+    ///
+    /// - Returns: whether it is certain that none remains.
+    func endFailOpen() async -> Bool
 
     /// Whether closing may have to wait for the deadline, because what it closes is not on this host.
     var closesByDeadline: Bool { get }
@@ -32,6 +37,9 @@ package protocol Fence: Sendable {
 
 extension Fence {
     package var closesByDeadline: Bool { false }
+
+    /// Most fences have one permission, which closing and reopening replace.
+    package func endFailOpen() async -> Bool { true }
 }
 
 /// Runs hooks that agent.yaml defines.
@@ -102,6 +110,10 @@ package struct LeaseHolderStatus: Hashable, Sendable {
     package var fencedSince: ReportNumber?
     /// Another region is known to be active.
     package var isDeposed = false
+    /// The fence is open, and stays so without a lease.
+    package var failsOpen: Bool = false
+    /// The fence has confirmed that it is open, and has not begun to close.
+    package var isOpen: Bool = false
     package var leaseEnd: Instant?
     /// Until this time the region is active, holds the lease, and its fence is known to be open; `nil` otherwise. It is compared with the clock at each
     /// request, so that an agent that hangs does not continue to answer yes.

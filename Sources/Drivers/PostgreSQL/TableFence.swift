@@ -83,6 +83,18 @@ package final class TableFence: Sendable {
         try answer(to: Self.command("close(\(holder))"), committing: "local", within: limit)
     }
 
+    /// The end of a permission that does not expire. Like any other, it ends when the server restarts.
+    package static let never: Int64 = 9_000_000_000_000_000
+
+    /// Ends a permission that does not expire, whoever holds it.
+    package func closeUnlimited(within limit: Duration) throws(PostgresFailure) -> Answer {
+        let closing: String = Self.command("close(pg_sequence_last_value('holdfast.lease_holder'))")
+        return try answer(
+            to: "CASE WHEN pg_sequence_last_value('holdfast.lease_end') = \(Self.never) THEN \(closing) END",
+            within: limit
+        )
+    }
+
     /// The end of the WAL of a server whose fence is closed, including every commit that it has acknowledged; `nil`
     /// while writes are permitted.
     ///

@@ -33,6 +33,9 @@ package struct AgentDirectories: Hashable, Sendable {
     package func processLock(_ process: ProcessNumber) -> String { "\(runtime)/\(Self.processPrefix)\(process).lock" }
     /// The lease on an application.
     package func leaseFile(_ application: ApplicationID) -> String { "\(runtime)/\(application)\(Self.leaseSuffix)" }
+    /// Exists while an operator waits for the running agent to open the fence.
+    package func openRequest(_ application: ApplicationID) -> String { "\(runtime)/\(application).open" }
+
     /// Locked while the fence that a dead agent left is being closed, and while a successor takes it over.
     package func takeoverLock(_ application: ApplicationID) -> String { "\(runtime)/\(application).takeover" }
 

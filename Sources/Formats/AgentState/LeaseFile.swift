@@ -101,5 +101,7 @@ package struct LeaseRecord: Sendable, Codable {
     }
 
     /// When the lease expires: when a majority of the controller set no longer grants it. Long past if there is none.
-    package var end: Instant { lease.flatMap { $0.controllerSet.end(of: $0.deadlines) } ?? .boot }
+    package var end: Instant {
+        lease.flatMap { $0.permit == nil ? $0.controllerSet.end(of: $0.deadlines) : .never } ?? .boot
+    }
 }

@@ -95,6 +95,9 @@ package actor Agent {
         }
     }
 
+    /// Opens a fence without the controllers, on an operator's order.
+    package func forceOpen(_ application: ApplicationID) { handle(.forcedOpen(application)) }
+
     // MARK: Feeding the machine
 
     /// The only entry point into the state machine.
@@ -206,7 +209,7 @@ package actor Agent {
             recloseFailingSince[application] = nil
             guarded[application]?.renewal = nil
             guarded[application]?.fence.add(effect)
-        case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application):
+        case .release(let application, _), .closeAgain(let application), .saveLeaseForSuccessor(nil, let application):
             guarded[application]?.fence.add(effect)
         case .extend(let application, let end):
             guard guarded[application]?.storedEpoch == machine.leaseHolders[application]?.highestEpoch else {
@@ -285,6 +288,9 @@ package actor Agent {
         case .close: await fence.close()
         case .saveLeaseForSuccessor: memoryQueue(of: application).add(command)
         case .closeAgain: await closeAgain(fence)
+        case .release(_, let permit):
+            let isConfirmed: Bool = await fence.endFailOpen()
+            handle(.leaseHolderEvent(application, .releaseEnded(permit, isConfirmed: isConfirmed)))
         case .open(_, let end):
             // An open that was queued before the fence had to close is obsolete.
             guard closingSince[application] == nil else { break }
@@ -325,7 +331,7 @@ package actor Agent {
                 renew(application, until: end)
             case .sendAfterFence: guarded[application]?.fence.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
-            case .close, .closeAgain, .run, .send, .stopHook: break
+            case .close, .closeAgain, .release, .run, .send, .stopHook: break
             }
         }
     }
@@ -394,7 +400,8 @@ package actor Agent {
             case .remember: await writes.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
             case .stopHook(let key): await ports.hooks.stop(key)
-            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .sendAfterFence, .run, .send: break
+            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .release, .sendAfterFence, .run, .send:
+                break
             }
         }
     }
@@ -417,13 +424,16 @@ extension LeaseHolderStatus {
         self.init(
             application: holder.application,
             epoch: holder.highestEpoch,
-            isFenced: !holder.fenceState.allowsWrites || leaseEnd != nil && holder.openUntil(at: now) == nil,
+            isFenced: !holder.fenceState.allowsWrites
+                || holder.permittedUntil(at: now) != nil && holder.openUntil(at: now) == nil,
             leaseEnd: leaseEnd,
             activeUntil: holder.isActive(at: now) ? holder.openUntil(at: now) : nil,
             margin: holder.margin(at: now),
             timesFoundOpen: holder.timesFoundOpen
         )
         fencedSince = holder.fenceState.fencedSince
+        failsOpen = holder.failOpen.isInEffect
+        isOpen = holder.fenceState == .open
         isDeposed = holder.assignment.map { $0.region != holder.region } ?? false
         unplannedClosings = holder.unplannedClosings
     }

@@ -90,6 +90,8 @@ package actor CommandFence: Fence {
     /// Runs the extending command, if there is one. A deadline that comes while a command runs is skipped; the next one
     /// is passed on.
     package func extend(until deadline: Instant) async -> Renewal {
+        // Without a deadline there is nothing to extend. A successor does not know whether its predecessor got to open it.
+        if deadline == .never { return isOpen ? .inTime : await open(until: deadline) ? .inTime : .failed }
         guard isOpen, clock.instant < deadline else { return .failed }
         guard let extend = definition.extend, openingCommand == nil else { return .inTime }
         return await runOpeningCommand(extend.words, "extend", until: deadline) ? .inTime : .failed

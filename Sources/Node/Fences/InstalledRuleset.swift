@@ -36,17 +36,23 @@ struct InstalledRuleset: Sendable {
         by filter: PacketFilter
     ) throws(FilterFailure) -> Bool? {
         try restore(by: filter)
+        if deadline == .never, try failsOpen(by: filter) { return false }
         // Tables that had to be made again were missing, and let everything through.
         let isNew = installedAt.map { clock.instant - $0 < limit } ?? true
         try filter.commit(ruleset.beginningOfRenewal(within: limit))
         let hasLapsed = try permissions(by: filter).contains(nil) && !isNew
         let rest = clock.instant.duration(to: deadline)
         guard rest >= PacketFilter.tick else { return nil }
-        try filter.commit(ruleset.endOfRenewal(for: rest, of: tables))
+        try filter.commit(ruleset.endOfRenewal(for: deadline == .never ? nil : rest, of: tables))
+        if deadline == .never { return try failsOpen(by: filter) ? hasLapsed : nil }
         let latest = deadline + limit + PacketFilter.tick
         let asked = clock.instant
         let isInEffect = try permissions(by: filter).allSatisfy { $0?.expiresIn.map { asked + $0 <= latest } ?? false }
         return isInEffect ? hasLapsed : nil
+    }
+
+    private func failsOpen(by filter: PacketFilter) throws(FilterFailure) -> Bool {
+        try permissions(by: filter).allSatisfy { $0 != nil && $0?.expiresIn == nil }
     }
 
     private func permissions(by filter: PacketFilter) throws(FilterFailure) -> [PacketFilter.Element?] {

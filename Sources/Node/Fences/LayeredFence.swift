@@ -17,6 +17,10 @@ package final class LayeredFence: Fence {
 
     let ports: NFTablesFence
     private let tables = Mutex<[Database: PostgresFence]>([:])
+    /// The deadline that the ports were last opened with; `nil` while they are closed.
+    private let openUntil: Mutex<Instant?> = Mutex(nil)
+    /// Whether each server has said which of its databases have a fence, or was found down.
+    let knowsTables: Atomic<Bool> = Atomic(false)
     private let log: Logger
 
     init(_ ports: NFTablesFence, log: Logger) {
@@ -58,8 +62,18 @@ package final class LayeredFence: Fence {
     package var closesAgainEvery: Duration { ports.closesAgainEvery }
 
     package func close() async {
+        // The agent may need the ports to reach the database.
+        if openUntil.withLock({ $0.take() }) == .never {
+            _ = await ofTables { await $0.endFailOpen(arePortsOpen: true) }
+        }
         await ports.close()
         _ = await ofTables { await $0.close() }
+    }
+
+    package func endFailOpen() async -> Bool {
+        guard knowsTables.load(ordering: .acquiring) else { return false }
+        let isOpen: Bool = openUntil.withLock { $0 != nil }
+        return await !ofTables { await $0.endFailOpen(arePortsOpen: isOpen) }.contains(false)
     }
 
     package func closeAgain() async -> ClosedAgain {
@@ -70,12 +84,14 @@ package final class LayeredFence: Fence {
 
     package func open(until deadline: Instant) async -> Bool {
         guard await ports.open(until: deadline) else { return false }
+        openUntil.withLock { $0 = deadline }
         return await !ofTables { await $0.open(until: deadline) }.contains(false)
     }
 
     package func extend(until deadline: Instant) async -> Renewal {
         let first = await ports.extend(until: deadline)
         guard first != .failed else { return .failed }
+        openUntil.withLock { $0 = deadline }
         let all = await [first] + ofTables { await $0.extend(until: deadline) }
         return [.failed, .afterLapse].first(where: all.contains) ?? .inTime
     }

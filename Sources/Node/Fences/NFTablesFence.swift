@@ -114,7 +114,11 @@ package actor NFTablesFence: Fence {
     /// A renewal that is late or refused is repeated while the earlier permission lasts: a busy host must not cut off clients.
     package func extend(until deadline: Instant) async -> Renewal {
         let (closingsBefore, limit) = (closings, limit)
-        let lastTry = min(deadline, max(permittedUntil, clock.instant + limit * 2))
+        let lastTry = min(
+            deadline,
+            max(permittedUntil, clock.instant + limit * 2),
+            clock.instant + LeaseTerms.maxPromise
+        )
         var reason = "the lease has ended"
         while clock.instant < lastTry {
             let outcome = await filter.run { [kernel] filter throws(FilterFailure) in
@@ -135,6 +139,7 @@ package actor NFTablesFence: Fence {
             guard closings == closingsBefore else { return .failed }
         }
         logFailure(of: reason)
+        guard deadline != .never || permittedUntil != .never else { return .inTime }
         await close()
         return .failed
     }

@@ -76,12 +76,12 @@ struct NFTablesRuleset: Sendable {
         [.flushSet(Self.renewal, in: inet), .addElement(TimedSet.tcp, timeout: limit, to: Self.renewal, in: inet)]
     }
 
-    /// The second half: grants the permission for this long.
+    /// The second half: grants the permission for this long, or for good.
     ///
     /// The kernel counts the timeout from the transaction, which may come arbitrarily late: the thread may be stopped,
     /// or wait for another program's transaction. Deleting the element of the first half fails once that has expired.
     /// So a permission expires at most `limit` later than meant, if `rest` was computed after the first half.
-    func endOfRenewal(for rest: Duration, of tables: [Table]) -> [Change] {
+    func endOfRenewal(for rest: Duration?, of tables: [Table]) -> [Change] {
         tables.flatMap {
             [.flushSet(Self.lease, in: $0), .addElement(TimedSet.tcp, timeout: rest, to: Self.lease, in: $0)]
         }

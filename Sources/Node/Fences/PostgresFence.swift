@@ -35,6 +35,10 @@ package actor PostgresFence: Fence {
     /// late its requests arrive.
     private var holder = PostgresFence.newHolder
     private var lastClosed = PostgresFence.newHolder
+    /// The holder of the permission without a deadline, so that it can be closed while a lease goes on.
+    private var failOpenHolder: Int64 = PostgresFence.newHolder
+    /// The database has confirmed that no such permission remains, and none was requested since.
+    private var hasEndedFailOpen: Bool = false
     private var reading: ClockReading?
     /// When every permission that may have been issued since the last close has expired; `nil` if there was none.
     private var lastDeadline: Instant?
@@ -142,19 +146,21 @@ package actor PostgresFence: Fence {
     package func extend(until deadline: Instant) async -> Renewal {
         let requester = holder
         let renewal = await permit(until: deadline)
-        guard renewal != .failed, await hasFollowedAddress() else { return renewal }
+        guard renewal != .failed, await hasFollowedAddress(closing: deadline == .never ? failOpenHolder : holder) else {
+            return renewal
+        }
         return holder == requester ? await permit(until: deadline) : .failed
     }
 
     /// Whether the address now points to another primary, as after a failover within the region. The old one is then
     /// closed.
-    private func hasFollowedAddress() async -> Bool {
+    private func hasFollowedAddress(closing holder: Int64) async -> Bool {
         guard lead == nil, let server = reading?.source, clock.instant - addressCheckedAt >= Self.addressCheckEvery
         else {
             return false
         }
         addressCheckedAt = clock.instant
-        let (tables, holder, limit) = (tables, holder, limit)
+        let (tables, limit) = (tables, limit)
         guard
             let move = await DedicatedThread.run({ tables.followAddress(from: server, closing: holder, within: limit) })
         else {
@@ -180,6 +186,45 @@ package actor PostgresFence: Fence {
         _ = await request { (tables, limit) throws(PostgresFailure) in try tables.inspect(within: limit) }
     }
 
+    // MARK: Failing open
+
+    /// It never fails: the next renewal tries again, and closing would only refuse more writes.
+    private func permitWithoutDeadline() async -> Renewal {
+        (hasEndedFailOpen, deliveredTo) = (false, nil)
+        for _ in 1...2 {
+            let requester: Int64 = failOpenHolder
+            let answer: Result<TableFence.Answer, PostgresFailure> = await request {
+                (tables, limit) throws(PostgresFailure) in
+                try tables.permit(requester, until: TableFence.never, within: limit)
+            }
+            guard (try? answer.get())?.result == .refused else { break }
+            // This agent or another one has ended that holder's permission.
+            failOpenHolder = Self.newHolder
+        }
+        return .inTime
+    }
+
+    package func endFailOpen() async -> Bool { await endFailOpen(arePortsOpen: false) }
+
+    /// A server of this host that refuses connections is down, unless the fence of its ports is what refuses them.
+    func endFailOpen(arePortsOpen: Bool) async -> Bool {
+        guard !hasEndedFailOpen else { return true }
+        // A delivered lease has replaced all earlier permissions. Later ones are for other agents to end.
+        let (own, isOnLease): (Int64, Bool) = (failOpenHolder, deliveredTo != nil)
+        let answer: Result<TableFence.Answer, PostgresFailure> = await request {
+            (tables, limit) throws(PostgresFailure) in
+            let closed: TableFence.Answer = try tables.close(own, within: limit)
+            return isOnLease ? closed : try tables.closeUnlimited(within: limit)
+        }
+        switch answer {
+        case .success: hasEndedFailOpen = true
+        case .failure(let failure):
+            let isReachable: Bool = arePortsOpen || (try? ConnectionString(try place()))?.usesSocket == true
+            hasEndedFailOpen = lead != nil && (failure.missesFence || failure.kind == .unreachable && isReachable)
+        }
+        return hasEndedFailOpen
+    }
+
     // MARK: Coverage
 
     /// Writes that it does not block, each with its fix; the last known ones if the database does not respond.
@@ -200,6 +245,7 @@ package actor PostgresFence: Fence {
     /// - Returns: whether this fence lets writes through. An unresponsive server or a standby accepts none, but they
     ///   may at any moment, under this lease.
     private func permit(until leaseEnd: Instant) async -> Renewal {
+        guard leaseEnd != .never else { return await permitWithoutDeadline() }
         let (requester, deadline) = (holder, leaseEnd - (lead ?? .zero))
         if reading.map({ clock.instant - $0.at > Self.maximumReadingAge }) ?? false { reading = nil }
         if reading == nil { await inspect() }

@@ -98,6 +98,7 @@ extension LeaseHolderStatus {
             labels,
             is: isActive(at: now)
         )
+        metrics.gauge("agent_fails_open", "1 while the fence stays open without a lease.", labels, is: failsOpen)
         metrics.gauge("agent_fenced", "1 while writes are impossible.", labels, is: isFenced)
         metrics.gauge(
             "agent_lease_remaining_seconds",

@@ -14,6 +14,7 @@ struct AgentsCommand: ParsableCommand {
             """,
         subcommands: [
             AgentsListCommand.self, AgentsCensusCommand.self, AgentsDrainCommand.self, AgentsUndrainCommand.self,
+            AgentsConfirmStoppedCommand.self,
         ],
         defaultSubcommand: AgentsListCommand.self
     )
@@ -122,4 +123,23 @@ private struct AgentsUndrainCommand: MutatingCommand {
     @OptionGroup var output: OutputOptions
 
     var request: OperatorCommand { .undrain(agent: agent, hasRejoined: rejoined, reason: reason.reason) }
+}
+
+/// `holdfast agents confirm-stopped`.
+private struct AgentsConfirmStoppedCommand: MutatingCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "confirm-stopped",
+        abstract: "States that a silent host with a fail-open fence is stopped.",
+        discussion: """
+            Moves and holdfast resume then no longer wait for its agent. Use it only for a host that is powered off or gone: one that is \
+            merely unreachable would keep taking writes after a move.
+            """
+    )
+
+    @Argument(help: "The agent's id, as in holdfast agents.") var agent: AgentID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var request: OperatorCommand { .confirmStopped(agent: agent, reason: reason.reason) }
 }

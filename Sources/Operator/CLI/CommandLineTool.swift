@@ -141,7 +141,8 @@ struct HoldfastCommand: ParsableCommand {
                 subcommands: [
                     FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
                     ApproveCommand.self,
-                    RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self, DeclareCommand.self,
+                    RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self, PauseCommand.self, ResumeCommand.self,
+                    DeclareCommand.self,
                 ]
             ),
             CommandGroup(

@@ -23,7 +23,8 @@ extension MoveCommand {
             acceptedLoss: options.acceptLoss?.duration,
             overrides: options.overrides.flatMap(\.gates),
             dryRun: options.dryRun,
-            inputs: options.inputs.values
+            inputs: options.inputs.values,
+            stoppedRegion: options.sourceStopped
         )
     }
 
@@ -118,6 +119,14 @@ struct MoveOptions: ParsableArguments {
         )
     )
     var overrides: [OverrideArgument] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "With fail-open fences: states that the hosts of this region are stopped. If they are not, two regions take writes.",
+            valueName: "region"
+        )
+    )
+    var sourceStopped: RegionID?
 
     @Flag(help: "Show what would happen and what denies it, and change nothing.")
     var dryRun = false
@@ -236,7 +245,7 @@ struct DeclareCommand: MutatingCommand {
         discussion: """
             Find out first where customers' writes went last and where the newest data is. The command moves \
             nothing. As soon as all older leases have ended, the region that you name gets leases, so that customers \
-            can write there, and DNS is pointed at it.
+            can write there, and DNS is pointed at it. Fail-open fences do not expire: first stop every host whose agent does not report.
 
             To undo: holdfast switchover.
             """

@@ -163,7 +163,7 @@ enum StatusText {
 
     /// Everything that is wrong or unusual about the application, one line each.
     private static func problems(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
-        var lines = freeze(view.freeze, "frozen", times, indent: "  ")
+        var lines = freeze(view.freeze, "frozen", times, indent: "  ") + failOpen(view.failOpen, times)
         if let proposal = view.openProposal {
             let move =
                 proposal.waitsForEarlierLeases
@@ -190,6 +190,22 @@ enum StatusText {
             StyledText("  not known who has acknowledged: ", .warning) + StyledText($0)
         }
         lines += (view.toDo ?? []).map { StyledText("  not ready for a failover: ", .warning) + StyledText($0) }
+        return lines
+    }
+
+    private static func failOpen(_ view: FailOpenView?, _ times: TimeText) -> [StyledText] {
+        guard let view else { return [] }
+        var lines: [StyledText] = []
+        if let pause = view.pause {
+            let muting: String = pause.until.map { " · alerts muted until \(times.both($0))" } ?? ""
+            lines.append(StyledText("  paused", .warning) + StyledText(" by \(pause.by): \(pause.reason)\(muting)"))
+        }
+        if !view.pending.isEmpty {
+            lines.append(
+                StyledText(view.isWanted ? "  not failing open: " : "  not back on a lease: ", .warning)
+                    + StyledText(view.pending.names)
+            )
+        }
         return lines
     }
 

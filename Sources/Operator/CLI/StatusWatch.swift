@@ -106,6 +106,7 @@ struct StatusScreen: Hashable, Sendable {
 
     private func isHealthy(_ application: ApplicationView) -> Bool {
         application.isActivated && application.openProposal == nil && application.freeze == nil
+            && application.failOpen?.pause == nil
             && application.heldBy.isEmpty && application.briefing?.need ?? .nothing == .nothing
             && application.regions.allSatisfy { region in
                 let isWriting = region.region != application.activeRegion || region.guardiansFenced == 0

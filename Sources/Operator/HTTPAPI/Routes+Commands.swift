@@ -12,7 +12,7 @@ extension Field where Value == StepID {
 }
 
 extension Field where Value == AgentID {
-    fileprivate static let agent = name("agent", "The agent's id.", example: "east-1")
+    static let agent = name("agent", "The agent's id.", example: "east-1")
 }
 
 extension Field where Value == Duration {
@@ -39,7 +39,7 @@ extension Input {
 
 // The routes for mutating commands.
 extension Route {
-    static let commands = recovery + incidents + administration
+    static let commands = recovery + incidents + administration + maintenance
 
     private static let recovery: [Route] = [
         post(
@@ -59,7 +59,14 @@ extension Route {
                     acceptedLoss: try input.maybe(.acceptedLoss),
                     overrides: try input.maybe(.overrides) ?? [],
                     dryRun: try input.maybe(.dryRun) ?? false,
-                    inputs: try input.maybe(.inputs) ?? [:]
+                    inputs: try input.maybe(.inputs) ?? [:],
+                    stoppedRegion: try input.maybe(
+                        .name(
+                            "sourceStopped",
+                            "With fail-open fences: the active region, whose hosts you have stopped.",
+                            example: "us-east-1"
+                        )
+                    )
                 )
             )
         },

@@ -23,8 +23,8 @@ package enum Change: Hashable, Sendable {
     case addRule([RuleTerm], to: String, in: Table)
     case addSet(TimedSet, in: Table)
     case flushSet(TimedSet, in: Table)
-    /// The timeout counts from the transaction.
-    case addElement([UInt8], timeout: Duration, to: TimedSet, in: Table)
+    /// The timeout counts from the transaction; `nil` for none.
+    case addElement([UInt8], timeout: Duration?, to: TimedSet, in: Table)
     /// Fails the transaction where the element has expired.
     case deleteElement([UInt8], from: TimedSet, in: Table)
 }

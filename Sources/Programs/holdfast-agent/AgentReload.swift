@@ -5,6 +5,7 @@ import Hooks
 import StatusEndpoint
 import ConfigurationFile
 import Domain
+import Glibc
 import Host
 import LineTransport
 import Logging
@@ -123,6 +124,24 @@ actor AgentReload {
             commandDefects = await DedicatedThread.run { [capabilities] in capabilities.defectsOfCommands }
             try await Task.sleep(for: .seconds(5))
             introduce()
+        }
+    }
+
+    /// Carries out `holdfast-agent fence open`.
+    func serveOpenRequests() async throws {
+        while true {
+            try await Task.sleep(for: .seconds(2))
+            for application in fences.map(\.description.application)
+            where unlink(present.fencing.directories.openRequest(application)) == 0 {
+                let isDeposed: Bool = parts.status.leaseHolder(of: application)?.isDeposed == true
+                logger.critical(
+                    isDeposed
+                        ? "the fence is not opened: another region is active"
+                        : "an operator opens the fence without a lease",
+                    metadata: ["application": "\(application)"]
+                )
+                if !isDeposed { await parts.agent.forceOpen(application) }
+            }
         }
     }
 

@@ -8,13 +8,15 @@ import PostgreSQL
 struct TableFenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "fence",
-        abstract: "Installs, shows and removes the fence in an application's database.",
+        abstract: "Opens a fence in an emergency; installs, shows and removes the fence in a database.",
         discussion: """
-            Such a fence refuses writes to the tables while the region of the agents does not hold the write lease. Standbys get it from \
+            A fence in a database refuses writes to the tables while the region of the agents does not hold the write lease. Standbys get it from \
             their primary. It is all of a fence of kind postgres. Beside an nftables fence it covers clients on the Unix socket: run these \
             commands as root on the primary's host then, and change nothing in agent.yaml.
             """,
-        subcommands: [InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self]
+        subcommands: [
+            InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
+        ]
     )
 }
 
@@ -99,7 +101,7 @@ struct FenceStatusCommand: AsyncParsableCommand {
         print("\(status.tableCount - status.tablesWithout.count) of \(status.tableCount) tables have the fence")
         let writes = status.permission.map { rest in
             rest > .seconds(86_400)
-                ? "permitted until an agent starts with this fence" : "permitted for \(rest.roundedText)"
+                ? "permitted without a lease" : "permitted for \(rest.roundedText)"
         }
         print("writes are \(writes ?? "refused")")
         for gap in status.gaps { print("warning: \(gap)") }

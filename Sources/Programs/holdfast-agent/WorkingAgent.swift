@@ -115,6 +115,7 @@ struct WorkingAgent {
                     group.addTask(executorPreference: leaseThread) { try await agent.run() }
                     group.addTask { try await reload.keepFencesVerified() }
                     group.addTask { try await reload.monitorFences() }
+                    group.addTask { try await reload.serveOpenRequests() }
                     group.addTask { try await reload.monitorDefects() }
                     group.addTask { try await reload.monitorDatabases() }
                     group.addTask { try await reload.monitorShortages() }

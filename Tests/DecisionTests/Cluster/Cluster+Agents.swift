@@ -138,6 +138,10 @@ extension Cluster {
             later(.milliseconds(200)) {
                 .hookEnded(HookStatus(key: request.key, state: agent.state(of: request), printed: agent.printed))
             }
+        case .release(let application, let permit):
+            later(.milliseconds(10)) {
+                .leaseHolderEvent(application, .releaseEnded(permit, isConfirmed: agent.reachesDatabase))
+            }
         case .stopHook: break
         }
     }

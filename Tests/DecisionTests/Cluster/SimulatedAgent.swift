@@ -29,6 +29,8 @@ final class SimulatedAgent {
     var gap: String?
     var breach: FenceBreach?
     var tableFences: Int?
+    /// Whether its fence can confirm the end of a permit.
+    var reachesDatabase = true
     var fenceTakes: Duration = .milliseconds(100)
     /// What it knows of a hook that was begun, where that has not ended or its end is not known.
     var openHook: HookStatus.State?

@@ -105,7 +105,7 @@ import Testing
 
     private static let hindrances: [GateBlocker] = [
         GateBlocker(.restored, "no operator has declared the active region since a restore") { $0.hold = "say where" },
-        GateBlocker(.freeze, "the application, or everything, is frozen") {
+        GateBlocker(.freeze, "the application, or everything, is frozen or paused") {
             $0.freeze = Freeze(by: "ada", reason: "audit", since: Timestamp(milliseconds: 0), until: nil)
         },
         GateBlocker(.plan, "the plan has no runbook for the move, or the target is invalid") {
@@ -150,6 +150,9 @@ import Testing
         GateBlocker(.readiness, "the target's database is no standby") { $0.target.databasesWithoutSource = ["main"] },
         GateBlocker(.readiness, "the database that a planned move would fence takes no writes") {
             $0.unfenceableDatabases = ["main"]
+        },
+        GateBlocker(.fencing, "nothing can prove that a source with fail-open fences is stopped (3.9)") {
+            $0.missingProof = "a1 is silent"
         },
     ]
 

@@ -105,7 +105,7 @@ extension [LeaseHolder.Effect] {
     var actions: [LeaseHolder.Effect] {
         filter {
             switch $0 {
-            case .close, .open, .extend: true
+            case .close, .open, .extend, .release: true
             case .remember, .saveLeaseForSuccessor, .wake: false
             }
         }

@@ -64,6 +64,21 @@ import Testing
         return await eventually { await reach(hosts, port: port) == [false, false, false] }
     }
 
+    /// Safety contract, 3.9.
+    @Test func aPermissionWithoutDeadlineReplacesALeaseAndIsReplacedByOne() async throws {
+        try await withServer { hosts, _ in
+            let fence = fence(hosts)
+            let first = soon(Self.short)
+            #expect(await fence.open(until: first))
+            #expect(await fence.open(until: .never))
+            try await clock.sleep(until: first)
+            #expect(await reach(hosts) == [true, true, true])
+            let last = soon(Self.short)
+            #expect(await fence.open(until: last))
+            #expect(try await isClosed(hosts, after: last))
+        }
+    }
+
     private func talk(_ hosts: TwoHosts, port: Int = 5432) -> [String] {
         hosts.onClient([python, "-c", NetworkScripts.talk, "192.0.2.1", "\(port)"])
     }

@@ -67,6 +67,10 @@ struct AdminRequests: Layer {
             freeze(application, reason: reason, duration: duration, for: request, by: name)
         case .unfreeze(let application, let reason):
             unfreeze(application, reason: reason, for: request, by: name)
+        case .pause(let application, let reason, let duration):
+            pause(application, reason: reason, duration: duration, for: request, by: name)
+        case .resume(let application, let reason): resume(application, reason: reason, for: request, by: name)
+        case .confirmStopped(let agent, let reason): confirmStopped(agent, reason: reason, for: request, by: name)
         case .drain(let agent, let reason): drain(agent, isDrained: true, reason: reason, for: request, by: name)
         case .undrain(let agent, let hasRejoined, let reason):
             if !hasRejoined, let danger = recovery.danger(ofUndraining: agent) {

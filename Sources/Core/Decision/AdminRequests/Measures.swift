@@ -104,9 +104,15 @@ extension AdminRequests {
         )
         metrics.gauge(
             "application_frozen",
-            "1 during a freeze.",
+            "1 during a freeze or a pause.",
             labels,
             is: cluster.freeze(of: application, at: now.wall) != nil
+        )
+        metrics.gauge(
+            "application_paused",
+            "1 during a pause.",
+            labels,
+            is: cluster.applications[application]?.failOpen.pause != nil
         )
         metrics.gauge(
             "application_questions",

@@ -7,6 +7,7 @@ extension ApplicationState {
         let isSame = [
             ("priority", plan.priority == new.priority), ("objectives", plan.objectives == new.objectives),
             ("regions", plan.regions == new.regions), ("fencing", plan.fencing == new.fencing),
+            ("fencing_hook", (plan.fencingHook, plan.maxFencingHookTime) == (new.fencingHook, new.maxFencingHookTime)),
             ("detection", plan.detection == new.detection), ("checks", plan.checks == new.checks),
             ("dns", plan.dns == new.dns),
             ("scenarios", plan.scenarios == new.scenarios), ("drills", plan.drills == new.drills),

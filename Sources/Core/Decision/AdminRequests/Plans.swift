@@ -32,6 +32,9 @@ extension AdminRequests {
             return answer(request, .refused, "the plan has errors:\n" + offer.findings.joined(separator: "\n"))
         }
         guard isLeader else { return pointToLeader(request) }
+        if plan.fencing == .confirmed, let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) {
+            return answer(request, .refused, refusal)
+        }
         if plan.needsRestoreKinds, let refusal = context.refusal(ofKinds: JournalKinds.restores) {
             return answer(request, .refused, refusal)
         }

@@ -28,7 +28,8 @@ extension AdminRequests {
                 return .execution(execution.view(at: now), output: lines, nextOutput: next)
             }
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
-            .skip, .drill, .run, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .drain, .undrain,
+            .skip, .drill, .run, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .pause, .resume,
+            .confirmStopped, .drain, .undrain,
             .adoptDNS, .declare,
             .testChannel,
             .journal, .backup, .pastPlan, .changeControllers, .addToken, .removeToken:
@@ -167,6 +168,7 @@ extension AdminRequests {
             onCall: shownOnCall(state),
             acknowledgementsUnknown: alerting.acknowledgements.failures(on: state.plan.communications.channels),
             fencedBy: latestFence(of: state),
+            failOpen: failOpenView(of: state),
             briefing: BriefingBuilder(of: state, by: recovery).briefing
         )
     }

@@ -39,6 +39,8 @@ struct Alerting: Layer {
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
     var lossWatch = LossWatch()
+    /// The incidents whose pages a pause has held back.
+    var mutedIncidents: Set<IncidentID> = []
     /// When this leader last checked the resources on the agents' hosts.
     var infrastructureSeenAt: Instant?
 
@@ -112,6 +114,7 @@ struct Alerting: Layer {
             pageAboutReadiness()
             pageAboutHosts()
         }
+        reviewPauses()
         sendProgressUpdates()
         watchAcknowledgements()
         if isReadByAll {
@@ -131,7 +134,8 @@ struct Alerting: Layer {
         guard leaseHolders.underreplicatedSince == nil, gathering.pages.isEmpty,
             monitoring.agents.all(where: \.hasFault).allSatisfy(\.notRunSince.isEmpty)
         else { return now.instant }
-        let wallClockDues = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
+        let wallClockDues: [Timestamp] =
+            pauseDues + progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
         let pages = wallClockDues.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues + fenceDues
         return min(due, first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
     }
@@ -141,6 +145,7 @@ struct Alerting: Layer {
         controllers.stopLeading()
         hostWatch.stopLeading()
         lossWatch.stopLeading()
+        mutedIncidents = []
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
         (store, leaseHolders, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
     }

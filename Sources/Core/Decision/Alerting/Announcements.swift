@@ -21,7 +21,7 @@ extension Alerting {
 
     private mutating func begin(_ announcement: Announcement, of state: ApplicationState, in incident: Incident) {
         let channel = announcement.channel
-        guard let lossSince = state.lossSince, lossSince + announcement.after <= now.wall,
+        guard let lossSince = state.lossSince, lossSince + announcement.after <= now.wall, !isMuted(incident),
             state.announcements[channel]?.isOver ?? true
         else { return }
         if let answer = state.announcementAnswers[channel], answer.incident == incident.id {

@@ -209,6 +209,18 @@ extension Alerting {
         controllers.blindSince = since
         guard now.instant - since >= maxDetection, cluster.openIncident(about: .verdicts) == nil
         else { return }
+        let others: [RegionID] = cluster.applications.values.flatMap { $0.plan.regions.map(\.id) }.unique.filter {
+            $0 != settings.region
+        }
+        if others.count == 1, let other = others.first, set.everyone == [settings.id] {
+            return raise(
+                .verdicts,
+                "\(other) is down or cut off",
+                details: [
+                    "none of its agents reports; with two sites nothing moves automatically, and holdfast status shows your choices"
+                ]
+            )
+        }
         raise(
             .verdicts,
             "no verdicts: the controllers get reports from too few agents",

@@ -61,6 +61,10 @@ extension Alerting {
         to channels: [Channel]
     ) {
         guard !settings.isStandalone else { return }
+        if let about = incident.flatMap({ cluster.incidents[$0] }), isMuted(about) {
+            mutedIncidents.insert(about.id)
+            return
+        }
         // A region's incident may affect only one application.
         let concerned = incident.flatMap { cluster.incidents[$0]?.applications } ?? []
         let notification = Notification(

@@ -64,7 +64,8 @@ extension Alerting {
             let names = newlyLost.map(\.agent.rawValue).joined(separator: ", ")
             raise(
                 subject,
-                "\(region): fences closed after the loss of \(names)",
+                newlyLost.allSatisfy(\.failsOpen)
+                    ? "\(region): no reports from \(names)" : "\(region): fences closed after the loss of \(names)",
                 details: newlyLost.map(\.displayText),
                 facts: newlyLost.map { .agentSilent($0.agent) }
             )
@@ -137,12 +138,17 @@ struct LapseWatch: Sendable {
 private struct LostLeaseHolder {
     var agent: AgentID
     var applications: [ApplicationID]
+    var failsOpen: Bool
 
     var displayText: String {
-        """
-        agent \(agent) is silent, so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
-        or holdfast agents drain \(agent) --reason …
-        """
+        if failsOpen {
+            return
+                "agent \(agent) is silent, so it cannot close its fence for a move of \(applications.names): start it"
+        }
+        return """
+            agent \(agent) is silent, so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
+            or holdfast agents drain \(agent) --reason …
+            """
     }
 }
 
@@ -171,7 +177,11 @@ extension Alerting {
             else {
                 continue
             }
-            let leaseHolder = LostLeaseHolder(agent: agent.id, applications: guarded.map(\.application))
+            let leaseHolder = LostLeaseHolder(
+                agent: agent.id,
+                applications: guarded.map(\.application),
+                failsOpen: guarded.allSatisfy { agent.lease(of: $0.application)?.failsOpen == true }
+            )
             lost[agent.region, default: []].append(leaseHolder)
         }
         return lost
@@ -261,7 +271,7 @@ extension Alerting {
         var thin: [UnderreplicatedLease: Int] = [:]
         for agent in monitoring.agents.values where agent.isConnected && !agent.isDrained {
             for lease in agent.report?.leases ?? [] {
-                guard lease.remaining != nil, lease.fencedSince == nil, lease.margin == 0,
+                guard lease.remaining != nil, lease.fencedSince == nil, lease.margin == 0, !lease.failsOpen,
                     snapshot.applications[lease.application]?.assignment.region == agent.region
                 else { continue }
                 let key = UnderreplicatedLease(

@@ -220,7 +220,7 @@ package struct AgentView: Hashable, Sendable {
     /// Whether writes can pass its fence: it was open in the last report, and the lease reported then has not expired.
     func isOpen(for application: ApplicationID, at now: Instant) -> Bool {
         guard let lease = lease(of: application), lease.fencedSince == nil, lease.pending == nil else { return false }
-        return lease.remaining.map { now - heardAt < $0 } ?? true
+        return lease.failsOpen || lease.remaining.map { now - heardAt < $0 } ?? true
     }
 
     package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.isClosed == true }

@@ -198,6 +198,7 @@ extension Monitoring {
         }
         guard let result, let view = agents[agent] else { return [] }
         if result.hasChanged { scheduleReview() }
+        reviewPermits(of: view, by: report)
         let leases = Set(report.leases.map(\.application)).sorted().compactMap { answer(report, of: view, for: $0) }
         let ack = ReportAck(
             process: report.process,

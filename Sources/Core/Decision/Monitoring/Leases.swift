@@ -84,7 +84,7 @@ extension Monitoring {
     private mutating func refreshGuarding(by plan: Plan) {
         let guarding: LeaseGrantor.Guarding =
             switch plan.fencing {
-            case .lease: .leases(plan.detection.lease, handOver: plan.detection.handOver)
+            case .lease, .confirmed: .leases(plan.detection.lease, handOver: plan.detection.handOver)
             case .none: .nothing
             }
         inform(grantorOf: plan.application, .guardingChanged(guarding))
@@ -118,6 +118,7 @@ extension Monitoring {
         {
             answer.awaitedPromotions = cluster.awaitedPromotions(of: state, under: answer.assignment)
         }
+        answer.permit = permitOrder(for: agent, of: application)
         // Other controllers still assume that no such grant exists; the next review publishes the correction.
         if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
             scheduleReview()
@@ -210,8 +211,12 @@ extension Monitoring {
     /// From now on this process issues only its hand-over grants, and only once they are stored.
     mutating func beginToStop() {
         var entries = inheritedGrantsWithoutGrantor
-        let connected = Set(agents.values.compactMap(\.connectedProcess))
+        let guardians: [AgentView] = agents.all { $0.report?.leases.isEmpty == false }
         for application in leases.grantors.keys {
+            // A fail-open fence needs no handover grant, which could only delay a move.
+            let connected = Set(
+                guardians.filter { $0.lease(of: application)?.failsOpen != true }.compactMap(\.connectedProcess)
+            )
             entries += leases.grantors[application]?.beginHandOver(to: connected, at: context.now.instant) ?? []
         }
         leases.handOver = .stopping
@@ -293,7 +298,7 @@ extension Monitoring {
         guard snapshot.controllerSet.everyone != [settings.id] else { return [] }
         return holders.compactMap { agent, lease in
             let others = snapshot.controllerSet.isMajority { $0 != settings.id && lease.held[$0] != nil }
-            return others
+            return others || lease.failsOpen
                 ? nil : "\(agent.id) holds the lease of \(lease.application) with the grant of this controller only"
         }
     }
@@ -372,7 +377,10 @@ extension Monitoring {
 
     /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
     func writesEnded(of application: ApplicationID) -> Instant? {
-        snapshot.controllerSet.writesEnded(after: leases.grantsEnded[application] ?? [:])
+        guard let ended = snapshot.controllerSet.writesEnded(after: leases.grantsEnded[application] ?? [:]),
+            let failOpen = cluster.applications[application]?.failOpen, failOpen.outstanding.isEmpty
+        else { return nil }
+        return failOpen.lastEndedAt.map { max(ended, now.instant - (now.wall - $0)) } ?? ended
     }
 }
 

@@ -241,7 +241,7 @@ extension Recovery {
     func problem(of state: ApplicationState, at now: Moment) -> String? {
         if let hold = state.hold { return hold }
         if let freeze = cluster.freeze(of: state.plan.application, at: now.wall) {
-            return "frozen by \(freeze.by): \(freeze.reason)"
+            return freeze.summary
         }
         let region = state.assignment.region
         guard let verdict = state.verdicts[region], verdict != .healthy else { return nil }

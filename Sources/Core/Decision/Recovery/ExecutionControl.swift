@@ -117,7 +117,7 @@ extension Recovery {
     private func danger(ofSkipping step: StepID, of state: ExecutionState) -> String? {
         let header = state.header
         guard state.phase == .forward, let hook = state.hookThatFencesForSuccessor(step),
-            let plan = cluster.applications[header.application]?.plan, plan.fencing == .lease
+            let plan = cluster.applications[header.application]?.plan, plan.fencing != .none
         else { return nil }
         guard !monitoring.hasUnenrolledAgents(in: header.source) else {
             return
@@ -134,6 +134,12 @@ extension Recovery {
                 the old server may take writes beside its replacement, now or when its host is back: run \
                 \(undrained.joined(separator: ", ")) first, so that it gets no lease until the server has rejoined
                 """
+        }
+        if let agent = cluster.applications[header.application]?.failOpen.outstanding.first(where: {
+            leaseHolders[$0] != nil
+        }) {
+            return
+                "the fence of agent \(agent) may still be open: power off its host or make sure that it is down, then run holdfast agents confirm-stopped \(agent) --reason …"
         }
         guard context.isMajorityOnline else {
             return "too few controllers are connected: the others may not know that its agent is drained"

@@ -116,7 +116,7 @@ extension Recovery {
     ) {
         let (application, region) = (moveRequest.application, state.assignment.region)
         if let freeze = cluster.freeze(of: application, at: now.wall) {
-            return answer(request, .refused, "denied: frozen by \(freeze.by): \(freeze.reason)")
+            return answer(request, .refused, "denied: \(freeze.summary)")
         }
         if state.isActiveRegionJudgedLost, !moveRequest.overrides.contains(.targetHealth) {
             let advice = bestRollback(of: state)?.offer ?? "see holdfast status"

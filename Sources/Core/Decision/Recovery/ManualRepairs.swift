@@ -180,7 +180,7 @@ extension Recovery {
         return [
             state.hold.map { Denial(.restored, $0) },
             state.denial(ofRunningInPlace: scenario.id),
-            cluster.freeze(of: application, at: now.wall).map { Denial(.freeze, "frozen by \($0.by): \($0.reason)") },
+            cluster.freeze(of: application, at: now.wall).map { Denial(.freeze, $0.summary) },
             (open ?? move).map { Denial(.otherExecution, $0) },
             missingHook(for: scenario, state).map { Denial(.readiness, "no agent in \(region) has the hook \($0)") },
         ].compactMap { $0 }

@@ -16,7 +16,7 @@ extension Recovery {
             target: target,
             cause: intent.cause,
             proof: intent.cause.proof,
-            deadline: now.wall + state.plan.detection.proposalDeadline
+            deadline: now.wall + state.plan.detection.proposalDeadline + state.plan.maxFencingHookTime
                 + snapshot.maxWaitForHandOver(of: intent.application),
             preparation: intent.preparation
         )
@@ -42,9 +42,13 @@ extension Recovery {
         guard !stopMove(preemptedBy: proposal, state) else { return }
         let voters = snapshot.voters(for: proposal)
         let isVoted = snapshot.controllerSet.isMajority(where: voters.contains)
-        votedAt[proposal.application] = isVoted ? votedAt[proposal.application] ?? now.instant : nil
-        guard isVoted else { return }
-        commit(proposal, by: voters)
+        switch isVoted ? proof(for: proposal, state) : .pending {
+        case .pending: votedAt[proposal.application] = nil
+        case .failed(let reason): close(proposal, reason)
+        case .given:
+            votedAt[proposal.application] = votedAt[proposal.application] ?? now.instant
+            commit(proposal, by: voters)
+        }
     }
 
     /// Replaces the proposal by one for a standby that is ahead of its target. It is the same attempt, so no one is paged (rule S5).

@@ -23,10 +23,11 @@ struct Recovery: Layer {
     var moves = WantedMoves()
     var executions = ExecutionWakes()
     var hooks = HookDispatcher()
+    var fencingHooks: FencingHooks = FencingHooks()
     var printed = PrintedLines()
     var dnsWatch = DNSWatch()
     var obstacleWatch = ObstacleWatch()
-    /// Since when each open proposal has had the votes of a majority: its source has taken no writes since.
+    /// Since when each open proposal has had its votes and its proof: its source has taken no writes since.
     var votedAt: [ApplicationID: Instant] = [:]
 
     var monitoring: Monitoring { _read { yield alerting.monitoring } }
@@ -56,7 +57,7 @@ struct Recovery: Layer {
         case .leadershipLost:
             (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDispatcher())
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
-            votedAt = [:]
+            (votedAt, fencingHooks) = ([:], FencingHooks())
         case .planReplaced(let before, let plan):
             notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
@@ -71,6 +72,7 @@ struct Recovery: Layer {
             finish(adoption, for: request, by: name, failure: failure)
         case .verdictsRecorded:
             reviewFailovers()
+            driveFencingHooks()
             if !settings.isStandalone { reviewDrills() }
         case .leaderTicked: review()
         }
@@ -85,6 +87,10 @@ struct Recovery: Layer {
                 advance(execution.id, .woke)
             }
         case .writesWork(let application, let region): settleMovesWithoutWrites(of: application, to: region)
+        // A fencing hook belongs to no execution.
+        case .hookPrinted(let output) where cluster.executions[output.key.execution] == nil: break
+        case .hookAnswered(let status, let agent) where cluster.executions[status.key.execution] == nil:
+            hear(ofFencingHook: status, from: agent)
         case .hookPrinted(let output): printed.add(output, after: cluster.printed[output.key.execution, default: []])
         case .hookAnswered(let status, let agent): hear(status, from: agent)
         case .twoHosts, .firstReport, .fencesFoundOpen, .verdictTaken, .regionIsHealthy, .recordsStay, .quorumLost,

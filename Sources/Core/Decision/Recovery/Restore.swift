@@ -26,9 +26,11 @@ extension Recovery {
         raise(
             subject,
             "\(application): the control plane was restored; say which region is active",
-            details: knownFacts(of: state) + [
-                "no leases and no moves until you run: holdfast declare \(application) --active REGION --reason …"
-            ]
+            details: knownFacts(of: state)
+                + (state.failsOpen ? ["its fences fail open: first stop every host whose agent does not report"] : [])
+                + [
+                    "no leases and no moves until you run: holdfast declare \(application) --active REGION --reason …"
+                ]
         )
     }
 
@@ -116,8 +118,8 @@ extension Recovery {
     func denials(ofDeclaring state: ApplicationState) -> [String] {
         let application = state.plan.application
         var denials: [String] = []
-        if let freeze = cluster.freeze(of: application, at: now.wall) {
-            denials.append("frozen by \(freeze.by): \(freeze.reason); holdfast unfreeze first")
+        if let freeze = cluster.freeze(of: application, at: now.wall), !freeze.isPause {
+            denials.append("\(freeze.summary); holdfast unfreeze first")
         }
         let claims = monitoring.leases.grantors[application]?.leaseHoldersAhead ?? []
         denials += claims.map { claim in

@@ -75,7 +75,7 @@ extension Recovery {
                 target: rollback.target,
                 weighsFenceGaps: false
             )
-            return bestTarget(for: intent).denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) }
+            return bestTarget(for: intent).denials.allSatisfy { [.freeze, .dataLoss, .fencing].contains($0.gate) }
         }
         return open.filter { $0.loss != nil }.min { $0.loss?.loss ?? .zero < $1.loss?.loss ?? .zero } ?? open.first
     }
@@ -138,7 +138,7 @@ extension Recovery {
         else { return nil }
         let later = moves.filter { $0.header.epoch >= departure.epoch }
         guard let since = later.compactMap(\.startedAt).min() else { return nil }
-        let ended = state.plan.fencing == .lease ? monitoring.writesEnded(of: state.plan.application) : nil
+        let ended = state.plan.fencing != .none ? monitoring.writesEnded(of: state.plan.application) : nil
         let lastWrite = ended ?? now.instant + state.plan.maxHold
         guard later.contains(where: { $0.mayHaveLetWritesIn(before: now.wall + (lastWrite - now.instant)) }) else {
             return LossEstimate(loss: .zero, gapBytes: nil, sampleAge: .zero, since: since)

@@ -151,7 +151,7 @@ extension Recovery {
     private func inPlaceDenials(_ scenario: Scenario, _ state: ApplicationState) -> [Denial] {
         var denials: [Denial] = []
         if let freeze = cluster.freeze(of: state.plan.application, at: now.wall) {
-            denials.append(Denial(.freeze, "frozen by \(freeze.by): \(freeze.reason)"))
+            denials.append(Denial(.freeze, freeze.summary))
         }
         if scenario.mode == .approval, state.approved?.scenario != scenario.id {
             denials.append(Denial(.mode, "the plan asks for approval"))
@@ -218,7 +218,7 @@ extension Recovery {
             // The others have reached their verdict a moment before this one.
             case .targetHealthier: monitoring.suspected(state.assignment.region, of: state) != nil
             case .coolDown: state.attempts.isPausing
-            case .restored, .freeze, .plan, .mode, .targetHealth, .dataLoss, .readiness: false
+            case .restored, .freeze, .plan, .mode, .targetHealth, .dataLoss, .readiness, .fencing: false
             }
         }
     }

@@ -29,9 +29,10 @@ extension ApplicationState {
 
     var finishingRemedy: Remedy { isActiveRegionJudgedLost ? .inspect(finishingMove) : .run(finishingMove) }
 
-    /// The command that lifts the freeze in force: the application's own, or the global one.
+    /// The command that lifts the freeze in force: its pause, its own freeze, or the global one.
     func unfreezing(at time: Timestamp) -> String {
-        "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
+        if failOpen.pause != nil { return "holdfast resume \(plan.application) --reason …" }
+        return "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
     }
 
     /// The groups of records that Holdfast does not manage yet.

@@ -36,6 +36,9 @@ extension ClusterState {
         switch event {
         case .fence(let agent, let application, let event):
             applications[application]?.fences.apply(event, of: agent, at: time)
+        case .failOpen(let application, let event):
+            let position: JournalPosition = position
+            applications[application]?.apply(event, at: time, position)
         case .enrolled(let agent, let region): agents[agent] = EnrolledAgent(region: region)
         case .drained(let agent, let isDrained, _, _):
             agents[agent]?.isDrained = isDrained
@@ -121,6 +124,7 @@ extension ClusterState {
     private mutating func apply(_ event: FailoverEvent, at time: Timestamp) {
         applications[event.application]?.followTrip(event, at: time)
         followColdRegions(event)
+        followPermits(event)
         switch event {
         case .epochCreated(let application, let epoch, let region):
             begin(application, Assignment(epoch: epoch, region: region, activatedEpoch: epoch))
@@ -197,6 +201,7 @@ extension ClusterState {
         state.planPosition = position
         state.source = source
         state.author = author
+        state.withdrawUnwantedPermits(at: position)
         applications[plan.application] = state
     }
 

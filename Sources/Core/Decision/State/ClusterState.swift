@@ -133,7 +133,9 @@ package struct ClusterState: Sendable {
     }
 
     package func freeze(of application: ApplicationID, at now: Timestamp) -> Freeze? {
-        [freeze, applications[application]?.freeze].compactMap { $0 }.first { $0.isInForce(at: now) }
+        [freeze, applications[application]?.freeze, applications[application]?.failOpen.pause].compactMap { $0 }.first {
+            $0.isInForce(at: now)
+        }
     }
 }
 
@@ -152,6 +154,11 @@ package struct Freeze: Hashable, Sendable {
     package var reason: String
     package var since: Timestamp
     package var until: Timestamp?
+    /// It is part of a pause, and ends with that.
+    var isPause: Bool = false
+
+    var adjective: String { isPause ? "paused" : "frozen" }
+    var summary: String { "\(adjective) by \(by): \(reason)" }
 
     func isInForce(at now: Timestamp) -> Bool { until.map { $0 > now } ?? true }
 }
@@ -216,6 +223,7 @@ package struct ApplicationState: Hashable, Sendable {
     /// When its recoveries began, by execution.
     var recoveries = RecoveryTimes()
     var fences = FenceHistory()
+    package internal(set) var failOpen: FailOpenState = FailOpenState()
     var cold: ColdState = ColdState()
 
     /// Whether it waits for an operator to declare where it is active (safety contract, 3.1 rule 8).

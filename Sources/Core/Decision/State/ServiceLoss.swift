@@ -29,7 +29,7 @@ extension ApplicationState {
         case .healthy: return .works
         case .failed, .unreachable, .degraded: return .lost
         // Without grants the region fences itself.
-        case .isolated, .unknown: return plan.fencing == .lease ? .lost : .uncertain
+        case .isolated, .unknown: return failsClosed ? .lost : .uncertain
         case nil: return .uncertain
         }
     }

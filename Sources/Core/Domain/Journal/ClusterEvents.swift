@@ -27,18 +27,19 @@ extension ControllersEvent {
     }
 }
 
-/// Records about an agent.
+/// Records about agents and their fences.
 package enum AgentEvent: Hashable, Codable, Sendable {
     case enrolled(agent: AgentID, region: RegionID)
     case drained(agent: AgentID, isDrained: Bool, by: OperatorName, reason: String)
     case fence(agent: AgentID, application: ApplicationID, FenceEvent)
+    case failOpen(application: ApplicationID, FailOpenEvent)
 }
 
 extension AgentEvent {
     var application: ApplicationID? {
         switch self {
         case .enrolled, .drained: nil
-        case .fence(_, let application, _): application
+        case .fence(_, let application, _), .failOpen(let application, _): application
         }
     }
 
@@ -46,6 +47,7 @@ extension AgentEvent {
         switch self {
         case .enrolled, .fence: nil
         case .drained(_, _, let by, _): by
+        case .failOpen(_, let event): event.author
         }
     }
 
@@ -54,6 +56,7 @@ extension AgentEvent {
         case .enrolled(let agent, let region): "agent \(agent) of \(region) enrolled"
         case .drained(let agent, let isDrained, let by, let reason):
             "agent \(agent) \(isDrained ? "drained" : "back in use") by \(by): \(reason)"
+        case .failOpen(let application, let event): "\(application): \(event.summary)"
         case .fence(let agent, let application, let event):
             "the fence of agent \(agent) for \(application) \(event.summary)"
         }

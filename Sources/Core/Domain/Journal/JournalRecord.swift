@@ -217,6 +217,7 @@ extension JournalEvent {
         }
         let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
         if case .agent(.fence) = self, kinds < JournalKinds.fences { return note }
+        if needsFailOpenKinds, kinds < JournalKinds.dayTwo { return note }
         if case .access = self, kinds < JournalKinds.access { return note }
         guard kinds < 2 else { return self }
         switch self {
@@ -229,6 +230,17 @@ extension JournalEvent {
         case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .incident, .notification, .dns,
             .exposure:
             return self
+        }
+    }
+}
+
+extension JournalEvent {
+    fileprivate var needsFailOpenKinds: Bool {
+        switch self {
+        case .agent(.failOpen): true
+        case .plan(.applied(_, let plan, _, _, _)): plan.fencing == .confirmed
+        case .failover(.held(_, _, let denials)): denials.contains { $0.gate == .fencing }
+        case _: false
         }
     }
 }

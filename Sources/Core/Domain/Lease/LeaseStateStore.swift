@@ -20,19 +20,24 @@ package struct InheritedLease: Hashable, Codable, Sendable {
     package var deadlines: [ControllerID: Instant]
     /// The promotions that the fence was kept closed for; `nil` where it was open.
     package var awaitedPromotions: [HookName]?
+    /// With a permit, the fence stays open after the deadlines.
+    package var permit: Permit?
 
     package init(
         application: ApplicationID,
         epoch: Epoch,
-        controllerSet: ControllerSetDescription,
+        controllerSet: ControllerSetDescription?,
         deadlines: [ControllerID: Instant],
-        awaitedPromotions: [HookName]? = nil
+        awaitedPromotions: [HookName]? = nil,
+        permit: Permit? = nil
     ) {
         self.application = application
         self.epoch = epoch
-        self.controllerSet = controllerSet
+        // An emergency permit may come before any grant.
+        self.controllerSet = controllerSet ?? ControllerSetDescription(version: 0, members: [])
         self.deadlines = deadlines
         self.awaitedPromotions = awaitedPromotions
+        self.permit = permit
     }
 }
 

@@ -98,6 +98,8 @@ package struct Attribution: Hashable, Codable, Sendable {
     package var undoes: ExecutionID?
     /// Set for the moves of standalone runs.
     package var standalone: StandaloneMove?
+    /// The region that the operator states is stopped (safety contract, 3.9).
+    package var stoppedRegion: RegionID?
 
     package init(
         by name: OperatorName,
@@ -177,6 +179,7 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
         case targetHealthier
         case dataLoss
         case readiness
+        case fencing
 
         /// The display name: `target-health`. JSON keeps the raw value.
         package var name: String {

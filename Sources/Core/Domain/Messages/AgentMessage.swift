@@ -156,6 +156,8 @@ package struct LeaseReport: Hashable, Codable, Sendable {
     package var pending: Pending?
     /// `nil` while there was none.
     package var closings: UnplannedClosings?
+    /// `nil` from agents whose fences cannot fail open.
+    package var failOpen: FailOpenReport?
 
     package init(
         application: ApplicationID,
@@ -165,7 +167,8 @@ package struct LeaseReport: Hashable, Codable, Sendable {
         margin: Int,
         held: [ControllerID: ReportNumber] = [:],
         pending: Pending? = nil,
-        closings: UnplannedClosings? = nil
+        closings: UnplannedClosings? = nil,
+        failOpen: FailOpenReport? = nil
     ) {
         self.application = application
         self.highestEpoch = highestEpoch
@@ -175,11 +178,15 @@ package struct LeaseReport: Hashable, Codable, Sendable {
         self.held = held
         self.pending = pending
         self.closings = closings
+        self.failOpen = failOpen
     }
 
     /// Whether clients are blocked, as far as the lease holder knows, other than for a pending promotion. This is not
     /// proof of fencing: only ``fencedSince`` is.
     package var isClosed: Bool { fencedSince != nil || pending == .fence }
+
+    /// Whether the fence is open, and stays so without a lease.
+    package var failsOpen: Bool { failOpen?.isInEffect == true }
 }
 
 /// The state of the agent's host, so that a busy host does not look like a dead region.

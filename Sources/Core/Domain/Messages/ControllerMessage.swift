@@ -44,19 +44,22 @@ package struct LeaseAnswer: Hashable, Sendable {
     package var grant: Grant?
     /// The hooks of promotions that the move to this epoch's region has yet to run there.
     package var awaitedPromotions: [HookName]
+    package var permit: PermitOrder?
 
     package init(
         application: ApplicationID,
         assignment: Assignment,
         openProposal: ProposalNumber? = nil,
         grant: Grant? = nil,
-        awaitedPromotions: [HookName] = []
+        awaitedPromotions: [HookName] = [],
+        permit: PermitOrder? = nil
     ) {
         self.application = application
         self.assignment = assignment
         self.openProposal = openProposal
         self.grant = grant
         self.awaitedPromotions = awaitedPromotions
+        self.permit = permit
     }
 }
 

@@ -6,6 +6,9 @@ package struct Plan: Hashable, Codable, Sendable {
     package var objectives: Objectives
     package var regions: [PlannedRegion]
     package var fencing: Fencing
+    /// Stops a source whose agents cannot confirm their fences.
+    package var fencingHook: HookName?
+    package var fencingHookTimeout: Duration?
     package var detection: Detection
     package var checks: [CheckDefinition]
     package var dns: [DNSGroup]
@@ -20,8 +23,10 @@ package struct Plan: Hashable, Codable, Sendable {
     /// Whether some region is built only when the application moves there.
     package var hasColdStandby: Bool { regions.contains(where: \.isCold) }
 
-    /// How long a region may write after its last grant.
-    package var maxHold: Duration { fencing == .lease ? detection.lease.maxHold : .zero }
+    /// How long it may take after the last grant to stop a region's writes.
+    package var maxHold: Duration { fencing == .none ? .zero : detection.lease.maxHold + maxFencingHookTime }
+
+    package var maxFencingHookTime: Duration { fencingHook == nil ? .zero : fencingHookTimeout ?? .seconds(30) }
 
     package init(
         application: ApplicationID,
@@ -141,6 +146,8 @@ package struct PlannedRegion: Hashable, Codable, Sendable {
 package enum Fencing: String, Hashable, Codable, Sendable, CaseIterable {
     /// Write leases that expire by themselves: safe without an answer from the failed region.
     case lease
+    /// Fences stay open without a lease, and a move needs proof that its source is stopped.
+    case confirmed
     /// Nothing fences. Allows approval mode only.
     case none
 }

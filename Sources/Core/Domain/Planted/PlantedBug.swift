@@ -118,6 +118,21 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case unfencedRegionIsLeft
     /// A rehearsal builds and tears down the region that serves customers.
     case activeRegionIsRehearsed
+
+    // MARK: 3.9, fail-open fences
+
+    /// Votes alone commit an epoch while permits are outstanding.
+    case permitsTimeOut
+    /// A change back to leases forgets the permits that are not released.
+    case resumeForgetsPermits
+    /// The leader passes on a permit that is not stored yet.
+    case permitsAreSentUnstored
+    /// A lease holder takes a permit again after releasing it.
+    case releasedPermitsAreTaken
+    /// A process takes a permit that was issued to its predecessor.
+    case anyProcessTakesPermits
+    /// A fencing hook that failed counts as proof.
+    case failedFencingHookCounts
 }
 
 extension PlantedBug {

@@ -10,6 +10,9 @@ package struct Instant: InstantProtocol, Codable, Sendable {
     /// The moment the machine started: earlier than everything that is measured on it.
     package static let boot = Instant(sinceBoot: .zero)
 
+    /// The deadline of what does not expire: a century after boot.
+    package static let never: Instant = Instant(sinceBoot: .seconds(100 * 365 * 86_400))
+
     package func advanced(by duration: Duration) -> Instant { Instant(sinceBoot: sinceBoot + duration) }
     package func duration(to other: Instant) -> Duration { other.sinceBoot - sinceBoot }
     // All four operators are defined because the default ones are several times slower, and every evaluation compares

@@ -131,3 +131,10 @@ extension [ApplicationID] {
 
     private static var maxNames: Int { 3 }
 }
+
+extension [AgentID] {
+    /// The first few names, and how many more there are.
+    package var names: String {
+        prefix(3).map(\.rawValue).joined(separator: ", ") + (count > 3 ? " and \(count - 3) more" : "")
+    }
+}

@@ -114,6 +114,8 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var acknowledgementsUnknown: [String]?
     /// When the open move proceeds even if the old region stays silent; `nil` where that takes no longer than usual.
     package var fencedBy: Timestamp?
+    /// `nil` while all its fences are on leases, and it is not paused.
+    package var failOpen: FailOpenView?
     /// `nil` from controllers that predate this field.
     package var briefing: Briefing?
 
@@ -133,6 +135,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         onCall: String? = nil,
         acknowledgementsUnknown: [String]? = nil,
         fencedBy: Timestamp? = nil,
+        failOpen: FailOpenView? = nil,
         briefing: Briefing? = nil
     ) {
         self.application = application
@@ -150,6 +153,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         self.onCall = onCall
         self.acknowledgementsUnknown = acknowledgementsUnknown
         self.fencedBy = fencedBy
+        self.failOpen = failOpen
         self.briefing = briefing
     }
 }
@@ -232,6 +236,22 @@ package struct QuestionView: Hashable, Codable, Sendable {
         self.application = application
         self.text = text
         self.askedAt = askedAt
+    }
+}
+
+/// Whether an application's fences stay open without Holdfast.
+package struct FailOpenView: Hashable, Codable, Sendable {
+    /// They should: it is paused, or has `fencing: confirmed`.
+    package var isWanted: Bool
+    /// Its `until` is when alerts are unmuted. Only `holdfast resume` ends it.
+    package var pause: FreezeView?
+    /// The agents that have not confirmed the wanted mode.
+    package var pending: [AgentID]
+
+    package init(isWanted: Bool, pause: FreezeView?, pending: [AgentID]) {
+        self.isWanted = isWanted
+        self.pause = pause
+        self.pending = pending
     }
 }
 

@@ -16,9 +16,22 @@ extension Plan {
         .optional(
             "fencing",
             \.fencing,
-            .fencing,
+            .choice,
             "what keeps two regions from writing at once",
             default: "`lease`; `none` without a standby"
+        ),
+        .optional(
+            "fencing_hook",
+            \.fencingHook,
+            .name,
+            "with `fencing: confirmed`, the [hook that stops a lost region](fencing.md#fencing-hook)"
+        ),
+        .optional(
+            "fencing_hook_timeout",
+            \.fencingHookTimeout,
+            .duration,
+            "how long that hook may run",
+            default: "`30s`"
         ),
         .optional("detection", \.detection, .section(Detection.keys), "the times by which regions are judged"),
         .optional("checks", \.checks, .named(CheckDefinition.keys, by: \.id), "how regions are monitored"),
@@ -31,23 +44,6 @@ extension Plan {
     )
 
     fileprivate static let later = ["readiness", "status_page", "post_recovery", "maintenance"]
-}
-
-extension Notation<Fencing> {
-    /// Reading `confirmed` as `lease` would be wrong: it promises that an epoch moves only after confirmations.
-    fileprivate static var fencing: Notation {
-        Notation(
-            text: choice.text,
-            schema: choice.schema,
-            read: { part in
-                guard case .scalar("confirmed", _) = part.tree.content else { return choice.read(part) }
-                let remedy = "write fencing: lease, or fencing: none with mode: approval"
-                part.refuse(.notSupported, "fencing: confirmed is not supported yet; \(remedy)")
-                return nil
-            },
-            write: choice.write
-        )
-    }
 }
 
 extension Objectives {

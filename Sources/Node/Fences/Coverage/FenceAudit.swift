@@ -46,6 +46,8 @@ package actor FenceAudit {
         let splitBrain: SplitBrainGuard?
         /// The last findings, which remain in effect while the server does not respond.
         var known = Findings()
+        /// It has answered once, or was found down.
+        var isSurveyed: Bool = false
     }
 
     private let fence: any Fence
@@ -89,14 +91,30 @@ package actor FenceAudit {
     package func run() async -> Findings {
         var findings = Findings()
         for index in servers.indices {
-            if let known = await review(servers[index]) { servers[index].known = known }
+            if let known = await review(servers[index]) {
+                (servers[index].known, servers[index].isSurveyed) = (known, true)
+            } else if !servers[index].isSurveyed, fence is LayeredFence {
+                servers[index].isSurveyed = await isDown(servers[index].probe)
+            }
             findings.gaps += servers[index].known.gaps
             findings.blindSpots += servers[index].known.blindSpots
             let breaches = [findings.breach, await servers[index].splitBrain?.breach].compactMap(\.self)
             findings.breach = breaches.max { $0.at < $1.at }
         }
+        if servers.allSatisfy(\.isSurveyed), let layered = fence as? LayeredFence {
+            layered.knowsTables.store(true, ordering: .releasing)
+        }
         findings.gaps += await (fence as? PostgresFence)?.uncoveredWrites() ?? []
         return findings
+    }
+
+    private func isDown(_ probe: ActivityProbe) async -> Bool {
+        await DedicatedThread.run { () -> Bool in
+            do throws(PostgresFailure) { _ = try probe.sample(within: Self.timeout) } catch {
+                return error.kind == .unreachable
+            }
+            return false
+        }
     }
 
     private func review(_ server: Server) async -> Findings? {
@@ -136,7 +154,9 @@ extension FenceAudit.Guarding {
         guard let operation, let application = database.server?.application else { return nil }
         return SplitBrainGuard(operation) { [status] in
             guard let holder = status.leaseHolder(of: application), holder.epoch > 0 else { return .undecided }
-            guard let since = holder.fencedSince else { return holder.leaseEnd == nil ? .undecided : .holdsLease }
+            guard let since = holder.fencedSince else {
+                return holder.leaseEnd == nil && !holder.failsOpen ? .undecided : .holdsLease
+            }
             // Another agent of the region may keep a fence inside the database open.
             return fence.kind == .postgres && !holder.isDeposed
                 ? .undecided : .fenced(since: since, isDeposed: holder.isDeposed)

@@ -14,6 +14,8 @@ package struct OrphanedFences: Sendable {
     package enum Outcome: Hashable, Sendable {
         case closed
         case leftToSuccessor(ProcessNumber)
+        /// It has a permit (safety contract, 3.9).
+        case leftOpen
     }
 
     private let directories: AgentDirectories
@@ -43,9 +45,10 @@ package struct OrphanedFences: Sendable {
         _ = await OrphanedFences(directories, fences: inKernel, log: log).closeAtDeadlines()
     }
 
-    /// Closes all fences at once, regardless of their leases, because the host is shutting down.
+    /// Closes all fences without a permit at once, regardless of their leases, because the host is shutting down.
     package func closeNow() async {
         _ = await closeAll { fence in
+            guard await record(of: fence.description.application)?.end != .never else { return .leftOpen }
             await fence.close()
             return .closed
         }
@@ -66,6 +69,7 @@ package struct OrphanedFences: Sendable {
             let record = await record(of: application)
             if let successor = await owner(of: record) { return .leftToSuccessor(successor) }
             let deadline = record?.end ?? .boot
+            guard deadline != .never else { return .leftOpen }
             guard clock.instant < deadline else { break }
             await DedicatedThread.pause(min(clock.instant.duration(to: deadline), Self.pollInterval))
         }
@@ -74,7 +78,9 @@ package struct OrphanedFences: Sendable {
         let path = directories.takeoverLock(application)
         let lock = await DedicatedThread.run { try? FileLock.take(path, .shared, within: Self.pollInterval) }
         defer { lock?.release() }
-        if let successor = await owner(of: await record(of: application)) { return .leftToSuccessor(successor) }
+        let last: LeaseRecord? = await record(of: application)
+        if let successor = await owner(of: last) { return .leftToSuccessor(successor) }
+        guard last?.end != .never else { return .leftOpen }
         log.warning(
             "The lease of an agent that is gone has ended; its fence is closed",
             metadata: ["application": "\(application)"]

@@ -83,6 +83,8 @@ struct ConsoleAction: Sendable {
         case .move(let move): "\(move.kind.act) \(move.application)\(move.target.map { " to \($0)" } ?? "")"
         case .freeze(let application, _, _): "Freeze \(application?.rawValue ?? "all applications")"
         case .unfreeze(let application, _): "End the freeze of \(application?.rawValue ?? "all applications")"
+        case .pause(let application, _, _): "Pause \(application?.rawValue ?? "all applications")"
+        case .resume(let application, _): "Resume \(application?.rawValue ?? "all applications")"
         case .declare(let application, let region, _): "Declare \(application) active in \(region)"
         case .adoptDNS(_, let group, _, _): "Adopt the DNS records \(group)"
         case .drill(let drill, let application, _): "Run the drill \(drill) of \(application) now"

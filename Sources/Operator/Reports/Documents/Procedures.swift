@@ -119,23 +119,19 @@ struct Procedures {
         let certain: Document.Prose = [
             "Two regions that write destroy data. Move only if the old region takes no writes: its database is off",
             isLeased
-                ? ", or most controllers have been off for ten minutes, which closes its fences. Controllers that you cannot reach may still run."
+                ? ", or most controllers have been off for ten minutes, which closes its fences unless it is paused. Controllers that you cannot reach may still run."
                 : ".",
         ]
         let opening: Document.Prose = [
             "After the promotion, open the fences in the new region, and in no other. On its hosts, run ",
             .code("systemctl disable --now holdfast-agent"),
-            " and ", .code("systemctl stop 'holdfast-fence-*'"), ". Then run ",
-            .code("nft delete table inet holdfast_\(name)"),
-            " and, where ", .code("nft list tables"), " shows it, ", .code("nft delete table bridge holdfast_\(name)"),
-            ". For a fence inside PostgreSQL, as on RDS or for clients on the Unix socket, run ",
-            .code("holdfast-agent fence remove \(name) --owner-dsn-file owner.dsn"), ".",
+            " and ", .code("holdfast-agent fence open \(name)"), ", which states the risk.",
         ]
         let end: Document.Prose = [
             "Afterwards do not simply start the controllers: they would route customers back. Restore them with ",
             .code("holdfast restore"), " and ",
             .code("holdfast declare"), ", as ", .code("/usr/share/doc/holdfast/guide/disaster.md"), " says.",
         ]
-        return [heading, .paragraph(start), .list([stop, certain] + (isLeased ? [opening] : []) + [end])]
+        return [heading, .paragraph(start), .list([stop, certain] + (plan.fencing != .none ? [opening] : []) + [end])]
     }
 }

@@ -45,6 +45,7 @@ package enum AgentText {
             case .promotion?: return name + StyledText("closed until promotion", .faint)
             case nil: break
             }
+            if lease.failsOpen { return name + StyledText("open", .good) + StyledText(", fails open") }
             let remaining = lease.remaining.map { $0 - (agent.heardAgo ?? .zero) }
             if let remaining, remaining <= .zero { return name + StyledText("unknown", .faint) }
             let rest = remaining.map { " \(TimeText.short($0)) left" } ?? ""

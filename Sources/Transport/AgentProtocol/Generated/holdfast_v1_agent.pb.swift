@@ -507,55 +507,80 @@ nonisolated struct WireRecoveryPoint: Sendable {
 }
 
 /// The state of the write lease of one application that the agent guards.
-nonisolated struct WireLeaseReport: Sendable {
+nonisolated struct WireLeaseReport: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var application: String = String()
+  var application: String {
+    get {_storage._application}
+    set {_uniqueStorage()._application = newValue}
+  }
 
   /// The highest epoch the agent has ever seen, kept on disk.
-  var highestEpoch: UInt64 = 0
+  var highestEpoch: UInt64 {
+    get {_storage._highestEpoch}
+    set {_uniqueStorage()._highestEpoch = newValue}
+  }
 
   /// Number of the first report after the fence had ended, while the agent is fenced; never more than this report's own
   /// number. Left out while writes are possible.
   var fencedSince: UInt64 {
-    get {_fencedSince ?? 0}
-    set {_fencedSince = newValue}
+    get {_storage._fencedSince ?? 0}
+    set {_uniqueStorage()._fencedSince = newValue}
   }
   /// Returns true if `fencedSince` has been explicitly set.
-  var hasFencedSince: Bool {self._fencedSince != nil}
+  var hasFencedSince: Bool {_storage._fencedSince != nil}
   /// Clears the value of `fencedSince`. Subsequent reads from it will return its default value.
-  mutating func clearFencedSince() {self._fencedSince = nil}
+  mutating func clearFencedSince() {_uniqueStorage()._fencedSince = nil}
 
   /// How much of the lease was left when the report was sent. Left out without a lease.
   var remaining: SwiftProtobuf.Google_Protobuf_Duration {
-    get {_remaining ?? SwiftProtobuf.Google_Protobuf_Duration()}
-    set {_remaining = newValue}
+    get {_storage._remaining ?? SwiftProtobuf.Google_Protobuf_Duration()}
+    set {_uniqueStorage()._remaining = newValue}
   }
   /// Returns true if `remaining` has been explicitly set.
-  var hasRemaining: Bool {self._remaining != nil}
+  var hasRemaining: Bool {_storage._remaining != nil}
   /// Clears the value of `remaining`. Subsequent reads from it will return its default value.
-  mutating func clearRemaining() {self._remaining = nil}
+  mutating func clearRemaining() {_uniqueStorage()._remaining = nil}
 
   /// Live grants beyond a majority of the controllers; below zero without a lease.
-  var margin: Int32 = 0
+  var margin: Int32 {
+    get {_storage._margin}
+    set {_uniqueStorage()._margin = newValue}
+  }
 
   /// The grants that are alive, one a controller, also of controllers outside of the set; at most 15.
-  var held: [WireHeldGrant] = []
+  var held: [WireHeldGrant] {
+    get {_storage._held}
+    set {_uniqueStorage()._held = newValue}
+  }
 
   /// Why writes do not get through although the agent holds the lease. Left out if they do. Unlike `fenced_since`, it proves nothing.
-  var pending: WireLeaseReport.Pending = .unspecified
+  var pending: WireLeaseReport.Pending {
+    get {_storage._pending}
+    set {_uniqueStorage()._pending = newValue}
+  }
 
   /// Left out while there was none.
   var closings: WireUnplannedClosings {
-    get {_closings ?? WireUnplannedClosings()}
-    set {_closings = newValue}
+    get {_storage._closings ?? WireUnplannedClosings()}
+    set {_uniqueStorage()._closings = newValue}
   }
   /// Returns true if `closings` has been explicitly set.
-  var hasClosings: Bool {self._closings != nil}
+  var hasClosings: Bool {_storage._closings != nil}
   /// Clears the value of `closings`. Subsequent reads from it will return its default value.
-  mutating func clearClosings() {self._closings = nil}
+  mutating func clearClosings() {_uniqueStorage()._closings = nil}
+
+  /// Left out by agents whose fences cannot fail open. They get no permits.
+  var failOpen: WireFailOpenReport {
+    get {_storage._failOpen ?? WireFailOpenReport()}
+    set {_uniqueStorage()._failOpen = newValue}
+  }
+  /// Returns true if `failOpen` has been explicitly set.
+  var hasFailOpen: Bool {_storage._failOpen != nil}
+  /// Clears the value of `failOpen`. Subsequent reads from it will return its default value.
+  mutating func clearFailOpen() {_uniqueStorage()._failOpen = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -603,9 +628,58 @@ nonisolated struct WireLeaseReport: Sendable {
 
   init() {}
 
-  fileprivate var _fencedSince: UInt64? = nil
-  fileprivate var _remaining: SwiftProtobuf.Google_Protobuf_Duration? = nil
-  fileprivate var _closings: WireUnplannedClosings? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// Lets one agent keep a fence open without a lease. Permits are ordered by process, then by report.
+nonisolated struct WirePermit: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The only process that may take it.
+  var process: UInt64 = 0
+
+  var report: UInt64 = 0
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+}
+
+nonisolated struct WireFailOpenReport: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var held: WirePermit {
+    get {_held ?? WirePermit()}
+    set {_held = newValue}
+  }
+  /// Returns true if `held` has been explicitly set.
+  var hasHeld: Bool {self._held != nil}
+  /// Clears the value of `held`. Subsequent reads from it will return its default value.
+  mutating func clearHeld() {self._held = nil}
+
+  /// The fence has confirmed that it stays open without a deadline.
+  var inEffect: Bool = false
+
+  /// Neither this permit nor an earlier one can let a write through any more.
+  var released: WirePermit {
+    get {_released ?? WirePermit()}
+    set {_released = newValue}
+  }
+  /// Returns true if `released` has been explicitly set.
+  var hasReleased: Bool {self._released != nil}
+  /// Clears the value of `released`. Subsequent reads from it will return its default value.
+  mutating func clearReleased() {self._released = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _held: WirePermit? = nil
+  fileprivate var _released: WirePermit? = nil
 }
 
 /// The times that a fence closed in this process although no move called for it, with the facts of the last one.
@@ -1315,7 +1389,137 @@ nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".LeaseReport"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{3}highest_epoch\0\u{3}fenced_since\0\u{1}remaining\0\u{1}margin\0\u{1}held\0\u{1}pending\0\u{1}closings\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{3}highest_epoch\0\u{3}fenced_since\0\u{1}remaining\0\u{1}margin\0\u{1}held\0\u{1}pending\0\u{1}closings\0\u{3}fail_open\0")
+
+  fileprivate class _StorageClass {
+    var _application: String = String()
+    var _highestEpoch: UInt64 = 0
+    var _fencedSince: UInt64? = nil
+    var _remaining: SwiftProtobuf.Google_Protobuf_Duration? = nil
+    var _margin: Int32 = 0
+    var _held: [WireHeldGrant] = []
+    var _pending: WireLeaseReport.Pending = .unspecified
+    var _closings: WireUnplannedClosings? = nil
+    var _failOpen: WireFailOpenReport? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _application = source._application
+      _highestEpoch = source._highestEpoch
+      _fencedSince = source._fencedSince
+      _remaining = source._remaining
+      _margin = source._margin
+      _held = source._held
+      _pending = source._pending
+      _closings = source._closings
+      _failOpen = source._failOpen
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._application) }()
+        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._highestEpoch) }()
+        case 3: try { try decoder.decodeSingularUInt64Field(value: &_storage._fencedSince) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._remaining) }()
+        case 5: try { try decoder.decodeSingularInt32Field(value: &_storage._margin) }()
+        case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._held) }()
+        case 7: try { try decoder.decodeSingularEnumField(value: &_storage._pending) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._closings) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._failOpen) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._application.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._application, fieldNumber: 1)
+      }
+      if _storage._highestEpoch != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._highestEpoch, fieldNumber: 2)
+      }
+      try { if let v = _storage._fencedSince {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+      } }()
+      try { if let v = _storage._remaining {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      } }()
+      if _storage._margin != 0 {
+        try visitor.visitSingularInt32Field(value: _storage._margin, fieldNumber: 5)
+      }
+      if !_storage._held.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._held, fieldNumber: 6)
+      }
+      if _storage._pending != .unspecified {
+        try visitor.visitSingularEnumField(value: _storage._pending, fieldNumber: 7)
+      }
+      try { if let v = _storage._closings {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      try { if let v = _storage._failOpen {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireLeaseReport, rhs: WireLeaseReport) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._application != rhs_storage._application {return false}
+        if _storage._highestEpoch != rhs_storage._highestEpoch {return false}
+        if _storage._fencedSince != rhs_storage._fencedSince {return false}
+        if _storage._remaining != rhs_storage._remaining {return false}
+        if _storage._margin != rhs_storage._margin {return false}
+        if _storage._held != rhs_storage._held {return false}
+        if _storage._pending != rhs_storage._pending {return false}
+        if _storage._closings != rhs_storage._closings {return false}
+        if _storage._failOpen != rhs_storage._failOpen {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireLeaseReport.Pending: SwiftProtobuf._ProtoNameProviding {
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0PENDING_UNSPECIFIED\0\u{1}PENDING_FENCE\0\u{1}PENDING_PROMOTION\0")
+}
+
+nonisolated extension WirePermit: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".Permit"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}report\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1323,14 +1527,44 @@ nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._Mes
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.application) }()
-      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.highestEpoch) }()
-      case 3: try { try decoder.decodeSingularUInt64Field(value: &self._fencedSince) }()
-      case 4: try { try decoder.decodeSingularMessageField(value: &self._remaining) }()
-      case 5: try { try decoder.decodeSingularInt32Field(value: &self.margin) }()
-      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.held) }()
-      case 7: try { try decoder.decodeSingularEnumField(value: &self.pending) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._closings) }()
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.process) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.report) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.process != 0 {
+      try visitor.visitSingularUInt64Field(value: self.process, fieldNumber: 1)
+    }
+    if self.report != 0 {
+      try visitor.visitSingularUInt64Field(value: self.report, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WirePermit, rhs: WirePermit) -> Bool {
+    if lhs.process != rhs.process {return false}
+    if lhs.report != rhs.report {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireFailOpenReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".FailOpenReport"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}held\0\u{3}in_effect\0\u{1}released\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._held) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.inEffect) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._released) }()
       default: break
       }
     }
@@ -1341,49 +1575,25 @@ nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._Mes
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.application.isEmpty {
-      try visitor.visitSingularStringField(value: self.application, fieldNumber: 1)
-    }
-    if self.highestEpoch != 0 {
-      try visitor.visitSingularUInt64Field(value: self.highestEpoch, fieldNumber: 2)
-    }
-    try { if let v = self._fencedSince {
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+    try { if let v = self._held {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
     } }()
-    try { if let v = self._remaining {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    } }()
-    if self.margin != 0 {
-      try visitor.visitSingularInt32Field(value: self.margin, fieldNumber: 5)
+    if self.inEffect != false {
+      try visitor.visitSingularBoolField(value: self.inEffect, fieldNumber: 2)
     }
-    if !self.held.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.held, fieldNumber: 6)
-    }
-    if self.pending != .unspecified {
-      try visitor.visitSingularEnumField(value: self.pending, fieldNumber: 7)
-    }
-    try { if let v = self._closings {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    try { if let v = self._released {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  static func ==(lhs: WireLeaseReport, rhs: WireLeaseReport) -> Bool {
-    if lhs.application != rhs.application {return false}
-    if lhs.highestEpoch != rhs.highestEpoch {return false}
-    if lhs._fencedSince != rhs._fencedSince {return false}
-    if lhs._remaining != rhs._remaining {return false}
-    if lhs.margin != rhs.margin {return false}
-    if lhs.held != rhs.held {return false}
-    if lhs.pending != rhs.pending {return false}
-    if lhs._closings != rhs._closings {return false}
+  static func ==(lhs: WireFailOpenReport, rhs: WireFailOpenReport) -> Bool {
+    if lhs._held != rhs._held {return false}
+    if lhs.inEffect != rhs.inEffect {return false}
+    if lhs._released != rhs._released {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
-}
-
-nonisolated extension WireLeaseReport.Pending: SwiftProtobuf._ProtoNameProviding {
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0PENDING_UNSPECIFIED\0\u{1}PENDING_FENCE\0\u{1}PENDING_PROMOTION\0")
 }
 
 nonisolated extension WireUnplannedClosings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {

@@ -63,53 +63,141 @@ nonisolated struct WireAck: Sendable {
 }
 
 /// What a controller says about one application.
-nonisolated struct WireLeaseAnswer: Sendable {
+nonisolated struct WireLeaseAnswer: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var application: String = String()
+  var application: String {
+    get {_storage._application}
+    set {_uniqueStorage()._application = newValue}
+  }
 
   var active: WireActiveRegion {
-    get {_active ?? WireActiveRegion()}
-    set {_active = newValue}
+    get {_storage._active ?? WireActiveRegion()}
+    set {_uniqueStorage()._active = newValue}
   }
   /// Returns true if `active` has been explicitly set.
-  var hasActive: Bool {self._active != nil}
+  var hasActive: Bool {_storage._active != nil}
   /// Clears the value of `active`. Subsequent reads from it will return its default value.
-  mutating func clearActive() {self._active = nil}
+  mutating func clearActive() {_uniqueStorage()._active = nil}
 
   /// Number of the open proposal to end this epoch: fence now. Left out if there is none.
   var openProposal: UInt64 {
-    get {_openProposal ?? 0}
-    set {_openProposal = newValue}
+    get {_storage._openProposal ?? 0}
+    set {_uniqueStorage()._openProposal = newValue}
   }
   /// Returns true if `openProposal` has been explicitly set.
-  var hasOpenProposal: Bool {self._openProposal != nil}
+  var hasOpenProposal: Bool {_storage._openProposal != nil}
   /// Clears the value of `openProposal`. Subsequent reads from it will return its default value.
-  mutating func clearOpenProposal() {self._openProposal = nil}
+  mutating func clearOpenProposal() {_uniqueStorage()._openProposal = nil}
 
   /// Permission to write. Without it the controller gives none this time.
   var grant: WireGrant {
-    get {_grant ?? WireGrant()}
-    set {_grant = newValue}
+    get {_storage._grant ?? WireGrant()}
+    set {_uniqueStorage()._grant = newValue}
   }
   /// Returns true if `grant` has been explicitly set.
-  var hasGrant: Bool {self._grant != nil}
+  var hasGrant: Bool {_storage._grant != nil}
   /// Clears the value of `grant`. Subsequent reads from it will return its default value.
-  mutating func clearGrant() {self._grant = nil}
+  mutating func clearGrant() {_uniqueStorage()._grant = nil}
 
   /// The hooks of promotions that the move to this epoch's region has yet to run there; at most 256. An agent that can run one of them
   /// without the fenced ports may keep these closed until it has, or until any controller no longer names it.
-  var awaitedPromotions: [String] = []
+  var awaitedPromotions: [String] {
+    get {_storage._awaitedPromotions}
+    set {_uniqueStorage()._awaitedPromotions = newValue}
+  }
+
+  /// Left out, it changes nothing.
+  var permit: WirePermitOrder {
+    get {_storage._permit ?? WirePermitOrder()}
+    set {_uniqueStorage()._permit = newValue}
+  }
+  /// Returns true if `permit` has been explicitly set.
+  var hasPermit: Bool {_storage._permit != nil}
+  /// Clears the value of `permit`. Subsequent reads from it will return its default value.
+  mutating func clearPermit() {_uniqueStorage()._permit = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
-  fileprivate var _active: WireActiveRegion? = nil
-  fileprivate var _openProposal: UInt64? = nil
-  fileprivate var _grant: WireGrant? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// What to do with a permit.
+nonisolated struct WirePermitOrder: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var action: WirePermitOrder.Action = .unspecified
+
+  var permit: WirePermit {
+    get {_permit ?? WirePermit()}
+    set {_permit = newValue}
+  }
+  /// Returns true if `permit` has been explicitly set.
+  var hasPermit: Bool {self._permit != nil}
+  /// Clears the value of `permit`. Subsequent reads from it will return its default value.
+  mutating func clearPermit() {self._permit = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated enum Action: SwiftProtobuf.Enum, Swift.CaseIterable {
+    typealias RawValue = Int
+
+    /// Is read as ACTION_RETURN_TO_LEASE.
+    case unspecified // = 0
+
+    /// Once the fence is open, keep it open without a lease.
+    case hold // = 1
+
+    /// Release it, and all earlier ones, as soon as a lease keeps the fence open.
+    case returnToLease // = 2
+
+    /// Release it, and all earlier ones, even if that closes the fence.
+    case revoke // = 3
+    case UNRECOGNIZED(Int)
+
+    init() {
+      self = .unspecified
+    }
+
+    init?(rawValue: Int) {
+      switch rawValue {
+      case 0: self = .unspecified
+      case 1: self = .hold
+      case 2: self = .returnToLease
+      case 3: self = .revoke
+      default: self = .UNRECOGNIZED(rawValue)
+      }
+    }
+
+    var rawValue: Int {
+      switch self {
+      case .unspecified: return 0
+      case .hold: return 1
+      case .returnToLease: return 2
+      case .revoke: return 3
+      case .UNRECOGNIZED(let i): return i
+      }
+    }
+
+    // The compiler won't synthesize support with the UNRECOGNIZED case.
+    static let allCases: [WirePermitOrder.Action] = [
+      .unspecified,
+      .hold,
+      .returnToLease,
+      .revoke,
+    ]
+
+  }
+
+  init() {}
+
+  fileprivate var _permit: WirePermit? = nil
 }
 
 /// Where an application is active, as this controller knows it.
@@ -363,7 +451,112 @@ nonisolated extension WireAck: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
 
 nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".LeaseAnswer"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}active\0\u{3}open_proposal\0\u{1}grant\0\u{3}awaited_promotions\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}active\0\u{3}open_proposal\0\u{1}grant\0\u{3}awaited_promotions\0\u{1}permit\0")
+
+  fileprivate class _StorageClass {
+    var _application: String = String()
+    var _active: WireActiveRegion? = nil
+    var _openProposal: UInt64? = nil
+    var _grant: WireGrant? = nil
+    var _awaitedPromotions: [String] = []
+    var _permit: WirePermitOrder? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _application = source._application
+      _active = source._active
+      _openProposal = source._openProposal
+      _grant = source._grant
+      _awaitedPromotions = source._awaitedPromotions
+      _permit = source._permit
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._application) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._active) }()
+        case 3: try { try decoder.decodeSingularUInt64Field(value: &_storage._openProposal) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._grant) }()
+        case 5: try { try decoder.decodeRepeatedStringField(value: &_storage._awaitedPromotions) }()
+        case 6: try { try decoder.decodeSingularMessageField(value: &_storage._permit) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._application.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._application, fieldNumber: 1)
+      }
+      try { if let v = _storage._active {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      try { if let v = _storage._openProposal {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+      } }()
+      try { if let v = _storage._grant {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      } }()
+      if !_storage._awaitedPromotions.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._awaitedPromotions, fieldNumber: 5)
+      }
+      try { if let v = _storage._permit {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireLeaseAnswer, rhs: WireLeaseAnswer) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._application != rhs_storage._application {return false}
+        if _storage._active != rhs_storage._active {return false}
+        if _storage._openProposal != rhs_storage._openProposal {return false}
+        if _storage._grant != rhs_storage._grant {return false}
+        if _storage._awaitedPromotions != rhs_storage._awaitedPromotions {return false}
+        if _storage._permit != rhs_storage._permit {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WirePermitOrder: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".PermitOrder"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}action\0\u{1}permit\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -371,11 +564,8 @@ nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.application) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._active) }()
-      case 3: try { try decoder.decodeSingularUInt64Field(value: &self._openProposal) }()
-      case 4: try { try decoder.decodeSingularMessageField(value: &self._grant) }()
-      case 5: try { try decoder.decodeRepeatedStringField(value: &self.awaitedPromotions) }()
+      case 1: try { try decoder.decodeSingularEnumField(value: &self.action) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._permit) }()
       default: break
       }
     }
@@ -386,33 +576,25 @@ nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.application.isEmpty {
-      try visitor.visitSingularStringField(value: self.application, fieldNumber: 1)
+    if self.action != .unspecified {
+      try visitor.visitSingularEnumField(value: self.action, fieldNumber: 1)
     }
-    try { if let v = self._active {
+    try { if let v = self._permit {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
-    try { if let v = self._openProposal {
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
-    } }()
-    try { if let v = self._grant {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    } }()
-    if !self.awaitedPromotions.isEmpty {
-      try visitor.visitRepeatedStringField(value: self.awaitedPromotions, fieldNumber: 5)
-    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  static func ==(lhs: WireLeaseAnswer, rhs: WireLeaseAnswer) -> Bool {
-    if lhs.application != rhs.application {return false}
-    if lhs._active != rhs._active {return false}
-    if lhs._openProposal != rhs._openProposal {return false}
-    if lhs._grant != rhs._grant {return false}
-    if lhs.awaitedPromotions != rhs.awaitedPromotions {return false}
+  static func ==(lhs: WirePermitOrder, rhs: WirePermitOrder) -> Bool {
+    if lhs.action != rhs.action {return false}
+    if lhs._permit != rhs._permit {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
+}
+
+nonisolated extension WirePermitOrder.Action: SwiftProtobuf._ProtoNameProviding {
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ACTION_UNSPECIFIED\0\u{1}ACTION_HOLD\0\u{1}ACTION_RETURN_TO_LEASE\0\u{1}ACTION_REVOKE\0")
 }
 
 nonisolated extension WireActiveRegion: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {

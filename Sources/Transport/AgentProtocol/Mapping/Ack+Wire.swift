@@ -30,6 +30,7 @@ extension WireLeaseAnswer: WireReadable {
         if let proposal = answer.openProposal { openProposal = proposal.rawValue }
         if let permission = answer.grant { grant = WireGrant(permission) }
         awaitedPromotions = answer.awaitedPromotions.map(\.rawValue)
+        if let order = answer.permit { permit = WirePermitOrder(order) }
     }
 
     func read() throws(FieldFault) -> LeaseAnswer {
@@ -38,7 +39,8 @@ extension WireLeaseAnswer: WireReadable {
             assignment: try Field.message(hasActive ? active : nil, "active"),
             openProposal: hasOpenProposal ? try Field.counter(openProposal, "openProposal") : nil,
             grant: try Field.optionalMessage(hasGrant ? grant : nil, "grant"),
-            awaitedPromotions: try Field.names(awaitedPromotions, "awaitedPromotions", atMost: ProtocolLimits.maxNames)
+            awaitedPromotions: try Field.names(awaitedPromotions, "awaitedPromotions", atMost: ProtocolLimits.maxNames),
+            permit: try Field.optionalMessage(hasPermit ? permit : nil, "permit")
         )
     }
 }

@@ -66,6 +66,7 @@ extension WireLeaseReport: WireReadable {
             case nil: .unspecified
             }
         if let counted = lease.closings { closings = WireUnplannedClosings(counted) }
+        if let permits = lease.failOpen { failOpen = WireFailOpenReport(permits) }
     }
 
     func read() throws(FieldFault) -> LeaseReport {
@@ -77,7 +78,8 @@ extension WireLeaseReport: WireReadable {
             margin: Int(margin),
             held: try heldGrants(),
             pending: pending == .fence ? .fence : pending == .promotion ? .promotion : nil,
-            closings: try Field.optionalMessage(hasClosings ? closings : nil, "closings")
+            closings: try Field.optionalMessage(hasClosings ? closings : nil, "closings"),
+            failOpen: try Field.optionalMessage(hasFailOpen ? failOpen : nil, "failOpen")
         )
     }
 

@@ -179,6 +179,7 @@ final class ModelHost {
             world.statistics.opens += 1
             fence.open(until: deadline)
         case .extend(let deadline): fence.extend(until: deadline)
+        case .release(let permit): feed(.releaseEnded(permit, isConfirmed: true))
         case .wake(let instant): wake(at: clock.time(of: instant))
         }
     }

@@ -258,6 +258,11 @@ struct BriefingBuilder {
         guard !monitoring.isBlind(at: now.instant), verdict != nil else {
             var briefing = make(.patience, "too little is known about \(active)", next: renewal ?? .agents)
             briefing.waitsFor = "reports of agents to controller \(recovery.settings.id): nothing moves without them"
+            if state.plan.fencing == .confirmed, recovery.isSoleSurvivor(recovery.settings.region, state) {
+                briefing = make(.action, "\(active) is down or cut off", next: explanation(of: active))
+                briefing.waitsFor = "your decision: two sites cannot tell which, so nothing happens automatically"
+                offerFailover(in: &briefing, isHeld: false)
+            }
             return briefing
         }
         let ofAgent = renewal ?? startOfAgent
@@ -272,7 +277,7 @@ struct BriefingBuilder {
         briefing.waitsFor = "a repair: nothing happens automatically, since \(active) counts as healthy"
         // No failover is offered back from a move that promoted nothing. And the database may just be starting: it must
         // be fenced, and operators should check first.
-        if isDatabase, monitoring.writesStopped(of: state) != nil, state.plan.fencing == .lease {
+        if isDatabase, monitoring.writesStopped(of: state) != nil, state.plan.fencing != .none {
             offerFailover(in: &briefing, isHeld: false)
             briefing.next = next
         }
@@ -287,7 +292,7 @@ struct BriefingBuilder {
         var briefing: Briefing
         if let freeze = cluster.freeze(of: application, at: now.wall) {
             let next = unfreezing("when \(freeze.by) is done")
-            briefing = make(.repair, "it is frozen, and would not be moved", next: next)
+            briefing = make(.repair, "it is \(freeze.adjective), and would not be moved", next: next)
         } else if !readiness.obstacles.isEmpty {
             let summary =
                 hasJustMoved

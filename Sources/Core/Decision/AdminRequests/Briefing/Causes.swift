@@ -122,7 +122,7 @@ extension BriefingBuilder {
         let reach = (contact?.phone ?? contact?.email).map { " (\($0))" } ?? ""
         return Briefing.Deed(
             at: freeze.since,
-            "\(freeze.by)\(reach) has frozen \(count > 1 ? "all \(count) applications" : "it"): \(freeze.reason)"
+            "\(freeze.by)\(reach) has \(freeze.adjective) \(count > 1 ? "all \(count) applications" : "it"): \(freeze.reason)"
         )
     }
 

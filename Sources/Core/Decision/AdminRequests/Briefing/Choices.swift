@@ -8,7 +8,12 @@ extension BriefingBuilder {
     /// Adds the choice between waiting and failing over, or why a failover is impossible.
     func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
         let targets = state.plan.targets(from: active)
-        let cause = FailoverCause.failover(Attribution(by: "", reason: ""))
+        var request: Attribution = Attribution(by: "", reason: "")
+        let needsStatement: Bool =
+            recovery.fencingDenial(of: .failover(request), state) != nil
+            || state.plan.fencing == .confirmed && recovery.isSoleSurvivor(recovery.settings.region, state)
+        if needsStatement { request.stoppedRegion = active }
+        let cause = FailoverCause.failover(request)
         let judged = targets.map { target in
             let intent = Recovery.Intent(application: application, cause: cause, target: target)
             return (target: target, denials: recovery.bestTarget(for: intent).denials)
@@ -32,7 +37,10 @@ extension BriefingBuilder {
         }
         let gates = denials.map(\.gate)
         var going: Briefing.Next
-        var move = choice(ofMovingTo: target)
+        var move = choice(
+            ofMovingTo: target,
+            after: needsStatement ? "make sure that \(active) is stopped, or both regions take writes; then " : ""
+        )
         if gates.contains(.freeze) {
             // A failover by a scenario passes more gates than one by an operator.
             let movesThen = isHeld && recovery.moves.denials(of: state).map(\.gate) == [.freeze]
@@ -41,7 +49,9 @@ extension BriefingBuilder {
         } else {
             let options =
                 (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
-            let displayText = ["holdfast failover \(application)"] + options + ["--reason …"]
+            let displayText =
+                ["holdfast failover \(application)"] + options + (needsStatement ? ["--source-stopped \(active)"] : [])
+                + ["--reason …"]
             going = Briefing.Next("to go on in \(target)", displayText.joined(separator: " "))
         }
         move.command = going.command
@@ -54,7 +64,7 @@ extension BriefingBuilder {
                 "holdfast objectives \(application)"
             )
         }
-        briefing.next = renewal ?? (service == .notServed ? going : briefing.next)
+        briefing.next = renewal ?? (service == .notServed && !needsStatement ? going : briefing.next)
     }
 
     var waiting: Briefing.Choice {
@@ -67,6 +77,9 @@ extension BriefingBuilder {
     }
 
     func unfreezing(_ condition: String) -> Briefing.Next {
+        if state.failOpen.pause != nil {
+            return Briefing.Next("to end the pause, \(condition)", state.unfreezing(at: now.wall))
+        }
         let scope = state.freeze?.isInForce(at: now.wall) == true ? "" : " of all applications"
         return Briefing.Next("to end the freeze\(scope), \(condition)", state.unfreezing(at: now.wall))
     }

@@ -29,7 +29,7 @@ extension Recovery {
 
     /// The agents of the active region that have a fence for it.
     func activeLeaseHolders(of state: ApplicationState) -> [AgentView] {
-        guard state.plan.fencing == .lease else { return [] }
+        guard state.plan.fencing != .none else { return [] }
         let (region, application, now) = (state.assignment.region, state.plan.application, now.instant)
         return monitoring.agents.all(in: region) { $0.isExpected(at: now) && $0.lease(of: application) != nil }
     }
@@ -42,7 +42,7 @@ extension Recovery {
         case .healthy: return suspected == nil ? .served : .unknown
         case .failed, .unreachable: return .notServed
         // Without grants the region fences itself.
-        case .isolated: return state.plan.fencing == .lease ? .notServed : .unknown
+        case .isolated: return state.failsClosed ? .notServed : .unknown
         case .degraded: return assessment?.failingChecks.isEmpty == false ? .notServed : .unknown
         case .unknown, nil: return .unknown
         }

@@ -97,8 +97,19 @@ extension Recovery {
             isSourceLost: isActiveRegionLost(state),
             fenceGap: fenceGap(inSourceOf: intent, state),
             isSourceUnfenced: leavesUnfencedRegion(intent, state),
-            isStandalone: settings.isStandalone
+            lacksVerdicts: settings.isStandalone
+                || intent.cause.operatorRequest?.stoppedRegion != nil && isSoleSurvivor(target, state),
+            missingProof: fencingDenial(of: intent.cause, state)
         )
+    }
+
+    /// Whether this controller hears only the target, which is all that the loss of one of two sites leaves.
+    func isSoleSurvivor(_ target: RegionID, _ state: ApplicationState) -> Bool {
+        state.plan.regions.count == 2 && target == settings.region && target != state.assignment.region
+            && monitoring.isBlind(at: now.instant)
+            && !monitoring.agents.all(in: target) {
+                $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
+            }.isEmpty
     }
 
     /// Databases that a planned move should fence but cannot. Where a region has died, the connections of its agents may look open for
@@ -149,7 +160,7 @@ extension Recovery {
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
             databasesWithoutSource: oldPrimaries,
             hasLeaseHolder: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
-            pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : [],
+            pagesNeverUp: state.plan.fencing != .none ? pages.map(\.check).sorted() : [],
             lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first,
             areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) }
         )
@@ -178,7 +189,9 @@ extension Recovery {
             in: target,
             of: state,
             by: scenario,
-            mayWriteFor: isHealthy ? .zero : state.plan.maxHold,
+            // A hook that has begun must not count twice, or the move could be denied after its source was stopped.
+            mayWriteFor: isHealthy
+                ? .zero : state.plan.maxHold - (state.openProposal == nil ? .zero : state.plan.maxFencingHookTime),
             at: now.instant
         )
     }

@@ -45,7 +45,7 @@ extension Recovery {
     func leavesUnfencedRegion(_ intent: Intent, _ state: ApplicationState) -> Bool {
         let plan: Plan = state.plan
         let source: RegionID = state.assignment.region
-        guard plan.fencing == .lease, source != plan.home, plan.region(source)?.isCold == true,
+        guard plan.fencing != .none, source != plan.home, plan.region(source)?.isCold == true,
             !isPlanted(.unfencedRegionIsLeft)
         else { return false }
         if intent.cause.isPlanned, plan.movingScenario(for: intent.cause)?.fencedDatabases.isEmpty == false {

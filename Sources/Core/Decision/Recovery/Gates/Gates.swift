@@ -43,8 +43,10 @@ package struct GateInputs: Sendable {
     var fenceGap: FenceGap?
     /// Whether the source was built without a lease holder, and the move does not fence its server.
     var isSourceUnfenced: Bool = false
-    /// A standalone run has no verdicts: the target's checks alone decide.
-    var isStandalone: Bool = false
+    /// A standalone run has no verdicts, nor has a controller in the only surviving region: the target's checks alone decide.
+    var lacksVerdicts: Bool = false
+    /// Why nothing would prove that a source with fail-open fences has stopped.
+    var missingProof: String?
 }
 
 /// How ready a target is.
@@ -84,7 +86,7 @@ package enum Gates {
         func denial(_ reason: String?) -> Denial? { reason.map { Denial(gate, $0) } }
         return switch gate {
         case .restored: denial(inputs.hold)
-        case .freeze: denial(inputs.freeze.map { "frozen by \($0.by): \($0.reason)" })
+        case .freeze: denial(inputs.freeze?.summary)
         case .plan: denial(inputs.planDefect)
         case .mode: denial(inputs.modeDenial)
         case .coolDown: denial(inputs.coolDownDenial)
@@ -94,6 +96,7 @@ package enum Gates {
         case .targetHealthier: denial(inputs.targetHealthierDenial)
         case .dataLoss: inputs.confirmedLossDenial ?? inputs.lossDenial
         case .readiness: inputs.readinessDenial
+        case .fencing: denial(inputs.missingProof)
         }
     }
 }
@@ -142,7 +145,7 @@ extension GateInputs {
                 ? leaseHolderDenial
                 : "the host of the old primary in \(target.region) does not report: bring it back first"
         }
-        if target.verdict != .healthy, !target.isEmpty, !isStandalone {
+        if target.verdict != .healthy, !target.isEmpty, !lacksVerdicts {
             return "\(target.region) is \(target.verdict?.rawValue ?? "not judged yet")"
         }
         if target.votes.contains(.down) { return "\(target.region) is seen down from another region" }

@@ -23,7 +23,8 @@ struct FoundObstacle: Hashable {
             case .gate(.dataLoss), .store, .shortfall, .lastGrant: false
             case .gate(.restored), .gate(.freeze), .gate(.otherExecution): false
             case .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.simultaneousFailovers), .gate(.targetHealth),
-                .gate(.targetHealthier), .gate(.readiness), .adoption, .unfinishedMove, .votes, .runbook, .fence,
+                .gate(.targetHealthier), .gate(.readiness), .gate(.fencing), .adoption, .unfinishedMove, .votes,
+                .runbook, .fence,
                 .controllers:
                 true
             }
@@ -32,7 +33,8 @@ struct FoundObstacle: Hashable {
         /// It may be found only because agents have not reported yet.
         var restsOnReports: Bool {
             switch self {
-            case .gate(.targetHealth), .gate(.targetHealthier), .gate(.dataLoss), .gate(.readiness), .votes, .runbook,
+            case .gate(.targetHealth), .gate(.targetHealthier), .gate(.dataLoss), .gate(.readiness), .gate(.fencing),
+                .votes, .runbook,
                 .fence, .lastGrant:
                 true
             case .gate(.restored), .gate(.freeze), .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.otherExecution),
@@ -118,7 +120,7 @@ extension Recovery {
         let older = context.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
         }
-        return [older].compactMap { $0 } + delays(of: state)
+        return [older].compactMap { $0 } + delays(of: state) + fencingNotes(state)
             + alerting.hostProblems(of: state)
             + monitoring.recordsThatStay(of: state) + state.rehearsalNotes
     }
@@ -180,7 +182,7 @@ extension Recovery {
             (open == nil ? denied : []) + silentStore() + unseen(state) + (blocks ?? []) + gapsInFences(state)
             + RegionLossAnalysis(of: state, in: monitoring).obstacles(to: target, needing: hooks) + laterEpoch(state)
             + shortfalls(of: state) { $0.dns == nil }
-        found += coldObstacles(state, to: target)
+        found += coldObstacles(state, to: target) + fencingObstacles(state)
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
 
@@ -221,6 +223,10 @@ extension Recovery {
         case .targetHealth:
             return found(.init(denial.reason, remedy: target.map { .inspect("holdfast explain \($0)") }), in: regions)
         case .freeze: return found(.init(denial.reason, remedy: .run(state.unfreezing(at: now.wall))))
+        case .fencing:
+            let reason: String =
+                "a move would need --source-stopped: \(missingConfirmation(of: state) ?? denial.reason)"
+            return found(.init(reason, remedy: .inspect("holdfast agents")))
         case .otherExecution:
             let open = cluster.openRecovery(of: state.plan.application)
             return found(.init(denial.reason, remedy: open.map { .inspect("holdfast executions show \($0.id)") }))

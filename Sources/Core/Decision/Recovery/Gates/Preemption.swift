@@ -135,7 +135,8 @@ extension Recovery {
         return bestTarget(for: intent).denials.allSatisfy { denial in
             switch denial.gate {
             case .simultaneousFailovers, .targetHealthier: true
-            case .restored, .freeze, .plan, .mode, .coolDown, .otherExecution, .targetHealth, .dataLoss, .readiness:
+            case .restored, .freeze, .plan, .mode, .coolDown, .otherExecution, .targetHealth, .dataLoss, .readiness,
+                .fencing:
                 false
             }
         }

@@ -155,7 +155,7 @@ struct RegionLossAnalysis {
 
     /// An agent that has never sent this controller a hello may be a lease holder.
     private func withoutLease(_ agents: [AgentView]) -> [FoundObstacle] {
-        guard state.plan.fencing == .lease else { return [] }
+        guard state.plan.fencing != .none else { return [] }
         let lacking = agents.filter { agent in
             agent.hello?.fences.contains { $0.application == state.plan.application } ?? true
                 && !snapshot.controllerSet.isMajority { controllers.contains($0) && hears($0, agent) }

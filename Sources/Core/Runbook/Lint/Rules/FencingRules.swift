@@ -2,6 +2,7 @@ import Domain
 
 extension FindingCode {
     package static let fencingCost: FindingCode = "fencing-cost"
+    package static let fencingHook: FindingCode = "fencing-hook"
     package static let noFence: FindingCode = "no-fence"
     package static let badFence: FindingCode = "bad-fence"
     package static let fenceCoverage: FindingCode = "fence-coverage"
@@ -13,6 +14,50 @@ extension FindingCode {
 struct FencingRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         (context.plan.isSingleSite ? closedFences(context) : [cost(of: context.plan.fencing)]) + fences(context)
+            + hook(context)
+    }
+
+    private func hook(_ context: LintContext) -> [Finding] {
+        let plan: Plan = context.plan
+        let path: PlanPath = PlanPath.root["fencing_hook"]
+        if let timeout = plan.fencingHookTimeout, plan.fencingHook == nil || timeout <= .zero {
+            return [
+                Finding(
+                    .error,
+                    .fencingHook,
+                    at: PlanPath.root["fencing_hook_timeout"],
+                    "it needs a fencing_hook, and must be more than 0s"
+                )
+            ]
+        }
+        guard let hook = plan.fencingHook else {
+            guard plan.fencing == .confirmed, plan.movesAutomatically else { return [] }
+            let message: String =
+                "a lost region cannot confirm its fences, so its failover waits for an operator; to automate it, add a fencing_hook"
+            return [Finding(.warning, .fencingHook, at: PlanPath.root["fencing"], message)]
+        }
+        guard plan.fencing == .confirmed else {
+            return [
+                Finding(
+                    .error,
+                    .fencingHook,
+                    at: path,
+                    "only fencing: confirmed uses it; write that, or remove the hook"
+                )
+            ]
+        }
+        guard let agents = context.facts.agents else { return [] }
+        let owners: [RegionID] = agents.filter { $0.hooks.contains(hook) && plan.region($0.region) != nil }.map(
+            \.region
+        )
+        return context.servingRegions.filter { region in owners.allSatisfy { $0 == region.id } }.map {
+            Finding(
+                .warning,
+                .fencingHook,
+                at: path,
+                "no agent outside \($0.id) has the hook \(hook), so it cannot stop \($0.id); add it to an agent.yaml elsewhere"
+            )
+        }
     }
 
     /// A single site gets no leases by default, so a fence there would never open.
@@ -33,6 +78,9 @@ struct FencingRule: LintRule {
                 a virtual machine that its hypervisor has paused can write for an instant when it resumes; only an epoch \
                 check in the data store, or synchronous commit, prevents that
                 """
+            return Finding(.note, .fencingCost, at: path, message)
+        case .confirmed:
+            let message: String = "a region that is cut off keeps taking writes; a move needs proof that it is stopped"
             return Finding(.note, .fencingCost, at: path, message)
         case .none:
             let message = "nothing prevents two regions from writing at once, so only an operator may start a failover"

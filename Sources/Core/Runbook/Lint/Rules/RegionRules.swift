@@ -89,9 +89,12 @@ struct ControllerRule: LintRule {
     private func single(_ controllers: [ControllerID: RegionID], _ context: LintContext) -> [Finding] {
         let path = PlanPath.root["regions"]
         let inside = context.servingRegions.filter { controllers.values.contains($0.id) }.map { region in
-            let message = "the only controller is in \(region.id) and would fail with it; move it elsewhere"
+            let isTolerable: Bool = context.plan.fencing == .confirmed && !context.plan.movesAutomatically
+            let remedy: String =
+                isTolerable ? "a failover from there needs holdfast restore first" : "move it elsewhere"
+            let message = "the only controller is in \(region.id) and would fail with it; \(remedy)"
             return Finding(
-                context.plan.isSingleSite ? .warning : .error,
+                context.plan.isSingleSite || isTolerable ? .warning : .error,
                 .controllerPlacement,
                 at: path[region.id],
                 message

@@ -95,7 +95,7 @@ struct PositiveTimeRule: LintRule {
 /// arrive (safety contract, 3.1).
 struct LeaseTimingRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.plan.fencing == .lease ? ttl(context) + deadline(context) : []
+        context.plan.fencing != .none ? ttl(context) + deadline(context) : []
     }
 
     private func ttl(_ context: LintContext) -> [Finding] {

@@ -1,0 +1,102 @@
+import Domain
+import OperatorAPI
+
+// The proof that a source with fail-open fences has stopped: from its agents, a hook or an operator (safety contract, 3.9).
+extension Recovery {
+    enum Proof: Hashable {
+        case given
+        case pending
+        case failed(String)
+    }
+
+    /// Why the agents alone cannot prove it; `nil` if they can, or if leases do.
+    func missingConfirmation(of state: ApplicationState) -> String? {
+        guard !isPlanted(.permitsTimeOut) else { return nil }
+        let silent: [AgentID] = state.failOpen.outstanding.filter { !monitoring.canRelease($0, state.plan) }
+        guard silent.isEmpty else {
+            return
+                "\(silent.names) cannot confirm that \(silent.count == 1 ? "its fence is" : "their fences are") closed"
+        }
+        guard state.plan.fencing == .confirmed else { return nil }
+        let guardians: [AgentView] = monitoring.agents.all(in: state.assignment.region) {
+            $0.lease(of: state.plan.application) != nil
+                && $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
+        }
+        return guardians.isEmpty ? "no agent with a fence reports from there" : nil
+    }
+
+    /// Why the `fencing` gate is closed; `nil` if a proof can be expected.
+    func fencingDenial(of cause: FailoverCause, _ state: ApplicationState) -> String? {
+        let source: RegionID = state.assignment.region
+        if let stated = cause.operatorRequest?.stoppedRegion {
+            return stated == source
+                ? nil : "--source-stopped names \(stated), but \(state.plan.application) is active in \(source)"
+        }
+        guard let missing = missingConfirmation(of: state), state.failOpen.stopping == nil,
+            cause.isPlanned || fencingHookAgent(for: state) == nil
+        else { return nil }
+        return "\(source) may still take writes: \(missing); \(state.adviceToStop)"
+    }
+
+    /// Advances the proof for a proposal that has its votes.
+    mutating func proof(for proposal: Proposal, _ state: ApplicationState) -> Proof {
+        if case .declaration = proposal.cause {
+            let awaited: Bool = state.failOpen.outstanding.contains {
+                cluster.agents[$0]?.region != proposal.target && monitoring.canRelease($0, state.plan)
+            }
+            return awaited ? .pending : .given
+        }
+        switch state.failOpen.stopping {
+        case .done: return .given
+        case .failed(let reason): return .failed("the fencing hook failed: \(reason); \(state.adviceToStop)")
+        case .running: return .pending
+        case nil: break
+        }
+        let isSilent: Bool = missingConfirmation(of: state) != nil
+        if !isSilent && state.failOpen.outstanding.isEmpty || isPlanted(.permitsTimeOut) { return .given }
+        if let request = proposal.cause.operatorRequest, request.stoppedRegion == proposal.source {
+            record(
+                .agent(
+                    .failOpen(
+                        application: proposal.application,
+                        .sourceStopped(region: proposal.source, by: request.by)
+                    )
+                )
+            )
+            return .given
+        }
+        // An agent that reports may be unable to reach its database.
+        guard
+            isSilent
+                || fencingHooks.hasWaited(
+                    state.plan.maxHold - state.plan.maxFencingHookTime,
+                    for: proposal,
+                    at: now.instant
+                )
+        else { return .pending }
+        if !proposal.cause.isPlanned, startFencingHook(for: state) { return .pending }
+        return .failed("\(state.failOpen.outstanding.names) did not confirm a closed fence; \(state.adviceToStop)")
+    }
+
+    func fencingObstacles(_ state: ApplicationState) -> [FoundObstacle] {
+        guard let hook = state.plan.fencingHook, fencingHookAgent(for: state) == nil else { return [] }
+        let reason: String = "no agent outside \(state.assignment.region) can run the fencing hook \(hook)"
+        return [FoundObstacle(.fence, .init(reason, remedy: .inspect("holdfast agents")))]
+    }
+
+    func fencingNotes(_ state: ApplicationState) -> [String] {
+        guard state.plan.fencing == .confirmed else { return [] }
+        let leased: [AgentID] = monitoring.fencesNotFailingOpen(of: state)
+        let manual: String =
+            "if \(state.assignment.region) is lost, an operator must state that it is stopped (--source-stopped)"
+        return (state.plan.fencingHook == nil && !state.plan.isSingleSite ? [manual] : [])
+            + (leased.isEmpty
+                ? [] : ["not failing open yet: \(leased.names); if that lasts, start or upgrade those agents"])
+    }
+}
+
+extension ApplicationState {
+    fileprivate var adviceToStop: String {
+        "power off the hosts in \(assignment.region) or make sure that they are down, then fail over with --source-stopped \(assignment.region)"
+    }
+}

@@ -1,0 +1,70 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+
+/// `holdfast pause`.
+struct PauseCommand: MutatingCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "pause",
+        abstract: "Begins maintenance: fences stay open without Holdfast, and nothing moves.",
+        discussion: """
+            Once the agents have confirmed it, you may stop or upgrade any part of Holdfast without interrupting writes. No failover, runbook \
+            or drill starts, and the alerts that maintenance causes are muted. A host that reboots needs the controllers to open its fence.
+
+            The command waits for the agents. To undo: holdfast resume.
+            """
+    )
+
+    @Argument(help: "The application; by default all.") var application: ApplicationID?
+    @OptionGroup var reason: ReasonOptions
+    @Option(
+        name: .customLong("for"),
+        help: "How long you expect it to last; by default 4h. After that, alerts are unmuted and reminders begin."
+    )
+    var duration: DurationArgument?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var request: OperatorCommand {
+        .pause(application: application, reason: reason.reason, duration: duration?.duration)
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try await run(on: application, pausing: true, in: environment)
+    }
+}
+
+/// `holdfast resume`.
+struct ResumeCommand: MutatingCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "resume",
+        abstract: "Ends a pause, and waits until every fence is back on a lease.",
+        discussion: """
+            If the active region has failed meanwhile, an automatic failover may start at once. With fencing: confirmed, fences keep \
+            failing open.
+            """
+    )
+
+    @Argument(help: "The application; by default all.") var application: ApplicationID?
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var request: OperatorCommand { .resume(application: application, reason: reason.reason) }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try await run(on: application, pausing: false, in: environment)
+    }
+}
+
+extension MutatingCommand {
+    fileprivate func run(on application: ApplicationID?, pausing: Bool, in environment: CommandEnvironment)
+        async throws(CommandFailure)
+    {
+        let cluster: Cluster = try connection.cluster(in: environment)
+        let answer: OperatorAnswer = try await cluster.send(request)
+        try await cluster.awaitFences(of: application, paused: pausing, in: environment)
+        try output.confirm(answer, in: environment)
+    }
+}
