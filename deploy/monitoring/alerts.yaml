@@ -24,7 +24,8 @@ groups:
       # With a single controller no lease ever has a grant to spare.
       - alert: HoldfastWritesAtRisk
         expr: >
-          count by (application) (holdfast_agent_lease_margin == 0 and on (instance, application) holdfast_agent_active == 1)
+          count by (application) (holdfast_agent_lease_margin == 0 and on (instance, application) holdfast_agent_active == 1
+            unless on (instance, application) holdfast_agent_fails_open == 1)
           and on () count(up{job="holdfast-controller"}) > 1
         for: 2m
         labels: {severity: page}

@@ -66,6 +66,7 @@ WAYS = {
     "holdfast init --take-over": "{}",
     "holdfast journal tail --follow": "timeout 3 {} || [ $? = 124 ]",
     "holdfast plan apply acme/shop.yaml": "cp plan.yaml acme/shop.yaml; {}",
+    "holdfast pause": "free; {}; holdfast resume --reason done",
     "holdfast plan iam": "on_aws; {}",
     "holdfast plan lint FILE": "cp plan.yaml FILE; {}",
     "holdfast ready": "wait_for holdfast ready; {}",
