@@ -29,7 +29,7 @@ struct HeldUntilDeclared: Checker {
             return "\(agent) runs \(request.hook) for \(request.application), which is held"
         default: break
         }
-        for (application, end) in oldLeasesEnd where world.scheduler.now > end {
+        for (application, end) in oldLeasesEnd where world.scheduler.now > end && world.setting.fencing == .lease {
             let open = world.regionsWithOpenFences(of: application)
             if let region = open.first {
                 return "\(application) is written in \(region), which was not declared active"

@@ -29,7 +29,8 @@ struct NothingTwice: Checker {
         case .journalled(let record):
             if case .execution(let event) = record.event { note(event) }
             return nil
-        case .hookStarted(let request, let agent): return judge(request, on: agent)
+        case .hookStarted(let request, let agent) where request.hook != SimulatedHooks.powerOff:
+            return judge(request, on: agent)
         case .hookSucceeded(let request, _): done.insert(Work(request))
         case .agentEnded(let agent): doubt(agent, world)
         default: break

@@ -73,6 +73,11 @@ package enum OperatorActionKind: Hashable, Sendable {
     case failback
     case freeze(Duration)
     case unfreeze
+    case pause
+    case resume
+    case setFencing(Fencing)
+    /// Cuts the power of the active region, and fails over with that statement.
+    case stopAndFailOver
     case approve
     case reject
     case abort

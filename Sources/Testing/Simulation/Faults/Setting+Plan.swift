@@ -2,12 +2,13 @@ import Domain
 
 extension Setting {
     /// The plan of one application. Another draft differs in what does not matter, so that applying it is a real change.
-    func plan(of application: ApplicationID, draft: Int = 1) -> Plan {
-        let warm: Plan = Plan(
+    func plan(of application: ApplicationID, draft: Int = 1, fencing chosen: Fencing? = nil) -> Plan {
+        var warm: Plan = Plan(
             application: application,
             priority: applications.firstIndex(of: application) ?? 0,
             objectives: Objectives(rto: .seconds(3600), rpo: rpo),
             regions: regions.map { PlannedRegion(id: $0.id, role: $0.role, endpoints: endpoints(of: $0, application)) },
+            fencing: chosen ?? fencing,
             detection: detection,
             checks: checks(draft: draft),
             dns: [group(of: application)],
@@ -15,6 +16,9 @@ extension Setting {
             drills: drills,
             communications: Communications(channels: [Channel(id: "people", uses: "log")])
         )
+        if warm.fencing == .confirmed, hasFencingHook {
+            (warm.fencingHook, warm.fencingHookTimeout) = (SimulatedHooks.powerOff, .seconds(5))
+        }
         return coldStandby.map { plan(warm, withCold: $0) } ?? warm
     }
 

@@ -19,6 +19,10 @@ package struct Setting: Hashable, Sendable {
     package var agentsPerRegion: Int
     package var applicationCount: Int
     package var fence: FenceKind = .kernel
+    /// The mode that the plans begin with.
+    package var fencing: Fencing = .lease
+    /// Whether plans with `fencing: confirmed` have a hook that cuts the source's power.
+    package var hasFencingHook: Bool = false
     package var detection: Detection
     package var mode: Scenario.Mode = .automatic
     package var rpo: Duration = .seconds(60)
@@ -58,6 +62,9 @@ package struct Setting: Hashable, Sendable {
         self.applicationCount = applicationCount
         self.detection = detection
     }
+
+    /// Seeds above 1000 have pauses and `fencing: confirmed` in place of restores, so that lower ones keep their runs.
+    var changesFencing: Bool { seed > 1000 }
 
     // MARK: Names
 
@@ -132,6 +139,9 @@ package struct Setting: Hashable, Sendable {
         setting.preparesMoves = random.chance(0.3)
         // Nobody handles a failed step until the fault phase is over.
         setting.drillsMove = random.chance(0.3) && setting.hookFailures == 0
+        if setting.changesFencing {
+            (setting.fencing, setting.hasFencingHook) = (random.pick([.lease, .confirmed]), random.chance(0.6))
+        }
         return setting
     }
 

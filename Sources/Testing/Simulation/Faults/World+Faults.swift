@@ -103,6 +103,9 @@ extension World {
         }
     }
 
+    /// What a fencing hook or an operator does to stop a region. It boots again later.
+    func powerOff(_ region: RegionID) { strike(TimedFault(at: .zero, lasting: .seconds(20), .powerLoss(region))) }
+
     /// An operator replaces the machine, when there is power.
     private func replaceHost(of id: AgentID) {
         guard let host = agent(id), services.hasPower(host.region) else { return }
@@ -149,6 +152,7 @@ extension World {
     // MARK: Operator commands
 
     private func submit(_ kind: OperatorActionKind, for application: ApplicationID) {
+        if kind == .stopAndFailOver, let source = activeRegion(of: application) { powerOff(source) }
         ask(commands(kind, application), by: "ada")
     }
 
@@ -163,6 +167,21 @@ extension World {
         case .failback: [.move(move(.failback, application, to: nil))]
         case .freeze(let duration): [.freeze(application: application, reason: "an audit", duration: duration)]
         case .unfreeze: [.unfreeze(application: application, reason: "the audit is over")]
+        case .pause: [.pause(application: application, reason: "maintenance", duration: nil)]
+        case .resume: [.resume(application: application, reason: "it is done")]
+        case .setFencing(let fencing): [applyPlan(of: application, draft: 1, fencing: fencing)]
+        case .stopAndFailOver:
+            [
+                .move(
+                    MoveRequest(
+                        kind: .failover,
+                        application: application,
+                        target: nil,
+                        reason: "it is off",
+                        stoppedRegion: activeRegion(of: application)
+                    )
+                )
+            ]
         case .approve, .reject:
             questions(of: application).map { .answer($0, isApproved: kind == .approve, reason: "as agreed") }
         case .abort: openExecutions(of: application).map { .abort($0.id, reason: "enough") }
@@ -182,8 +201,8 @@ extension World {
         MoveRequest(kind: kind, application: application, target: target, reason: "an order")
     }
 
-    func applyPlan(of application: ApplicationID, draft: Int) -> OperatorCommand {
-        let text = planCatalog.put(setting.plan(of: application, draft: draft % 100))
+    func applyPlan(of application: ApplicationID, draft: Int, fencing: Fencing? = nil) -> OperatorCommand {
+        let text = planCatalog.put(setting.plan(of: application, draft: draft % 100, fencing: fencing))
         return .applyPlan(source: text, fileName: "\(application).yaml", reason: "a new draft", dryRun: false)
     }
 

@@ -16,7 +16,7 @@ final class AgentHost: @unchecked Sendable {
     /// The status on the agent's loopback port.
     fileprivate(set) var status: AgentStatus?
     fileprivate var lastKeepAlive = Instant.boot
-    private var isPowered = false
+    private(set) var isPowered = false
     private var stoppedAt: Instant?
     private var hasUnsoundFences = false
 
@@ -230,7 +230,8 @@ struct SimulatedHooks: HookRunner {
     let world: World
     let process: SimulatedProcess
 
-    static let names: [HookName] = ["deploy", "drain", "ready", "rehearse"]
+    static let powerOff: HookName = "power-off"
+    static let names: [HookName] = ["deploy", "drain", "ready", "rehearse", powerOff]
     var hooks: [HookName] { world.setting.hooks(in: host.region) }
     var ledger: HookLedgerID { host.disk.ledger }
 
@@ -245,7 +246,12 @@ struct SimulatedHooks: HookRunner {
             // A restore takes a while, so faults can hit the drill.
             world.scheduler.after(request.hook == "rehearse" ? took + .seconds(8) : took) {
                 let end: HookStatus.State = process.isAlive ? world.finish(request, on: host.id, as: drawn) : drawn
-                if case .succeeded = end, process.isAlive { world.happen(.hookSucceeded(request, host.id)) }
+                if case .succeeded = end, process.isAlive {
+                    if request.hook == Self.powerOff, let source = request.parameters["source"] {
+                        world.powerOff(RegionID(source))
+                    }
+                    world.happen(.hookSucceeded(request, host.id))
+                }
                 answer(end)
             }
         }

@@ -52,7 +52,7 @@ final class FenceDevice: @unchecked Sendable {
         generation += 1
         self.deadline = deadline
         set(true)
-        if kind == .kernel { expire(at: deadline, generation) }
+        if kind == .kernel, deadline != .never { expire(at: deadline, generation) }
         return true
     }
 
@@ -113,7 +113,7 @@ final class FenceDevice: @unchecked Sendable {
 
     /// The agent is gone. At the deadline its supervisor closes fences that do not close by themselves, unless a successor has taken over.
     func agentGone() {
-        guard kind == .command, isOpen else { return }
+        guard kind == .command, isOpen, deadline != .never else { return }
         let generation = generation
         scheduler.at(clock.trueTime(of: deadline)) {
             if self.generation == generation { self.close() }

@@ -49,7 +49,7 @@ final class FaultSchedule {
     var target: RegionID { world.setting.databaseRegions.first { $0 != source } ?? "b" }
     var leaseHolders: [AgentHost] { world.agents.filter { $0.region == source } }
     private var otherRegions: [RegionID] { world.setting.regions.map(\.id).filter { $0 != source } }
-    private var everywhere: [Site] {
+    var everywhere: [Site] {
         world.setting.regions.map { .region($0.id) } + controllerSites + [.store, .nameServer, .customers]
     }
     private var controllerSites: [Site] { world.controllers.map(\.site) }
@@ -70,14 +70,14 @@ final class FaultSchedule {
     }
 
     /// Nothing gets from the sites to the region for a while.
-    private func cutInbound(_ region: RegionID, from sites: [Site], for duration: Duration) {
+    func cutInbound(_ region: RegionID, from sites: [Site], for duration: Duration) {
         for site in sites where site != .region(region) {
             strike(.cut(from: site, to: .region(region)), for: duration)
         }
     }
 
     /// Nothing gets from the region to the sites for a while.
-    private func cutOutbound(_ region: RegionID, to sites: [Site], for duration: Duration) {
+    func cutOutbound(_ region: RegionID, to sites: [Site], for duration: Duration) {
         for site in sites where site != .region(region) {
             strike(.cut(from: .region(region), to: site), for: duration)
         }
@@ -260,6 +260,9 @@ extension FaultSchedule {
         case .executionsAreNotResumed:
             move()
             return .seconds(200)
+        case .permitsTimeOut, .failedFencingHookCounts, .resumeForgetsPermits, .permitsAreSentUnstored,
+            .releasedPermitsAreTaken, .anyProcessTakesPermits:
+            return hidePermit(for: bug)
         case .nobodyIsToldWithoutQuorum:
             strike(.storeDown, for: .seconds(80))
             return .seconds(200)

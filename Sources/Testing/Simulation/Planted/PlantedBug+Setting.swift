@@ -97,6 +97,10 @@ extension Setting {
             regions.append(Region(id: "d", role: .witness))
             if bug == .newestBackupCounts { rpo = .seconds(10) }
             if bug == .failedRehearsalIsIgnored || bug == .activeRegionIsRehearsed { drillsEvery = .seconds(20) }
+        case .permitsTimeOut: fencing = .confirmed
+        case .failedFencingHookCounts: (fencing, hasFencingHook, hookFailures) = (.confirmed, true, 1)
+        case .resumeForgetsPermits, .permitsAreSentUnstored, .releasedPermitsAreTaken, .anyProcessTakesPermits:
+            fence = .kernel
         case .placesAreNotKept: (applicationCount, drift) = (7, 0)
         case .takeOverWaitsForNobody: hookTakes = .milliseconds(9500)
         case .leaseFromReceipt, .restoreAsksNobody, .oneVerdictIsEnough, .neverSeenUpCounts,

@@ -17,7 +17,8 @@ package struct SeededRun: Hashable, Sendable, CustomStringConvertible {
 
     /// The faults, in order of time.
     package var faults: [TimedFault] {
-        let drawn = Swarm.faults(in: setting, span: span)
+        var drawn = Swarm.faults(in: setting, span: span)
+        if setting.changesFencing { drawn = drawn.withFencingChanges(in: setting, span: span) }
         return only.map { kept in kept.filter(drawn.indices.map { $0 + 1 }.contains).map { drawn[$0 - 1] } } ?? drawn
     }
 

@@ -83,6 +83,9 @@ final class SimulatedOperators {
         for application in status.applications where application.freeze != nil {
             commands.append(.unfreeze(application: application.application, reason: "all is well"))
         }
+        if status.applications.contains(where: { $0.failOpen?.pause != nil }) {
+            commands.append(.resume(application: nil, reason: "all is well"))
+        }
         commands += status.questions.map { .answer($0.id, isApproved: true, reason: "go on") }
         commands += status.openExecutions.flatMap(help)
         commands += status.applications.compactMap { move($0, status) ?? takeOver($0, status) }

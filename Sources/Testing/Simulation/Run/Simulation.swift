@@ -138,7 +138,8 @@ package final class Simulation {
     private func loseTheActiveRegion() {
         guard broken == nil, setting.mode == .automatic, let application = setting.applications.first,
             let source = world.activeRegion(of: application), let bound = bound(of: application),
-            !world.isDecidedAlone(in: source)
+            !world.isDecidedAlone(in: source),
+            !setting.changesFencing || setting.hasFencingHook && setting.hookFailures == 0
         else { return }
         // No cool-down is running, no lost lease holder has a handover grant, and every controller has reached its
         // verdict.
@@ -173,7 +174,7 @@ package final class Simulation {
     private static var maxClockError: Duration { .seconds(11) }
 
     private func bound(of application: ApplicationID) -> Duration? {
-        let plan = setting.plan(of: application)
+        let plan = setting.plan(of: application, fencing: setting.changesFencing ? .confirmed : nil)
         return plan.scenarios.first.flatMap { FailoverBound(plan: plan, scenario: $0, roundTrip: .milliseconds(200)) }?
             .commit
     }

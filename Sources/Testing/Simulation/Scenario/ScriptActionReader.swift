@@ -177,7 +177,7 @@ struct CommandReader {
             throw line.error(
                 """
                 "\(word)" cannot be ordered: order failover, switchover, failback, freeze, unfreeze, approval, rejection, abort, \
-                retry, skip, reapplication, declaration, unreadable plan or controllers
+                retry, skip, reapplication, pause, resumption, shutdown, declaration, unreadable plan or controllers
                 """
             )
         }
@@ -192,7 +192,8 @@ struct CommandReader {
 
     private static let kinds: [String: OperatorActionKind] = [
         "freeze": .freeze(.zero), "unfreeze": .unfreeze, "approval": .approve, "rejection": .reject, "abort": .abort,
-        "retry": .retry, "skip": .skip, "reapplication": .applyPlan,
+        "retry": .retry, "skip": .skip, "reapplication": .applyPlan, "pause": .pause, "resumption": .resume,
+        "shutdown": .stopAndFailOver,
     ]
 
     /// `declaration of app1 in b`

@@ -15,7 +15,7 @@ struct SettingDraft {
     static let words = [
         "regions", "controllers", "agents", "applications", "lasts", "mode", "fence", "confirm", "recover", "lease",
         "cooldown", "spares", "handover",
-        "proposals", "rpo", "messages", "drift", "hooks", "runbook", "seed", "signs", "drills",
+        "proposals", "rpo", "messages", "drift", "hooks", "runbook", "seed", "signs", "drills", "fencing",
     ]
 
     mutating func read(_ word: String, _ line: inout ScriptLine) throws(ScriptError) {
@@ -80,6 +80,10 @@ struct SettingDraft {
                 throw line.error("a fence is of kind kernel or command, not \"\(word)\"")
             }
             adjust.append { $0.fence = kind }
+        case "fencing":
+            try line.require("confirmed")
+            let hasHook: Bool = line.take("with a hook")
+            adjust.append { ($0.fencing, $0.hasFencingHook) = (.confirmed, hasHook) }
         case "seed":
             let seed = try line.count(1...1_000_000)
             adjust.append { $0.seed = UInt64(seed) }

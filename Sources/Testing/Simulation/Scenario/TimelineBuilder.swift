@@ -71,7 +71,7 @@ struct TimelineBuilder {
             )
         case .controllers(.leaderElected):
             return StoryLine(time: time, who: record.controller.rawValue, what: "leads, term \(record.term)")
-        case .controllers, .plan, .freeze, .failover, .execution, .question, .dns: return line
+        case .controllers, .plan, .freeze, .failover, .execution, .question, .dns, .agent(.failOpen): return line
         // Notifications repeat this information.
         case .agent, .incident, .notification, .exposure, .followUp, .access: return nil
         }
