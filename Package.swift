@@ -117,7 +117,7 @@ let formats: [Target] = [
     // YAML with the position of every node, for error messages.
     library("Formats/YAML", ["CLibYAML", "Domain", "Ports"], small),
     library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "YAML"]),
-    library("Formats/ConfigurationFile", ["Cryptography", "Domain", "Ports", "TLS", "YAML"], small),
+    library("Formats/ConfigurationFile", ["Cryptography", "Domain", "Host", "Ports", "TLS", "YAML"], small),
     // The databases, backups and services of agent.yaml, which `holdfast plan iam` reads too.
     library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], small),
     // What an agent keeps on its disk.

@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    /// The file may have changed since, or be broken: then no other agent can start.
+    /// The file may have changed since, or be broken.
     @Test func fencesOfADeadAgentAreClosedAsItHadThem() async throws {
         try await withAgent { testbed, supervisor, text in
             let mark = testbed.scratch.file("closed")
@@ -80,6 +80,14 @@ import Testing
             let program = Testbed.binary("holdfast-agent")
             await sh([program] + closing)
             #expect(testbed.scratch.exists("closed"), "it is closed by the changed definition")
+
+            try testbed.scratch.remove("closed")
+            try testbed.scratch.write("agent.yaml", text.replacing("fences:", with: "fenses:"))
+            await sh([program] + closing)
+            #expect(
+                testbed.scratch.exists("closed"),
+                "a successor would open the fences of its last good configuration"
+            )
 
             try testbed.scratch.remove("closed")
             try testbed.scratch.write("agent.yaml", "fences: [")

@@ -269,6 +269,14 @@ extension LintTests {
         ),
         LintSample(
             application,
+            "watch_only: true\n" + application,
+            facts: agents(2),
+            "warning watch-only watch_only",
+            "note no-fence regions.east",
+            "note no-fence regions.west"
+        ),
+        LintSample(
+            application,
             application,
             facts: agents(2, fence: fence(.seconds(3))),
             "error bad-fence regions.east",

@@ -210,6 +210,14 @@ extension JournalEvent {
         .incident(.opened(id: "i8", subject: .store, title: "test")),
         .incident(.opened(id: "i9", subject: .certificates, title: "test")),
         .incident(.opened(id: "i10", subject: .shortages, title: "test")),
+        .incident(.opened(id: "i11", subject: .configurations, title: "test")),
+        .plan(.removed(application: "shop", by: "ann", reason: "test")),
+        .plan(
+            .watched(
+                application: "shop",
+                decision: WatchedDecision(wholePlan.scenarios[0], source: "east", verdict: .failed, denials: [])
+            )
+        ),
         .incident(.opened(id: "i3", subject: .execution("e1", "shop"), title: "test")),
         .incident(.opened(id: "i4", subject: .guardians("east"), title: "test")),
         .incident(.opened(id: "i6", subject: .verdict("east", .failed), title: "test")),

@@ -33,6 +33,7 @@ import Testing
     func earlierReadersGetOnlyKindsThatTheyKnow(event: JournalEvent) throws {
         let bytes = try JournalCodec.encode(Self.record(event.readable(by: nil)))
         let newer = [
+            "configurations", "removed", "watched",
             "followUp", "handedOver", "escalated", "announced", "obstacles", "controller", "store", "announcement",
             "certificates", "shortages", "access", "gapChanged", "breached", "closed", "fenceClosings",
         ]

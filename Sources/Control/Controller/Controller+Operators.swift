@@ -118,7 +118,7 @@ extension Controller {
     private func showPlan(of application: ApplicationID, _ version: PlanVersion, for number: RequestNumber) async {
         let lack =
             "the plan of \(application) has no version \(version): holdfast plan history \(application) lists them"
-        let revisions = machine?.cluster.applications[application]?.revisions
+        let revisions = machine?.cluster.lastState(of: application)?.revisions
         guard let position = revisions?.last(where: { $0.version == version })?.position else {
             return reply(OperatorAnswer(.usage, lack), to: number)
         }

@@ -27,6 +27,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     /// Applies the text of a plan, or only shows the changes.
     /// - Parameter overrides: what the operator accepts; `nil` for nothing.
     case applyPlan(source: String, fileName: String, reason: String, dryRun: Bool, overrides: [PlanOverride]? = nil)
+    /// Ends the monitoring of an application, and keeps its history.
+    case removePlan(ApplicationID, reason: String)
     case incidents(includeResolved: Bool)
     case incident(IncidentID)
     case acknowledge(IncidentID)
@@ -105,7 +107,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .answer, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan: .answer
         // Even the dry run of a plan has the controller open the files and addresses that it names.
         case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .pause, .resume, .confirmStopped, .drain,
-            .undrain, .declare, .adoptDNS,
+            .undrain, .declare, .adoptDNS, .removePlan,
             .testChannel, .changeControllers, .addToken, .removeToken:
             .act
         }
@@ -142,7 +144,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .promise(_, _, _, let incident, let application):
             (changes: true, names: [incident.map(CommandName.incident), application.map(CommandName.application)])
         case .removeToken(let name, _): (changes: true, names: [.token(name)])
-        case .reviewPlan(let application, _): (changes: true, names: [.application(application)])
+        case .reviewPlan(let application, _), .removePlan(let application, _):
+            (changes: true, names: [.application(application)])
         case .abort(let id, _): (changes: true, names: [.execution(id)])
         case .retry(let id, let step, _), .skip(let id, let step, _):
             (changes: true, names: [.execution(id), .step(step, of: id)])

@@ -19,7 +19,17 @@ package enum ConfigurationFile {
         from path: String,
         unknownKeys: UnknownKeys = .refused
     ) throws(PortError) -> Value {
-        let file = try tree(of: path)
+        try decode(type, from: try text(of: path), as: path, unknownKeys: unknownKeys)
+    }
+
+    /// Reads a text as if it were the file at the path.
+    static func decode<Value: Codable>(
+        _ type: Value.Type,
+        from text: String,
+        as path: String,
+        unknownKeys: UnknownKeys = .refused
+    ) throws(PortError) -> Value {
+        let file = try tree(text, of: path)
         do {
             let value = try TreeDecoder(file, userInfo: ConfiguredPath.userInfo(ofFile: path)).decode(type)
             if unknownKeys == .refused, let unknown = try UnknownKey.first(in: file, thatIsNotIn: value) {
@@ -37,7 +47,9 @@ package enum ConfigurationFile {
 
     /// Adds file and line to a message that begins with the key that it is about, such as `fences.shop.ports: …`.
     package static func located(_ error: PortError, in path: String) -> PortError {
-        guard let file = try? tree(of: path), let line = line(of: error.message[...], in: file) else { return error }
+        guard let file = try? tree(text(of: path), of: path), let line = line(of: error.message[...], in: file) else {
+            return error
+        }
         return PortError(error.code, "\(path):\(line): error: \(error.message)")
     }
 
@@ -52,8 +64,7 @@ package enum ConfigurationFile {
     }
 
     /// The parsed contents of a file; empty for an empty file.
-    private static func tree(of path: String) throws(PortError) -> Tree {
-        let text = try text(of: path)
+    static func tree(_ text: String, of path: String) throws(PortError) -> Tree {
         do throws(YAMLSyntaxError) {
             // Tags are ignored, for compatibility with earlier versions.
             return try Tree(yaml: text, ignoresTags: true) ?? Tree(content: .scalar("", isQuoted: false), place: .start)
@@ -62,7 +73,7 @@ package enum ConfigurationFile {
         }
     }
 
-    private static func text(of path: String) throws(PortError) -> String {
+    static func text(of path: String) throws(PortError) -> String {
         guard let data = FileManager.default.contents(atPath: path) else {
             throw PortError(.rejected, "\(path) cannot be read: check the path and the permissions")
         }

@@ -13,6 +13,8 @@ package struct RestoredJournal: Sendable {
     package private(set) var state: CoordinationState
     /// The record of the restore; `nil` before it.
     package private(set) var entry: StoredEntry?
+    /// Those whose plans are not removed.
+    package let applications: [ApplicationID]
 
     /// Reads all of it.
     ///
@@ -20,8 +22,14 @@ package struct RestoredJournal: Sendable {
     package init(backup path: String) throws(PortError) {
         self.path = path
         var state = CoordinationState(snapshot: CoordinationSnapshot())
+        var removed: Set<ApplicationID> = []
         let (header, end) = try BackupFile.read(path) { entry throws(PortError) in
-            do { state.replay(try JournalCodec.decode(entry)) } catch { throw PortError(.damaged, "\(path): \(error)") }
+            do {
+                let record: JournalRecord = try JournalCodec.decode(entry)
+                state.replay(record)
+                if case .plan(.removed(let application, _, _)) = record.event { removed.insert(application) }
+                if case .plan(.applied(_, let plan, _, _, _)) = record.event { removed.remove(plan.application) }
+            } catch { throw PortError(.damaged, "\(path): \(error)") }
         }
         guard end.position > 0 else {
             throw PortError(.rejected, "\(path) has no records: nothing can be restored from it")
@@ -30,6 +38,7 @@ package struct RestoredJournal: Sendable {
         self.header = header
         self.state = state
         backupEnd = end
+        applications = Set(state.snapshot.applications.keys).subtracting(removed).sorted()
     }
 
     /// The members at the time of the backup; during a change, the old ones.

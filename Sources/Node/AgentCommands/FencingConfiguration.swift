@@ -79,7 +79,16 @@ extension FencingConfiguration {
     {
         let file: FencingConfiguration
         do throws(PortError) {
-            file = try ConfigurationFile.read(FencingConfiguration.self, from: path, unknownKeys: .ignored)
+            // With `fences` misspelt, the file has none, but the agent opens those of its last good configuration.
+            if let copy = AgentConfiguration.lastGood(replacing: path) {
+                log.error(
+                    "fences are closed as the last agent had them",
+                    metadata: ["reason": "\(copy.rejection?.message ?? "")"]
+                )
+                file = copy.value.fencing
+            } else {
+                file = try ConfigurationFile.read(FencingConfiguration.self, from: path, unknownKeys: .ignored)
+            }
         } catch {
             guard let last = last(in: AgentDirectories(), isAtBoot) else { throw error }
             log.error("fences are closed as the last agent had them", metadata: ["reason": "\(error.message)"])

@@ -246,6 +246,7 @@ struct DeclareCommand: MutatingCommand {
             Find out first where customers' writes went last and where the newest data is. The command moves \
             nothing. As soon as all older leases have ended, the region that you name gets leases, so that customers \
             can write there, and DNS is pointed at it. Fail-open fences do not expire: first stop every host whose agent does not report.
+            For a watch-only application without fences, it only says which region to watch.
 
             To undo: holdfast switchover.
             """

@@ -19,7 +19,7 @@ struct PlanCommand: ParsableCommand {
             PlanImportCommand.self,
             PlanKindsCommand.self, PlanLintCommand.self, PlanCheckCommand.self, PlanApplyCommand.self,
             PlanDiffCommand.self, PlanSchemaCommand.self,
-            PlanShowCommand.self, PlanHistoryCommand.self,
+            PlanShowCommand.self, PlanHistoryCommand.self, PlanRemoveCommand.self,
             PlanRenderCommand.self, PlanReviewCommand.self, PlanIAMCommand.self,
         ]
     )
@@ -258,6 +258,27 @@ private struct PlanApplyCommand: RunnableCommand {
         }
         try output.confirm(answer, in: environment)
     }
+}
+
+/// `holdfast plan remove`.
+private struct PlanRemoveCommand: MutatingCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "remove",
+        abstract: "Removes the plan of an application, and keeps its history.",
+        discussion: """
+            Holdfast stops checking the application and paging about it. Its hosts and DNS records stay as they are. It is refused \
+            while an execution is open, and while an agent of the active region has a fence for it, which would close.
+            To undo: apply the plan again; holdfast plan history prints it. The application continues in the region where it was \
+            active, and its DNS records must be adopted again.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var request: OperatorCommand { .removePlan(application, reason: reason.reason) }
 }
 
 /// `holdfast plan show`.

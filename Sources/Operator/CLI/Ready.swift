@@ -56,6 +56,7 @@ struct ReadyCommand: StandaloneCommand {
     }
 
     private static func answer(_ view: ReadinessView) -> StyledText {
+        if view.isWatchOnly == true { return StyledText("watch-only", .warning) }
         if view.isReady { return StyledText("ready", .good) }
         return view.obstacles.isEmpty ? StyledText("not known yet", .warning) : StyledText("not ready", .bad)
     }

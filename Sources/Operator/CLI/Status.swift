@@ -136,7 +136,19 @@ enum StatusText {
             + StyledText(" · epoch \(view.epoch) · plan \(view.planVersion)", .faint) + inactive
         let onCall = view.onCall.map { [StyledText("  on call: ", .faint) + StyledText($0)] } ?? []
         return [title] + onCall + lastMove(view, times) + regions(view).lines(indent: 2) + problems(view, times)
+            + watched(view, times)
     }
+
+    private static func watched(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
+        guard let decisions = view.watched else { return [] }
+        let rest: String = decisions.isEmpty ? ", and would have done nothing so far" : "; its latest decisions:"
+        return [StyledText("  watch-only: ", .warning) + StyledText("Holdfast changes nothing\(rest)")]
+            + decisions.suffix(maxWatched).map {
+                StyledText("    \(times.both($0.at)) ", .faint) + StyledText($0.decision.summary)
+            }
+    }
+
+    private static let maxWatched: Int = 5
 
     /// Shown for one day after the move.
     private static func lastMove(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {

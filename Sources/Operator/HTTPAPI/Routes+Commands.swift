@@ -276,6 +276,14 @@ extension Route {
 
     private static let administration: [Route] = [
         post(
+            "/applications/{application}/plan/remove",
+            "removePlan",
+            "Removes its plan, and keeps its history.",
+            like: "plan remove {application}"
+        ) {
+            input throws(CommandFailure) in .removePlan(try input.take(.application), reason: try input.take(.reason))
+        },
+        post(
             "/plans",
             "applyPlan",
             "Applies a plan to the application that it names.",

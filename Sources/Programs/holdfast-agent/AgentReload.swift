@@ -32,7 +32,7 @@ actor AgentReload {
     private var present: AgentConfiguration
     private var hello: AgentHello
     private var fences: [any Fence]
-    private var capabilities: AgentCapabilities
+    private(set) var capabilities: AgentCapabilities
     /// Of the built-in hooks, and of the commands in its file.
     private var hookDefects: [HookName: String] = [:]
     private var commandDefects: [HookName: String] = [:]
@@ -41,6 +41,7 @@ actor AgentReload {
     private var databases: [DatabaseDescription] = []
     private var resourceTracker = ResourceTracker()
     private var shortages: [Shortage] = []
+    private var configurationDefect: String?
     /// When hooks are checked again.
     private var nextCheck = ContinuousClock.now
     private let path: String
@@ -58,6 +59,7 @@ actor AgentReload {
     ) {
         present = file
         self.hello = hello
+        configurationDefect = hello.configurationDefect
         self.fences = fences
         self.capabilities = capabilities
         self.path = path
@@ -67,14 +69,19 @@ actor AgentReload {
 
     /// - Throws: why nothing was changed, with file and line.
     func run() async throws {
+        let lastGood: AgentConfiguration.LastGood = AgentConfiguration.lastGood(of: path)
+        defer { introduce() }
         do {
-            try await adopt(try ConfigurationFile.read(AgentConfiguration.self, from: path))
+            try await adopt(try lastGood.current())
         } catch let error as PortError {
-            throw ConfigurationFile.located(error, in: path)
+            let located: PortError = ConfigurationFile.located(error, in: path)
+            configurationDefect = lastGood.place(of: located)
+            throw located
         }
     }
 
-    private func adopt(_ file: AgentConfiguration) async throws {
+    private func adopt(_ choice: AgentConfiguration.LastGood.Choice) async throws {
+        let file: AgentConfiguration = choice.value
         let certificates = file.certificates(beside: path)
         let identity = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
         guard identity == parts.identity else {
@@ -84,7 +91,8 @@ actor AgentReload {
             )
         }
         // An agent that starts by this file must find no mistake either.
-        _ = try (file.controllerAddresses, file.statusAddress)
+        _ = try file.controllerAddresses
+        try file.validateHost(changedFrom: present)
         let capabilities = try AgentCapabilities(file, in: path)
         var newer = file
         let waiting = newer.keepWhatARestartChanges(of: present)
@@ -95,6 +103,8 @@ actor AgentReload {
         try newer.fencing.keep()
         try parts.client.reloadTLS(certificates.mutualTLS)
         // From here on nothing can fail.
+        AgentConfiguration.keep(choice, of: path, log: logger)
+        configurationDefect = nil
         present = newer
         parts.hooks.adopt(capabilities.hooks)
         fences += added
@@ -261,6 +271,7 @@ actor AgentReload {
         changed.hookDefects = Dictionary(uniqueKeysWithValues: defects.map { ($0, String($1.prefix(400))) })
         changed.databases = databases
         changed.shortages = shortages
+        changed.configurationDefect = configurationDefect
         // With each hello the leader asks again about the hooks that run.
         guard changed != hello else { return }
         hello = changed

@@ -31,7 +31,8 @@ struct OpenFenceCommand: AsyncParsableCommand {
     var config: String = AgentConfiguration.defaultPath
 
     func run() async throws {
-        let file: AgentConfiguration = try AgentConfiguration.read(config) { $0 }
+        let file: AgentConfiguration =
+            try AgentConfiguration.lastGood(replacing: config)?.value ?? AgentConfiguration.read(config) { $0 }
         guard let definition = file.fencing.fences?[application] else {
             throw PortError(.rejected, "\(config) has no fence for \(application): name one under fences")
         }

@@ -24,13 +24,14 @@ struct WorkingAgent {
 
     func run() async throws {
         do {
-            try await work(try ConfigurationFile.read(AgentConfiguration.self, from: path))
+            try await work(try await AgentConfiguration.choose(path, log: logger))
         } catch let error as PortError {
             throw ConfigurationFile.located(error, in: path)
         }
     }
 
-    private func work(_ file: AgentConfiguration) async throws {
+    private func work(_ choice: AgentConfiguration.LastGood.Choice) async throws {
+        let file: AgentConfiguration = choice.value
         let certificates = file.certificates(beside: path)
         let identity = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
         try await file.fencing.requireClosingCommands()
@@ -57,7 +58,8 @@ struct WorkingAgent {
             version: ProgramVersion.text,
             hooks: hooks.hooks,
             fences: fences.map(\.description),
-            ledger: hooks.ledger
+            ledger: hooks.ledger,
+            configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place)
         )
         let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
         logger.warn(of: tls)
@@ -107,6 +109,7 @@ struct WorkingAgent {
             hello: hello,
             logger
         )
+        AgentConfiguration.keep(choice, of: path, log: logger)
         client.connect()
         try await untilStopped(
             run: {

@@ -40,14 +40,14 @@ struct ControllerProgram: AsyncParsableCommand {
         LoggingSystem.bootstrapHoldfast()
         let logger = Logger(label: "holdfast-controller")
         do {
-            let file = try ConfigurationFile.read(ControllerConfiguration.self, from: config)
-            try await work(by: file.own, at: try ControllerFile(file.shared, in: config), logger)
+            try await work(by: try await ChosenConfiguration(config, log: logger), logger)
         } catch let error as PortError {
             throw ConfigurationFile.located(error, in: config)
         }
     }
 
-    private func work(by file: ControllerKeys, at place: ControllerFile, _ logger: Logger) async throws {
+    private func work(by chosen: ChosenConfiguration, _ logger: Logger) async throws {
+        let (file, place) = (chosen.file.own, try ControllerFile(chosen.file.shared, in: config))
         _ = try place.tls.controller(place.id, in: place.cluster)
         let (region, address) = (try file.ownRegion(in: config), try file.address)
         let statusAddress = try file.statusAddress
@@ -63,6 +63,7 @@ struct ControllerProgram: AsyncParsableCommand {
             logger: logger
         )
         let links = try file.pageLinks
+        chosen.keep(in: place.dataDirectory, log: logger)
         let controller = Controller(
             settings: ControllerSettings(
                 id: place.id,
@@ -71,7 +72,8 @@ struct ControllerProgram: AsyncParsableCommand {
                 instance: place.instance,
                 mostSimultaneousFailovers: file.mostSimultaneousFailovers ?? 5,
                 effectWindow: file.effectWindow?.value ?? ControllerSettings.defaultEffectWindow,
-                deadMan: file.deadMan.map { DeadMan(url: $0.url, every: $0.every.value) }
+                deadMan: file.deadMan.map { DeadMan(url: $0.url, every: $0.every.value) },
+                configurationDefect: chosen.defect
             ),
             ports: ControllerPorts(
                 time: SystemTime(),

@@ -47,7 +47,7 @@ struct ControllerRestore {
             controllers: journal.state.snapshot.controllerSet.members,
             position: journal.state.snapshot.position,
             aside: aside,
-            applications: journal.state.snapshot.applications.keys.sorted()
+            applications: journal.applications
         )
     }
 

@@ -76,6 +76,15 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
             throw PortError(isTaken ? .conditionFailed : .rejected, "\(NetworkFailure(error))")
         }
     }
+
+    /// - Throws: why a program could not listen here instead of at the old address, whose port it may still hold.
+    package func requireUsable(as key: String, replacing old: NetworkAddress) throws(PortError) {
+        guard self != old else { return }
+        do throws(PortError) { try requireFree() } catch {
+            guard error.code != .conditionFailed || port != old.port else { return }
+            throw PortError(.rejected, "\(key): \(self): \(error.message)")
+        }
+    }
 }
 
 /// Why a connection failed: what happened and what to check.

@@ -5,7 +5,7 @@ import Domain
 final class SimulatedAgent {
     let id: AgentID
     let region: RegionID
-    private let application: ApplicationID?
+    var application: ApplicationID?
     private var machine: AgentMachine?
     private var process: ProcessNumber = 0
     private var seen: [ApplicationID: HighestSeen] = [:]
@@ -25,6 +25,7 @@ final class SimulatedAgent {
     var databases: [DatabaseDescription] = []
     /// What runs out on its host.
     var shortages: [Shortage] = []
+    var configurationDefect: String?
     /// What it has found out about its fence.
     var gap: String?
     var breach: FenceBreach?
@@ -73,7 +74,8 @@ final class SimulatedAgent {
             hookDefects: hookDefects,
             mostChecks: mostChecks,
             databases: databases,
-            shortages: shortages
+            shortages: shortages,
+            configurationDefect: configurationDefect
         )
     }
 

@@ -43,12 +43,14 @@ struct AdminRequests: Layer {
         if let view = view(for: command, at: now) { return show(view, for: request) }
         // Without the store a leader can journal nothing, and may have been replaced.
         guard isLeader, !monitoring.isStoreSilent(at: now) else { return pointToLeader(request) }
+        if let refusal = recovery.refusalWhileWatching(command) { return answer(request, .refused, refusal) }
         switch command {
         case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .showPlan, .incidents, .incident,
             .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps, .someAgents,
             .census, .planHistory, .pastPlan, .tokens, .recoveryPoints:
             answer(request, .usage, "not found; run the command without a name to list what exists")
         case .applyPlan: answer(request, .failed, "the plan was not read")
+        case .removePlan(let application, let reason): removePlan(of: application, reason, for: request, by: name)
         case .promise(let text, let owner, let due, let incident, let application):
             promise(text, owner, due, incident, application, for: request, by: name)
         case .finishAction(let id, let reason): finish(id, reason, for: request, by: name)

@@ -100,8 +100,9 @@ extension AdminRequests {
             "application_ready",
             "1 while a failover would succeed; missing while that is unknown.",
             labels,
-            is: isReady
+            is: state.plan.isWatchOnly ? nil : isReady
         )
+        metrics.gauge("application_watch_only", "1 while its plan is watch-only.", labels, is: state.plan.isWatchOnly)
         metrics.gauge(
             "application_frozen",
             "1 during a freeze or a pause.",

@@ -12,7 +12,7 @@ extension ApplicationState {
             ("dns", plan.dns == new.dns),
             ("scenarios", plan.scenarios == new.scenarios), ("drills", plan.drills == new.drills),
             ("communications", plan.communications == new.communications), ("reviews", plan.reviews == new.reviews),
-            ("owner", plan.owner == new.owner),
+            ("owner", plan.owner == new.owner), ("watch_only", plan.isWatchOnly == new.isWatchOnly),
         ]
         let changed = isSame.filter { !$0.1 }.map(\.0).joined(separator: ", ")
         return changed.isEmpty ? "it is the same as version \(planVersion)" : "it changes: \(changed)"
@@ -34,6 +34,8 @@ extension ApplicationState {
 extension Plan {
     /// How the new plan would make a recovery worse, each as the end of a sentence about that plan.
     func regressions(by new: Plan) -> [String] {
+        guard !isWatchOnly else { return [] }
+        guard !new.isWatchOnly else { return ["is watch-only"] }
         let kept = Set(new.safeguards)
         let isLooser =
             failoverObjectives.rpo.map { old in new.failoverObjectives.rpo.map { $0 > old } ?? true } ?? false

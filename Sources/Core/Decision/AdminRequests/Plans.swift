@@ -39,11 +39,18 @@ extension AdminRequests {
             return answer(request, .refused, refusal)
         }
         let state = cluster.applications[plan.application]
+        if plan.isWatchOnly,
+            let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) ?? state.flatMap(unfinishedWork)
+        {
+            return answer(request, .refused, refusal)
+        }
+        let removed: ApplicationState? = cluster.removed[plan.application]
+        if let removed, let refusal = refusal(of: plan, reviving: removed) { return answer(request, .refused, refusal) }
         if let state, let refusal = refusal(of: plan, replacing: state) { return answer(request, .refused, refusal) }
         if let state, !offer.overrides.contains(.duringOutage), let refusal = refusal(of: plan, duringOutageOf: state) {
             return answer(request, .refused, refusal)
         }
-        let version = state?.planVersion.next ?? 1
+        let version = (state ?? removed)?.planVersion.next ?? 1
         let view = PlanChangeView(
             application: plan.application,
             version: version,
@@ -53,7 +60,11 @@ extension AdminRequests {
             blockers: offer.blockers
         )
         let warnings = state.map { [$0.changes(by: plan), $0.removals(by: plan), lossOfEvidence(by: $0)] } ?? []
-        let warning = warnings.compactMap { $0.map { "; \($0)" } }.joined()
+        let notes: [String?] = [
+            removed.map { "it is active in \($0.assignment.region), as when its plan was removed" },
+            plan.isWatchOnly ? "it is watch-only, so nothing is recovered" : nil,
+        ]
+        let warning = (notes + warnings).compactMap { $0.map { "; \($0)" } }.joined()
         guard !offer.dryRun else {
             return answer(request, .done, "would become version \(version)\(warning)", body: .planChange(view))
         }
@@ -108,6 +119,16 @@ extension AdminRequests {
         return state.lostAddress(under: plan)
     }
 
+    /// Another region may hold an old primary, so only a move or a declaration changes the active one.
+    private func refusal(of plan: Plan, reviving state: ApplicationState) -> String? {
+        let active: RegionID = state.assignment.region
+        guard let region = plan.region(active), region.role != .witness else {
+            return
+                "\(plan.application) was active in \(active) when its plan was removed, and would continue there; keep that region in the plan, or give the application another name"
+        }
+        return state.lostAddress(under: plan)
+    }
+
     /// During an outage, an old copy of the file is easily mistaken for the current one.
     private func refusal(of plan: Plan, duringOutageOf state: ApplicationState) -> String? {
         let verdict = monitoring.assessment(of: state.assignment.region, for: plan.application)?.verdict
@@ -124,7 +145,7 @@ extension AdminRequests {
         let before = cluster.applications[plan.application]
         let oldChannels = alerting.channels(for: nil).map(\.id)
         record(.plan(.applied(version: version, plan: plan, source: offer.source, by: name, reason: offer.reason)))
-        if before == nil, let home = plan.home {
+        if version == 1, let home = plan.home {
             let isKnown = monitoring.agents.values.contains { ($0.lease(of: plan.application)?.highestEpoch ?? 0) > 0 }
             let epoch = cluster.firstEpoch(isKnownToAgents: isKnown)
             record(.failover(.epochCreated(application: plan.application, epoch: epoch, region: home)))

@@ -13,7 +13,7 @@ extension AdminRequests {
         case .someAgents(let filter): .agents(views(of: monitoring.agents(chosenBy: filter), at: now))
         case .census: .census(monitoring.census)
         case .tokens: .tokens(cluster.access.allTokens)
-        case .planHistory(let application): cluster.applications[application].map { .planHistory($0.revisions) }
+        case .planHistory(let application): cluster.lastState(of: application).map { .planHistory($0.revisions) }
         case .showPlan(let application, let version):
             cluster.applications[application].flatMap { state in
                 guard version == nil || version == state.planVersion else { return nil }
@@ -31,7 +31,7 @@ extension AdminRequests {
             .skip, .drill, .run, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .pause, .resume,
             .confirmStopped, .drain, .undrain,
             .adoptDNS, .declare,
-            .testChannel,
+            .testChannel, .removePlan,
             .journal, .backup, .pastPlan, .changeControllers, .addToken, .removeToken:
             nil
         case .controllers: .controllers(controllersView(at: now))
@@ -169,6 +169,7 @@ extension AdminRequests {
             acknowledgementsUnknown: alerting.acknowledgements.failures(on: state.plan.communications.channels),
             fencedBy: latestFence(of: state),
             failOpen: failOpenView(of: state),
+            watched: state.plan.isWatchOnly ? state.watched.latest : nil,
             briefing: BriefingBuilder(of: state, by: recovery).briefing
         )
     }

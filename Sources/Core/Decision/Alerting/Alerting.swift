@@ -107,6 +107,7 @@ struct Alerting: Layer {
         pageAboutUnderreplicatedLeases()
         pageAboutLostLeaseHolders()
         reviewFences()
+        pageAboutConfigurations()
         // These write records that a member which is not upgraded yet could not read.
         let isReadByAll = context.olderMember == nil
         if isReadByAll {

@@ -5,7 +5,9 @@ import Runbook
 // end.
 extension Alerting {
     mutating func announceToCustomers() {
-        let announcing = cluster.applications.values.filter { !$0.plan.communications.announcements.isEmpty }
+        let announcing = cluster.applications.values.filter {
+            !$0.plan.communications.announcements.isEmpty && !$0.plan.isWatchOnly
+        }
         guard !announcing.isEmpty else { return }
         for state in announcing {
             if state.lossSince != nil {

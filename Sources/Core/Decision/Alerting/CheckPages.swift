@@ -8,7 +8,7 @@ extension Alerting {
         guard let agent = monitoring.agents[id], let report = agent.report else { return }
         let known = older?.process == report.process ? older?.host.fencesFoundOpen ?? [:] : [:]
         for (application, times) in report.host.fencesFoundOpen.sorted(by: { $0.key < $1.key })
-        where times > known[application, default: 0] {
+        where times > known[application, default: 0] && cluster.removed[application] == nil {
             let subject = IncidentSubject.fence(agent.id, application)
             let fact = IncidentFact.fenceFoundOpen(process: "\(report.process)", times: times)
             // A controller that has just started receives again the reports that its predecessor paged about.

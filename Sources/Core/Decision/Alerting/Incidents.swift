@@ -164,7 +164,7 @@ extension IncidentSubject {
             case .execution(let execution, _): "executions show \(execution)"
             case .guardians, .fence, .fenceClosings, .check, .verdicts, .leases: "agents"
             case .exposure(let application): "objectives \(application)"
-            case .dnsNeighbours, .obstacles, .controller, .certificates, .shortages: "ready"
+            case .dnsNeighbours, .obstacles, .controller, .certificates, .shortages, .configurations: "ready"
             case .drill: "drill list"
             case .restored, .quorum: "status"
             case .dns, .store: incident.map { "incidents show \($0)" } ?? "status"

@@ -42,7 +42,7 @@ extension Alerting {
     // MARK: History
 
     func objectivesHistory(of application: ApplicationID) -> ObjectivesHistoryView? {
-        guard let state = cluster.applications[application] else { return nil }
+        guard let state = cluster.lastState(of: application) else { return nil }
         var exposure = state.exposure
         // This controller has seen these hours itself; the journal does not have them yet.
         for hour in lossWatch.hours.hours where hour.start > cluster.exposedHour {

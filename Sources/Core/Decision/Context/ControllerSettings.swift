@@ -17,6 +17,8 @@ package struct ControllerSettings: Hashable, Sendable {
 
     /// The dead-man's switch that the leader calls; `nil` if there is none.
     package var deadMan: DeadMan?
+    /// The file, with the line if known, whose error makes it run on its last good configuration.
+    package var configurationDefect: String?
     /// Whether it is embedded in one run of `holdfast`: it then judges no region, pages no one, and starts nothing by
     /// itself (safety contract, 3.8).
     package var isStandalone: Bool = false
@@ -31,7 +33,8 @@ package struct ControllerSettings: Hashable, Sendable {
         instance: String? = nil,
         mostSimultaneousFailovers: Int = 5,
         effectWindow: Duration = Self.defaultEffectWindow,
-        deadMan: DeadMan? = nil
+        deadMan: DeadMan? = nil,
+        configurationDefect: String? = nil
     ) {
         self.id = id
         self.region = region
@@ -40,6 +43,7 @@ package struct ControllerSettings: Hashable, Sendable {
         self.mostSimultaneousFailovers = mostSimultaneousFailovers
         self.effectWindow = effectWindow
         self.deadMan = deadMan
+        self.configurationDefect = configurationDefect
     }
 
     package var place: ControllerPlace { ControllerPlace(region: region, address: address) }

@@ -130,8 +130,9 @@ struct DependencyProbes: Sendable {
         let before = probes
         probes = [:]
         for plan in cluster.applications.values.map(\.plan) {
+            // Probing a DNS key sends an update.
             let needs =
-                plan.dns.map { Need.dns(plan.application, $0.id) }
+                (plan.isWatchOnly ? [] : plan.dns).map { Need.dns(plan.application, $0.id) }
                 + plan.communications.channels.map { Need.channel(plan.application, $0.id) }
                 + (plan.communications.onCall == nil ? [] : [.rota(plan.application)])
             for need in needs {

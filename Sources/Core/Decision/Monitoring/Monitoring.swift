@@ -10,6 +10,7 @@ struct Monitoring: Layer {
         case followed([JournalRecord])
         case refolded(ClusterState)
         case planApplied(Plan)
+        case planRemoved(ApplicationID)
         case drainsChanged
         case agentConnected(AgentID, RegionID)
         case agentDisconnected(AgentID)
@@ -84,6 +85,7 @@ struct Monitoring: Layer {
         // While the journal was read, more records may have come, or this controller may have become leader.
         case .refolded(let newer): if !isLeader, newer.position > cluster.position { adopt(newer) }
         case .planApplied(let plan): adoptPlan(plan)
+        case .planRemoved(let application): forgetPlan(of: application)
         case .drainsChanged: takeOverDrains()
         case .agentConnected(let agent, let region): connect(agent, of: region)
         case .agentDisconnected(let agent): agents.disconnect(agent)
@@ -155,6 +157,14 @@ struct Monitoring: Layer {
         for application in cluster.applicationsByPriority {
             if let plan = cluster.applications[application]?.plan { adoptPlan(plan) }
         }
+        for application in cluster.removed.keys.sorted() { forgetPlan(of: application) }
+    }
+
+    /// The grantor stays, because its ledger counts if the name is applied again.
+    private mutating func forgetPlan(of application: ApplicationID) {
+        inform(grantorOf: application, .guardingChanged(.nothing))
+        verdicts.forget(application)
+        if let plan = cluster.removed[application]?.plan { agents.forgetChecks(of: plan, before: assignmentVersion) }
     }
 
     private mutating func follow(_ records: [JournalRecord]) {
@@ -163,6 +173,7 @@ struct Monitoring: Layer {
             guard record.position == cluster.position.next else { return emitNow(.refold) }
             context.follow(record)
             if case .plan(.applied(_, let plan, _, _, _)) = record.event { adoptPlan(plan) }
+            if case .plan(.removed(let application, _, _)) = record.event { forgetPlan(of: application) }
         }
         takeOverDrains()
     }

@@ -36,7 +36,8 @@ extension Monitoring {
             storeMembers: health.probe?.members ?? [],
             unheard: unheardAgents,
             awaitedGrants: leases.grantors.values.compactMap { $0.awaitedGrant(at: now.instant) },
-            defects: [stalledJournal, fullDisk, wrongClock].compactMap(\.self)
+            defects: [stalledJournal, fullDisk, wrongClock].compactMap(\.self),
+            configurationDefect: settings.configurationDefect
         )
     }
 

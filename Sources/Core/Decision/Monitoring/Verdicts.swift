@@ -24,6 +24,10 @@ struct Verdicts: Sendable {
         judges.changeAll { pair, judge in if pair.application == application { judge.invalidateEvidence() } }
     }
 
+    mutating func forget(_ application: ApplicationID) {
+        for pair in judges.keys where pair.application == application { (judges[pair], splits[pair]) = (nil, nil) }
+    }
+
     mutating func stopLeading() { splits = [:] }
 }
 

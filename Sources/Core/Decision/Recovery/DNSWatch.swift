@@ -16,7 +16,7 @@ extension Recovery {
 
     /// Repair uses the committed epoch, only while no execution moves or repairs the application.
     private func isQuiet(_ state: ApplicationState) -> Bool {
-        state.openProposal == nil && !cluster.isBeingRecovered(state.plan.application)
+        state.openProposal == nil && !cluster.isBeingRecovered(state.plan.application) && !state.plan.isWatchOnly
     }
 
     mutating func note(_ observation: DNSObservation, of task: DNSTask, isAfterRepair: Bool) {

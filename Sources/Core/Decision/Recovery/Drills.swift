@@ -343,7 +343,8 @@ extension IncidentSubject {
         case .region, .verdict, .dns, .execution, .leases, .guardians, .fence, .restored, .verdicts, .quorum,
             .certificates, .fenceClosings:
             true
-        case .dnsNeighbours, .check, .drill, .exposure, .obstacles, .controller, .store, .shortages: false
+        case .dnsNeighbours, .check, .drill, .exposure, .obstacles, .controller, .store, .shortages, .configurations:
+            false
         }
     }
 }

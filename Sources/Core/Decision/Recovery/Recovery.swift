@@ -8,6 +8,8 @@ struct Recovery: Layer {
         case leadershipLost
         /// With the state of the application until then.
         case planReplaced(ApplicationState, by: Plan)
+        /// It is about to be removed, and its channels can still be notified.
+        case planEnding(Plan)
         case found(Monitoring.Finding)
         case resumeRequested(ExecutionID)
         case stepEnded(HookKey, Execution.TryResult)
@@ -62,6 +64,8 @@ struct Recovery: Layer {
             notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
             forgetDNS(of: before.plan, replacedBy: plan)
+            if plan.isWatchOnly { standDown(before.plan, because: "the plan is watch-only now") }
+        case .planEnding(let plan): retire(plan)
         case .found(let finding): act(on: finding)
         case .resumeRequested(let execution): advance(execution, .resumed)
         case .stepEnded(let key, let result): advance(key.execution, .ended(key, result))

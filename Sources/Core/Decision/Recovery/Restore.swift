@@ -67,7 +67,8 @@ extension Recovery {
         guard let planned = state.plan.region(region), planned.role != .witness else {
             return answer(request, .usage, "\(application) cannot be active in \(region): its plan does not allow that")
         }
-        guard state.isHeld else {
+        guard state.isHeld || mayFollowOperators(state, to: region) else {
+            if state.plan.isWatchOnly { return answer(request, .refused, refusal(ofFollowing: state, to: region)) }
             let (active, epoch) = (state.assignment.region, state.assignment.epoch)
             let text =
                 "\(application) is active in \(active) (epoch \(epoch)), so no declaration is needed: holdfast switchover moves it"

@@ -66,6 +66,7 @@ extension Recovery {
         guard let state = cluster.applications[application], state.openProposal == nil,
             let verdict = triggeringVerdict(of: scenario, state), state.mayTry(scenario.id, on: verdict)
         else { return false }
+        if state.plan.isWatchOnly { return watch(scenario, on: verdict, state) }
         if wasJustRunManually(scenario, state) {
             scheduleReview()
             return false
@@ -148,7 +149,7 @@ extension Recovery {
         )
     }
 
-    private func inPlaceDenials(_ scenario: Scenario, _ state: ApplicationState) -> [Denial] {
+    func inPlaceDenials(_ scenario: Scenario, _ state: ApplicationState) -> [Denial] {
         var denials: [Denial] = []
         if let freeze = cluster.freeze(of: state.plan.application, at: now.wall) {
             denials.append(Denial(.freeze, freeze.summary))
@@ -210,7 +211,7 @@ extension Recovery {
     }
 
     /// If a hold ends by itself in a moment, it causes no page: `explain` and `status` show it.
-    private func waitsForItsTurn(_ denials: [Denial], _ intent: Intent, _ state: ApplicationState) -> Bool {
+    func waitsForItsTurn(_ denials: [Denial], _ intent: Intent, _ state: ApplicationState) -> Bool {
         denials.allSatisfy { denial in
             switch denial.gate {
             case .simultaneousFailovers: true

@@ -36,7 +36,7 @@ extension ApplicationState {
     }
 
     /// The groups of records that Holdfast does not manage yet.
-    var unadoptedDNS: [DNSGroupID] { plan.dns.map(\.id).filter { !adoptedDNS.contains($0) } }
+    var unadoptedDNS: [DNSGroupID] { plan.isWatchOnly ? [] : plan.dns.map(\.id).filter { !adoptedDNS.contains($0) } }
 
     func command(toAdopt group: DNSGroupID) -> String { "holdfast dns adopt \(plan.application) \(group) --reason …" }
 

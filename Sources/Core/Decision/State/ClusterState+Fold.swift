@@ -111,13 +111,20 @@ extension ClusterState {
             plansPosition = position
             // The new plan may have fixed the failing channels.
             failedDeliveries = [:]
-            let drills = plan.drillHistories(after: applications[plan.application], from: time)
+            if let earlier = removed.removeValue(forKey: plan.application) { applications[plan.application] = earlier }
+            // A drill without a history is never due.
+            let drills = plan.isWatchOnly ? [:] : plan.drillHistories(after: applications[plan.application], from: time)
             adopt(plan, version, source, by: author)
             applications[plan.application]?.drills = drills
             let revision = PlanRevision(version: version, position: position, at: time, by: author, reason: reason)
             applications[plan.application]?.revisions.append(revision)
             compareInfrastructure(of: plan.application, at: time)
             applications[plan.application]?.endTripAtNewHome(at: time)
+            if plan.isWatchOnly { resetRecoveryAttempts(of: plan.application) }
+        case .removed(let application, _, _):
+            resetRecoveryAttempts(of: application)
+            remove(application)
+        case .watched(let application, let decision): applications[application]?.watched.add(decision, at: time)
         }
     }
 
@@ -161,6 +168,7 @@ extension ClusterState {
             // The region counts as healthy from the first good result, `recover` before the verdict.
             let healthy = time + (.zero - state.plan.detection.recover)
             applications[application]?.recoveries.noteHealthy(at: healthy)
+            applications[application]?.watched.endOutage()
         } else {
             applications[application]?.recoveries.note(unhealthySince: began)
         }
@@ -239,6 +247,7 @@ extension ClusterState {
         )
         state.movedBy = proposal.cause
         state.attempts.succeed()
+        state.watched.endOutage()
         state.openProposal = nil
         state.attempted = []
         state.askedToFence = []
@@ -427,7 +436,7 @@ extension ClusterState {
             for application in incidents[id]?.members ?? [] { resetRecoveryAttempts(of: application) }
         case .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill, .exposure, .obstacles,
             .restored, .fenceClosings,
-            .verdicts, .controller, .store, .quorum, .certificates, .shortages, nil:
+            .verdicts, .controller, .store, .quorum, .certificates, .shortages, .configurations, nil:
             break
         }
     }

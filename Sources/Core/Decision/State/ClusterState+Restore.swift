@@ -10,6 +10,7 @@ extension ClusterState {
         questionCount = Int(restoration.floor)
         access.removeAllTokens()
         for id in applications.keys { applications[id]?.hold(by: restoration, at: time) }
+        for id in removed.keys { removed[id]?.hold(by: restoration, at: time) }
     }
 
     mutating func begin(_ application: ApplicationID, _ assignment: Assignment) {

@@ -7,6 +7,8 @@ package struct ClusterState: Sendable {
     package internal(set) var position: JournalPosition = 0
     package internal(set) var agents: [AgentID: EnrolledAgent] = [:]
     package internal(set) var applications: SortedDictionary<ApplicationID, ApplicationState> = [:]
+    /// Applications whose plans were removed. Agents and name servers remember their epochs, so a later plan continues from here.
+    var removed: [ApplicationID: ApplicationState] = [:]
     package internal(set) var incidents: [IncidentID: Incident] = [:]
     /// Open incidents by subject. In a large outage, hundreds of applications each search hundreds of incidents.
     var unresolved: [IncidentSubject: Set<IncidentID>] = [:]
@@ -222,6 +224,7 @@ package struct ApplicationState: Hashable, Sendable {
     package internal(set) var exposure = ExposureHistory()
     /// When its recoveries began, by execution.
     var recoveries = RecoveryTimes()
+    var watched: WatchHistory = WatchHistory()
     var fences = FenceHistory()
     package internal(set) var failOpen: FailOpenState = FailOpenState()
     var cold: ColdState = ColdState()

@@ -8,17 +8,21 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
     /// The handover grants that it would have to wait out before it votes; at most one for each application.
     package var awaitedGrants: [AwaitedGrant]
     package var defects: [ControllerDefect]
+    /// The file, with the line if known, whose error makes it run on its last good configuration.
+    package var configurationDefect: String?
 
     package init(
         storeMembers: [StoreMember] = [],
         unheard: [UnheardAgents]? = [],
         awaitedGrants: [AwaitedGrant] = [],
-        defects: [ControllerDefect] = []
+        defects: [ControllerDefect] = [],
+        configurationDefect: String? = nil
     ) {
         self.storeMembers = storeMembers
         self.unheard = unheard
         self.awaitedGrants = awaitedGrants
         self.defects = defects
+        self.configurationDefect = configurationDefect
     }
 
     /// Whether it receives the agent's reports; `nil` if unknown.

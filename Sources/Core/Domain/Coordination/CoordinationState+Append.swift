@@ -51,6 +51,7 @@ extension CoordinationState {
     private mutating func apply(_ event: PlanEvent) throws(StoreRefusal) {
         switch event {
         case .applied(let version, let plan, _, _, _): try apply(version, of: plan.application)
+        case .removed, .watched: break
         }
     }
 

@@ -46,6 +46,7 @@ extension CoordinationState {
         case .plan(.applied(let version, let plan, _, _, _)):
             planVersions[plan.application] = version
             raiseLeaseTerms(to: plan.detection.lease)
+        case .plan(.removed), .plan(.watched): break
         case .freeze(let event): apply(event)
         case .failover(let event): replay(event)
         case .controllers(.leaderElected), .agent, .execution, .question, .incident, .notification, .dns, .exposure,

@@ -39,13 +39,15 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
     case certificates
     /// Resource shortages on agents' hosts.
     case shortages
+    /// Agents and controllers that run on their last good configuration.
+    case configurations
     /// No leader, or no store: nothing can be decided.
     case quorum
 
     private enum CodingKeys: String, CodingKey {
         case region, verdict, dns, execution, leases, guardians, fence, check, drill, exposure, obstacles, restored,
             verdicts
-        case controller, store, certificates, shortages, quorum, fenceClosings
+        case controller, store, certificates, shortages, configurations, quorum, fenceClosings
         /// The key used in existing journals.
         case dnsNeighbours = "dnsKey"
     }
@@ -58,6 +60,7 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
             .fenceClosings(let application):
             application
         case .verdict, .leases, .guardians, .obstacles, .verdicts, .controller, .store, .certificates, .shortages,
+            .configurations,
             .quorum:
             nil
         }
@@ -85,6 +88,7 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
         case .store: "holdfast/store"
         case .certificates: "holdfast/certificates"
         case .shortages: "holdfast/shortages"
+        case .configurations: "holdfast/configurations"
         case .quorum: "holdfast/quorum"
         }
     }

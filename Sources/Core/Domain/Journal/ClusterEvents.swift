@@ -66,18 +66,23 @@ extension AgentEvent {
 /// Records about a plan.
 package enum PlanEvent: Hashable, Codable, Sendable {
     case applied(version: PlanVersion, plan: Plan, source: String, by: OperatorName, reason: String)
+    /// The application's epoch and version numbers stay in the store, for a later plan of the same name.
+    case removed(application: ApplicationID, by: OperatorName, reason: String)
+    case watched(application: ApplicationID, decision: WatchedDecision)
 }
 
 extension PlanEvent {
     var application: ApplicationID {
         switch self {
         case .applied(_, let plan, _, _, _): plan.application
+        case .removed(let application, _, _), .watched(let application, _): application
         }
     }
 
-    var author: OperatorName {
+    var author: OperatorName? {
         switch self {
-        case .applied(_, _, _, let by, _): by
+        case .applied(_, _, _, let by, _), .removed(_, let by, _): by
+        case .watched: nil
         }
     }
 
@@ -85,6 +90,8 @@ extension PlanEvent {
         switch self {
         case .applied(let version, let plan, _, let by, let reason):
             "plan of \(plan.application) version \(version) applied by \(by): \(reason)"
+        case .removed(let application, let by, let reason): "plan of \(application) removed by \(by): \(reason)"
+        case .watched(let application, let decision): "\(application) is watch-only: \(decision.summary)"
         }
     }
 }

@@ -219,6 +219,8 @@ extension JournalEvent {
         if case .agent(.fence) = self, kinds < JournalKinds.fences { return note }
         if needsFailOpenKinds, kinds < JournalKinds.dayTwo { return note }
         if case .access = self, kinds < JournalKinds.access { return note }
+        if case .plan(.removed) = self, kinds < JournalKinds.dayTwo { return note }
+        if case .plan(.watched) = self, kinds < JournalKinds.dayTwo { return note }
         guard kinds < 2 else { return self }
         switch self {
         case .followUp, .access, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
@@ -250,6 +252,7 @@ extension IncidentSubject {
         switch self {
         case .fenceClosings: kinds >= JournalKinds.fences
         case .certificates, .shortages: kinds >= 3
+        case .configurations: kinds >= JournalKinds.dayTwo
         case .obstacles, .controller, .store: kinds >= 2
         case .region, .verdict, .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill,
             .exposure,

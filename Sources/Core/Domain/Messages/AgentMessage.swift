@@ -24,6 +24,8 @@ package struct AgentHello: Hashable, Sendable {
     package var databases: [DatabaseDescription]
     /// The resource shortages on its host.
     package var shortages: [Shortage]
+    /// The file, with the line if known, whose error makes it run on its last good configuration.
+    package var configurationDefect: String?
 
     package init(
         process: ProcessNumber,
@@ -34,7 +36,8 @@ package struct AgentHello: Hashable, Sendable {
         hookDefects: [HookName: String] = [:],
         mostChecks: Int = AgentReport.mostChecks,
         databases: [DatabaseDescription] = [],
-        shortages: [Shortage] = []
+        shortages: [Shortage] = [],
+        configurationDefect: String? = nil
     ) {
         self.process = process
         self.version = version
@@ -45,6 +48,7 @@ package struct AgentHello: Hashable, Sendable {
         self.mostChecks = mostChecks
         self.databases = databases
         self.shortages = shortages
+        self.configurationDefect = configurationDefect
     }
 
     /// The longest interval between an agent's attempts to reconnect to a controller.

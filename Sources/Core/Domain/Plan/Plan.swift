@@ -19,6 +19,11 @@ package struct Plan: Hashable, Codable, Sendable {
     package var reviews: Duration?
     /// Who keeps it up to date.
     package var owner: String?
+    /// `nil` if unset, which means `false`.
+    package var watchOnly: Bool?
+
+    /// Whether recoveries are only recorded, and never started (safety contract, 3.2).
+    package var isWatchOnly: Bool { watchOnly == true }
 
     /// Whether some region is built only when the application moves there.
     package var hasColdStandby: Bool { regions.contains(where: \.isCold) }

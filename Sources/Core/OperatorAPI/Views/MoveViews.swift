@@ -95,6 +95,8 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     package var since: Timestamp?
     /// `true` if the plan has no standby, so that this is about recovering in place; otherwise `nil`.
     package var isSingleSite: Bool?
+    /// `true` if the plan is watch-only, which is then the first obstacle; otherwise `nil`.
+    package var isWatchOnly: Bool?
 
     /// From where to where it would recover.
     package var route: String {

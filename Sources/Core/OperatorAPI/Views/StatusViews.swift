@@ -118,6 +118,8 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var failOpen: FailOpenView?
     /// `nil` from controllers that predate this field.
     package var briefing: Briefing?
+    /// What a watch-only plan would have done lately, the oldest first; `nil` unless the plan is watch-only.
+    package var watched: [WatchedDecisionView]?
 
     package init(
         application: ApplicationID,
@@ -136,6 +138,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         acknowledgementsUnknown: [String]? = nil,
         fencedBy: Timestamp? = nil,
         failOpen: FailOpenView? = nil,
+        watched: [WatchedDecisionView]? = nil,
         briefing: Briefing? = nil
     ) {
         self.application = application
@@ -154,8 +157,17 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         self.acknowledgementsUnknown = acknowledgementsUnknown
         self.fencedBy = fencedBy
         self.failOpen = failOpen
+        self.watched = watched
         self.briefing = briefing
     }
+}
+
+/// A decision of a watch-only plan, and when it was made.
+package struct WatchedDecisionView: Hashable, Codable, Sendable {
+    package var at: Timestamp
+    package var decision: WatchedDecision
+
+    package init(_ decision: WatchedDecision, at time: Timestamp) { (self.decision, at) = (decision, time) }
 }
 
 /// One region of one application.

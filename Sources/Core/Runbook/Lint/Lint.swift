@@ -7,7 +7,7 @@ package enum Lint {
         let context = LintContext(plan: plan, facts: facts)
         let findings = withoutFollowOnErrors(rules.flatMap { $0.findings(in: context) }).filter {
             !facts.isStandalone || !clusterOnly.contains($0.code)
-        }
+        }.map { plan.isWatchOnly ? $0.whileWatching : $0 }
         return Finding.Severity.allCases.flatMap { severity in findings.filter { $0.severity == severity } }
     }
 
@@ -50,7 +50,7 @@ package enum Lint {
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), CloudflareRule(), VerificationRule(), NotFencedRule(),
         // Whether the plan is sufficient.
         ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), AlertingRule(),
-        FileNameRule(), SecretRule(),
+        FileNameRule(), SecretRule(), WatchOnlyRule(),
     ]
 }
 

@@ -8,6 +8,13 @@ extension Plan {
         },
         .required("application", \.application, .name, "the name of the application"),
         .optional("owner", \.owner, .text, "who keeps the plan up to date"),
+        .optional(
+            "watch_only",
+            \.watchOnly,
+            .flag,
+            "whether Holdfast only records what it would do, and changes nothing",
+            default: "`false`"
+        ),
         .optional("priority", \.priority, .wholeNumber, "of several applications the smaller number moves first"),
         .optional("objectives", \.objectives, .section(Objectives.keys), "how much a failure may cost"),
         .required("regions", \.regions, .named(PlannedRegion.keys, by: \.id), "where the application runs") { plan, _ in

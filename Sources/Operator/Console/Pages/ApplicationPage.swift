@@ -17,7 +17,7 @@ struct ApplicationPage {
         let main: HTML = """
             \(head(briefing))<div class="now">\(decision(briefing))\(each: otherQuestions)\(side)</div>\
             <div class="story">\(did(briefing))\(each: executions.map { RunbookBars(execution: $0, view: view).html })\
-            \(wrong(briefing))\(regions)</div>
+            \(watched)\(wrong(briefing))\(regions)</div>
             """
         return Page(title: briefing.headline, layout: .app, main: main)
     }
@@ -139,6 +139,13 @@ struct ApplicationPage {
         let none: HTML = "<p>No runbook is running.</p>"
         return
             #"<section class="did" id="did"><h2>What was done, and why</h2>\#(rows.isEmpty ? none : "<ol>\(each: rows)</ol>")</section>"#
+    }
+
+    private var watched: HTML {
+        guard let decisions = application.watched else { return "" }
+        let lines: [String] = decisions.reversed().map { "\(view.times.both($0.at)): \($0.decision.summary)" }
+        let list: HTML = lines.isEmpty ? "<p>Nothing so far.</p>" : HTML.list(lines)
+        return #"<section id="watched"><h2>Watch-only: what Holdfast would have done</h2>\#(list)</section>"#
     }
 
     private func wrong(_ briefing: Briefing) -> HTML {

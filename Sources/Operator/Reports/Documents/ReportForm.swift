@@ -17,7 +17,12 @@ package enum ReportForm: String, CaseIterable {
         }
         var contacts: [Contact] = []
         for application in incident.applications {
-            contacts += try await cluster.ask(.plan(of: application)).plan.communications.contacts
+            do throws(CommandFailure) {
+                contacts += try await cluster.ask(.plan(of: application)).plan.communications.contacts
+            } catch {
+                // Its plan may have been removed since.
+                guard error.outcome == .usage else { throw error }
+            }
         }
         return ReviewInvitation(incident: incident, contacts: contacts, now: now).text
     }

@@ -59,6 +59,7 @@ struct ExecutionTrail: Sendable {
         switch event {
         case .plan(.applied(let version, let plan, _, let by, _)):
             if header == nil, version == execution.planVersion { applied = (plan, by, time) }
+        case .plan(.removed), .plan(.watched): break
         case .failover(let event): if header == nil { apply(event, at: time) }
         case .question(let event): apply(event, at: time)
         case .execution(let event): apply(event, at: time)

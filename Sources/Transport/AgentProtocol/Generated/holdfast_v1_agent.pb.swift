@@ -60,11 +60,22 @@ nonisolated struct WireHello: Sendable {
   /// What runs out on its host, so that people can make room before it is needed; at most 256.
   var shortages: [WireShortage] = []
 
+  /// The file, with the line if known, whose error makes it run on its last good configuration. Left out if there is none.
+  var configurationDefect: String {
+    get {_configurationDefect ?? String()}
+    set {_configurationDefect = newValue}
+  }
+  /// Returns true if `configurationDefect` has been explicitly set.
+  var hasConfigurationDefect: Bool {self._configurationDefect != nil}
+  /// Clears the value of `configurationDefect`. Subsequent reads from it will return its default value.
+  mutating func clearConfigurationDefect() {self._configurationDefect = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
   fileprivate var _ledger: String? = nil
+  fileprivate var _configurationDefect: String? = nil
 }
 
 /// What an agent can say about the fence it has for one application.
@@ -858,7 +869,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Hello"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -875,6 +886,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.mostChecks) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.databases) }()
       case 9: try { try decoder.decodeRepeatedMessageField(value: &self.shortages) }()
+      case 15: try { try decoder.decodeSingularStringField(value: &self._configurationDefect) }()
       default: break
       }
     }
@@ -912,6 +924,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if !self.shortages.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.shortages, fieldNumber: 9)
     }
+    try { if let v = self._configurationDefect {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 15)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -925,6 +940,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.mostChecks != rhs.mostChecks {return false}
     if lhs.databases != rhs.databases {return false}
     if lhs.shortages != rhs.shortages {return false}
+    if lhs._configurationDefect != rhs._configurationDefect {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -13,6 +13,7 @@ extension WireHello: WireReadable {
         mostChecks = UInt32(clamping: hello.mostChecks)
         databases = hello.databases.map(WireDatabaseDescription.init)
         shortages = hello.shortages.map(WireShortage.init)
+        if let place = hello.configurationDefect { configurationDefect = place.oneLine() }
     }
 
     func read() throws(FieldFault) -> AgentHello {
@@ -28,7 +29,9 @@ extension WireHello: WireReadable {
             ),
             mostChecks: min(max(AgentReport.guaranteedChecks, Int(mostChecks)), AgentReport.mostChecks),
             databases: try Field.list(databases, "databases", atMost: ProtocolLimits.maxNames, key: \.name),
-            shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.maxNames, key: \.subject)
+            shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.maxNames, key: \.subject),
+            configurationDefect: hasConfigurationDefect
+                ? try Field.text(configurationDefect, "configurationDefect") : nil
         )
     }
 }

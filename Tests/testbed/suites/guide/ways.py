@@ -92,6 +92,7 @@ NOT_RUN = {
     "holdfast controllers cancel": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
     "holdfast controllers remove": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
     "holdfast controllers replace": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
+    "holdfast plan remove": "an_application_is_watched_guarded_and_removed does it: the other commands need the plan",
     "holdfast declare": "all_of_etcd_is_lost_and_a_backup_restored does it: it is for the time after a restore",
     "holdfast drill run shop rehearsal": "deploy/applications does it, with a cold region",
     "holdfast executions undo": "deploy/applications does it, after a restore",

@@ -28,7 +28,7 @@ struct BriefingBuilder {
     /// The first situation that fits.
     var briefing: Briefing {
         let situations = [
-            withoutQuorum, afterRestore, behindAgents, asked, proposed,
+            withoutQuorum, afterRestore, behindAgents, asked, proposed, watching,
             { (executing() ?? unfinished()).map(withAlternatives) }, notServing,
         ]
         var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
@@ -197,6 +197,35 @@ struct BriefingBuilder {
     }
 
     // MARK: Nothing is under way
+
+    /// Offers no command that a watch-only plan would refuse.
+    private func watching() -> Briefing? {
+        guard state.plan.isWatchOnly else { return nil }
+        guard service != .served else {
+            let ready: Briefing.Next = Briefing.Next(
+                "to see what guarding it would need",
+                "holdfast ready \(application)"
+            )
+            let faults: [String] = faultsOfStandbys + incidentLines
+            var briefing: Briefing = make(
+                faults.isEmpty ? .nothing : .repair,
+                "it is watch-only, and would not be recovered",
+                next: firstIncident ?? ready
+            )
+            briefing.wrong += faults
+            return briefing
+        }
+        var briefing: Briefing = make(
+            state.lossSince == nil ? .patience : .action,
+            "it is watch-only, so Holdfast does not recover it",
+            next: explanation(of: active)
+        )
+        briefing.wrong += state.watched.ofOutage.suffix(1).map { "Holdfast \($0.summary)" }
+        briefing.waitsFor =
+            state.lossSince == nil
+            ? "the verdict on \(active)" : "your own recovery procedure: nothing happens automatically"
+        return briefing
+    }
 
     private func notServing() -> Briefing? {
         guard service != .served else { return nil }

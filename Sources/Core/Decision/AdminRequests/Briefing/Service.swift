@@ -42,7 +42,7 @@ extension Recovery {
         case .healthy: return suspected == nil ? .served : .unknown
         case .failed, .unreachable: return .notServed
         // Without grants the region fences itself.
-        case .isolated: return state.failsClosed ? .notServed : .unknown
+        case .isolated: return state.failsClosed && !state.plan.isWatchOnly ? .notServed : .unknown
         case .degraded: return assessment?.failingChecks.isEmpty == false ? .notServed : .unknown
         case .unknown, nil: return .unknown
         }

@@ -159,7 +159,8 @@ extension Recovery {
             failingChecks: Set(failing.map(\.check)).sorted(),
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
             databasesWithoutSource: oldPrimaries,
-            hasLeaseHolder: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
+            hasLeaseHolder: state.plan.fencing == .none || state.plan.isWatchOnly
+                || agents.contains { $0.hasSoundFence(for: state.plan) },
             pagesNeverUp: state.plan.fencing != .none ? pages.map(\.check).sorted() : [],
             lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first,
             areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) }

@@ -19,7 +19,7 @@ extension Recovery {
         }
         guard state.plan.fencing == .confirmed else { return nil }
         let guardians: [AgentView] = monitoring.agents.all(in: state.assignment.region) {
-            $0.lease(of: state.plan.application) != nil
+            ($0.lease(of: state.plan.application) != nil || state.plan.isWatchOnly)
                 && $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
         }
         return guardians.isEmpty ? "no agent with a fence reports from there" : nil

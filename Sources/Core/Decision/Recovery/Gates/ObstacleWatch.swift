@@ -51,6 +51,7 @@ extension Recovery {
 
     private mutating func checkObstacles(at state: ApplicationState) {
         let application = state.plan.application
+        guard !state.plan.isWatchOnly else { return obstacleWatch.found[application] = [] }
         let before = obstacleWatch.found[application]
         // An unhealthy region is already paged, and a freeze means maintenance. Whatever remains afterwards counts as
         // new.
@@ -92,6 +93,7 @@ extension Recovery {
 
     /// One page for all applications: they often have the same obstacle.
     private mutating func pageAboutObstacles() {
+        obstacleWatch.found = obstacleWatch.found.filter { cluster.removed[$0.key] == nil }
         let found = obstacleWatch.found
         var unpaged: [NewObstacle] = []
         for application in cluster.applicationsByPriority {

@@ -74,7 +74,7 @@ extension Recovery {
             since: found.isEmpty ? nil : obstructedSince(state)
         )
         view.isSingleSite = state.plan.isSingleSite ? true : nil
-        return view
+        return state.plan.isWatchOnly ? markedWatchOnly(view, state) : view
     }
 
     /// Why the agents' reports do not yet show whether a failover would succeed; `nil` if they do.
@@ -121,7 +121,7 @@ extension Recovery {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state) + fencingNotes(state)
-            + alerting.hostProblems(of: state)
+            + alerting.hostProblems(of: state) + alerting.configurationProblems(of: state)
             + monitoring.recordsThatStay(of: state) + state.rehearsalNotes
     }
 

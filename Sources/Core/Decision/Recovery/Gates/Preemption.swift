@@ -127,7 +127,7 @@ extension Recovery {
     /// Whether only its verdict is missing: from the majority, or from this controller, which may reach its own a
     /// moment later than the others. If another gate holds it, no slot is reserved.
     private func isAboutToMove(_ application: ApplicationID, from region: RegionID, by deadline: Instant) -> Bool {
-        guard let state = cluster.applications[application], state.assignment.region == region,
+        guard let state = cluster.applications[application], state.assignment.region == region, !state.plan.isWatchOnly,
             state.openProposal == nil, let (scenario, verdict) = suspicion(of: state, by: deadline)
         else { return false }
         let cause = FailoverCause.scenario(scenario.id, verdict: verdict)

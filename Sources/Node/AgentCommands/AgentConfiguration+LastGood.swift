@@ -1,0 +1,61 @@
+import AgentState
+import ConfigurationFile
+import Fences
+import LineTransport
+import Logging
+import Ports
+
+// Which mistakes in agent.yaml make the agent, its built-in steps and the processes that close its fences use the last good copy.
+extension AgentConfiguration {
+    package typealias LastGood = LastGoodConfiguration<AgentConfiguration>
+
+    package static func lastGood(of path: String) -> LastGood {
+        LastGood(of: path, directoryKey: "state_dir", defaultDirectory: AgentDirectories().state)
+    }
+
+    /// The last good configuration, if the file is broken. The state directory is read only then.
+    package static func lastGood(replacing path: String) -> LastGood.Choice? {
+        do throws(PortError) {
+            try lastGood(of: path).current().value.validate(in: path)
+            return nil
+        } catch {
+            return lastGood(of: path).fallback(after: error)
+        }
+    }
+
+    /// What a starting agent runs on.
+    package static func choose(_ path: String, log: Logger) async throws(PortError) -> LastGood.Choice {
+        let choice: LastGood.Choice = try await lastGood(of: path).choose { file, copy throws(PortError) in
+            try file.validate(in: path)
+            try file.validateHost(changedFrom: copy)
+            try await file.fencing.requireClosingCommands()
+        }
+        if let rejection = choice.rejection {
+            log.error("running on the last good configuration", metadata: ["reason": "\(rejection.message)"])
+        }
+        return choice
+    }
+
+    /// Saves the configuration that is in effect. A full disk must not stop the agent.
+    package static func keep(_ choice: LastGood.Choice, of path: String, log: Logger) {
+        do throws(PortError) { try lastGood(of: path).keep(choice, in: choice.value.fencing.directories.state) } catch {
+            log.warning("the last good configuration is not saved", metadata: ["reason": "\(error.message)"])
+        }
+    }
+
+    /// - Throws: why an agent could not start with a changed address or directory.
+    package func validateHost(changedFrom older: AgentConfiguration) throws(PortError) {
+        try statusAddress.requireUsable(as: "status_listen", replacing: try older.statusAddress)
+        let (new, old) = (fencing.directories, older.fencing.directories)
+        if new.state != old.state { try SetupFinding.directory("state_dir", new.state, heldBy: nil).require() }
+        if new.runtime != old.runtime { try SetupFinding.directory("runtime_dir", new.runtime, heldBy: nil).require() }
+    }
+
+    private func validate(in path: String) throws(PortError) {
+        _ = try certificates(beside: path).agent(own.id, of: own.region, in: own.cluster)
+        try certificates(beside: path).requireLoadable()
+        _ = try (controllerAddresses, statusAddress, AgentCapabilities(self, in: path))
+        let quiet: Logger = Logger(label: "holdfast-agent") { _ in SwiftLogNoOpLogHandler() }
+        _ = try fencing.makeFences(supervision: .failure(SupervisionDefect("it only validates")), log: quiet)
+    }
+}
