@@ -132,6 +132,12 @@ let transport: [Target] = [
         "Transport/LineTransport",
         ["AgentProtocol", "Cryptography", "DNS", "Domain", "Ports", "TLS", logging, nio, nioPosix]
     ),
+    // Reloads and renews the certificates of agents, controllers and etcd.
+    library(
+        "Transport/CertificateRenewal",
+        ["ConfigurationFile", "Cryptography", "Domain", "LineTransport", "Ports", "TLS", logging],
+        small
+    ),
 ]
 
 // What agents do to databases, backups and services.
@@ -299,6 +305,7 @@ let programs: [Target] = [
     program(
         "holdfast-agent",
         [
+            "CertificateRenewal",
             "Agent", "AgentCommands", "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Domain", "Driver",
             "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "Ports", "PostgreSQL", "PostgresDriver",
             "Program", "ServiceDriver", "StatusEndpoint", "TLS", arguments, logging,
@@ -309,6 +316,7 @@ let programs: [Target] = [
     program(
         "holdfast-controller",
         [
+            "CertificateRenewal",
             "ConfigurationFile", "Controller", "Cryptography", "DNSProviders", "Decision", "Domain", "Endpoints",
             "HTTP", "Host", "JournalFormat", "LineTransport", "Notifiers", "OnCallCalendars", "PlanFile", "Ports",
             "Program", "StoreEtcd", "StoreSQLite", "TLS", arguments, logging,
@@ -391,6 +399,7 @@ let testing: [Target] = [
     suite(
         "LineTransportTests",
         [
+            "CertificateRenewal",
             "AgentProtocol", "Cryptography", "DNS", "Domain", "LineTransport", "Ports", "TLS", "TestSupport", logging,
             nio, nioEmbedded, nioPosix,
         ],

@@ -3,7 +3,7 @@ import Domain
 
 /// One frame of every kind, each with every field that it can have, and then the barest of some.
 enum FrameExamples {
-    static let all: [ProtocolFrame] = agentFrames + controllerFrames + [.chunk(chunk)]
+    static let all: [ProtocolFrame] = agentFrames + controllerFrames + [.chunk(chunk), .renewal("PEM\n")]
 
     static let key = HookKey(execution: "printapp-12", step: "deploy", attempt: 2)
 

@@ -53,7 +53,7 @@ struct PKITests {
             #expect(shown.output.contains(name), "\(shown.output)")
         }
         let revoked = try await expect(bench, ["revoke", bench.path("pki/issued/operator-ann.crt")])
-        #expect(revoked.output.contains("SIGHUP"))
+        #expect(revoked.output.contains("to every host"))
         let refused = try verify(bench, "operator-ann.crt")
         #expect(refused.status != 0)
         #expect(refused.output.contains("certificate revoked"))

@@ -9,7 +9,7 @@ final class TestCluster {
 
     let path = NSTemporaryDirectory() + "holdfast-line-\(UUID().uuidString)"
     private let now = Timestamp(milliseconds: Int64(Date().timeIntervalSince1970) * 1000)
-    private let authority: CertificateAuthority
+    let authority: CertificateAuthority
     private var revoked: [Revocation] = []
     private var issued: [TLSConfiguration] = []
 

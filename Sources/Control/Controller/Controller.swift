@@ -27,6 +27,7 @@ package actor Controller {
     /// Whether it is shutting down gracefully, and no longer leads.
     var isStopping = false
     private var isReady = false
+    private var expiringCertificates: [ExpiringCertificate] = []
     /// Whether there was a gap in the followed records.
     var isJournalMissed = false
     var requests = PendingRequests()
@@ -121,6 +122,13 @@ package actor Controller {
         case .requested(let request): asked.add(request)
         case .certificateShown(let peer, let fault): handle(.certificateShown(peer, fault))
         }
+    }
+
+    /// Publishes which of its own certificates need an operator. Call it regularly: it has no effect until the controller has started.
+    package func report(expiring certificates: [ExpiringCertificate]) {
+        guard machine != nil, certificates != expiringCertificates else { return }
+        expiringCertificates = certificates
+        handle(.ownCertificatesChecked(certificates))
     }
 
     private func runTicks() async throws {

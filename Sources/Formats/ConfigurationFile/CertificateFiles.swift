@@ -23,6 +23,8 @@ package struct CertificateFiles: Hashable, Sendable {
     /// The cluster's own CA.
     package var trust: ConfiguredPath
     package var revocationList: ConfiguredPath?
+    /// Where the program keeps its renewed certificate.
+    private var renewed: String?
 }
 
 extension CertificateFiles {
@@ -30,7 +32,9 @@ extension CertificateFiles {
     ///   - section: what the configuration says of them.
     ///   - program: `agent` or `controller`, after which its files are usually named.
     ///   - file: the configuration file.
-    package init(_ section: CertificateSection?, of program: String, beside file: String) {
+    ///   - state: the directory in which the program keeps its state.
+    package init(_ section: CertificateSection?, of program: String, beside file: String, state: String? = nil) {
+        renewed = state.map { "\($0)/renewed.pem" }
         certificate = section?.certificate ?? ConfiguredPath("\(program).crt", beside: file)
         key = section?.key ?? ConfiguredPath("\(program).key", beside: file)
         trust = section?.trust ?? ConfiguredPath("ca.crt", beside: file)
@@ -43,7 +47,11 @@ extension CertificateFiles {
     /// Both sides show certificates of the cluster's own CA.
     package var mutualTLS: TLSConfiguration {
         .mutual(
-            identity: TLSConfiguration.Identity(certificateFile: certificate.path, keyFile: key.path),
+            identity: TLSConfiguration.Identity(
+                certificateFile: certificate.path,
+                keyFile: key.path,
+                renewedFile: renewed
+            ),
             trustFile: trust.path,
             revocationListFile: revocationList?.path
         )

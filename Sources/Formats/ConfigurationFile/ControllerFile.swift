@@ -24,6 +24,10 @@ package struct ControllerFile: Sendable {
     package let dataDirectory: ConfiguredPath
     package let tls: CertificateFiles
     package let etcd: EtcdSection?
+    /// Renews the certificates of agents and of this controller.
+    package let issuer: IssuerFiles
+    /// Renews the certificate of this controller's etcd member.
+    package let etcdIssuer: IssuerFiles
 
     package static let defaultPath = "/etc/holdfast/controller.yaml"
     /// As the controller's unit creates it.
@@ -36,14 +40,16 @@ package struct ControllerFile: Sendable {
     ///   - path: the file.
     /// - Throws: ``PortError/Code/rejected`` if the certificate is needed and does not help.
     package init(_ section: Section, in path: String) throws(PortError) {
-        tls = CertificateFiles(section.tls, of: "controller", beside: path)
+        dataDirectory = section.dataDirectory ?? ConfiguredPath(Self.defaultDataDirectory)
+        tls = CertificateFiles(section.tls, of: "controller", beside: path, state: dataDirectory.path)
         if let cluster = section.cluster, let id = section.id {
             (self.cluster, self.id) = (cluster, id)
         } else {
             let certified = try tls.controller(section.id, in: section.cluster)
             (cluster, id) = (certified.cluster, certified.id)
         }
-        dataDirectory = section.dataDirectory ?? ConfiguredPath(Self.defaultDataDirectory)
+        issuer = IssuerFiles("issuer", beside: path)
+        etcdIssuer = IssuerFiles("etcd-issuer", beside: path)
         etcd = section.etcd
     }
 

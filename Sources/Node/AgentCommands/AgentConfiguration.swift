@@ -70,7 +70,7 @@ extension AgentConfiguration {
 
     /// Those that it names, and the usual ones beside it.
     package func certificates(beside path: String) -> CertificateFiles {
-        CertificateFiles(own.tls, of: "agent", beside: path)
+        CertificateFiles(own.tls, of: "agent", beside: path, state: fencing.directories.state)
     }
 
     package var controllerAddresses: [NetworkAddress] {

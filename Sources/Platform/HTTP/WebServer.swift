@@ -98,7 +98,7 @@ package final class WebServer: Sendable {
                         throw ChannelError.operationUnsupported
                     }
                     let pipeline = channel.pipeline.syncOperations
-                    if let tls { try pipeline.addHandler(TLSHandler(context: tls.current, role: .server)) }
+                    if let tls { try pipeline.addHandler(TLSHandler(context: tls.newest, role: .server)) }
                     var limits = NIOHTTPDecoderLimitConfiguration()
                     limits.maxHeaderListSize = maxHeadSize
                     try pipeline.configureHTTPServerPipeline(

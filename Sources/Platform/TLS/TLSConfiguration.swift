@@ -8,10 +8,13 @@ package struct TLSConfiguration: Hashable, Sendable {
     package struct Identity: Hashable, Sendable {
         package let certificateFile: String
         package let keyFile: String
+        /// Where a renewed certificate is kept with its key. It is used instead while it renews ``certificateFile``.
+        package let renewedFile: String?
 
-        package init(certificateFile: String, keyFile: String) {
+        package init(certificateFile: String, keyFile: String, renewedFile: String? = nil) {
             self.certificateFile = certificateFile
             self.keyFile = keyFile
+            self.renewedFile = renewedFile
         }
     }
 
@@ -31,7 +34,7 @@ package struct TLSConfiguration: Hashable, Sendable {
     }
 
     /// `nil` for a client without a certificate.
-    package let identity: Identity?
+    package var identity: Identity?
     package let trust: Trust
     /// A PEM file of revocation lists, each signed by a trusted CA; `nil` without revocation lists.
     package let revocationListFile: String?
@@ -93,7 +96,9 @@ extension TLSConfiguration {
     /// Those of all its files.
     var stamps: [FileStamp?] {
         let trustFile: String? = if case .file(let file) = trust { file } else { nil }
-        let files = [identity?.certificateFile, identity?.keyFile, trustFile, revocationListFile]
+        let files = [
+            identity?.certificateFile, identity?.keyFile, identity?.renewedFile, trustFile, revocationListFile,
+        ]
         return files.compactMap(\.self).map(FileStamp.init)
     }
 }
@@ -120,13 +125,26 @@ struct TLSFiles {
 
     init(_ configuration: TLSConfiguration) throws(TLSError) {
         self.configuration = configuration
-        (chainPEM, chain) = try Self.certificates(in: configuration.identity?.certificateFile)
-        key = try Self.key(in: configuration.identity?.keyFile)
+        let (installedPEM, installed) = try Self.certificates(in: configuration.identity?.certificateFile)
+        let installedKey: PrivateKey? = try Self.key(in: configuration.identity?.keyFile)
+        (chainPEM, chain, key) =
+            Self.renewal(of: installed.first, in: configuration.identity?.renewedFile) ?? (
+                installedPEM, installed, installedKey
+            )
         switch configuration.trust {
         case .file(let file): (trustPEM, authorities) = try Self.certificates(in: file)
         case .system, .everyone: (trustPEM, authorities) = ([], [])
         }
         (listPEM, revocationLists) = try Self.lists(in: configuration.revocationListFile, signedByOneOf: trustPEM)
+    }
+
+    /// `nil` if the file is missing or damaged, or if an operator has since installed another certificate.
+    private static func renewal(of installed: Certificate?, in file: String?) -> ([UInt8], [Certificate], PrivateKey?)?
+    {
+        guard let installed, let (pem, chain) = try? certificates(in: file), Renewal.original(in: chain) == installed,
+            let key = try? PrivateKey(pem: Secret(pem))
+        else { return nil }
+        return (pem, chain, key)
     }
 
     private static func certificates(in file: String?) throws(TLSError) -> ([UInt8], [Certificate]) {

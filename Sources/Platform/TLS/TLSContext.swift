@@ -29,7 +29,9 @@ package final class TLSContext: @unchecked Sendable {
         guard let pointer = SSL_CTX_new(TLS_method()) else { throw .takeFromQueue(refusal: nil) }
         self.configuration = configuration
         self.pointer = pointer
-        certificate = files.chain.first
+        var own: Certificate? = files.chain.first
+        own?.renews = Renewal.original(in: files.chain)?.original
+        certificate = own
         authorities = files.authorities
         revocationLists = files.revocationLists
         let revoked = files.revocationLists.map { ($0.issuer, $0.revokedSerials) }
@@ -72,9 +74,9 @@ package final class TLSContext: @unchecked Sendable {
         revokedByIssuer.values.reduce(into: []) { $0.formUnion($1) }
     }
 
-    /// Whether a list of the certificate's issuer revokes it. Its connections must then end.
+    /// Whether a list revokes the certificate, or the one that it renews. Its connections must then end.
     package func isRevoked(_ certificate: Certificate) -> Bool {
-        revokedByIssuer[certificate.issuer]?.contains(certificate.serial) ?? false
+        revokedByIssuer[certificate.original.issuer]?.contains(certificate.original.serial) ?? false
     }
 
     /// Whether browsers accept its certificate for that host.
@@ -150,6 +152,9 @@ package final class ReloadableTLS: Sendable {
 
     /// The context for the next connection.
     package var current: TLSContext { state.withLock { $0 } }
+
+    /// The context after loading any changed files; the previous one while they cannot be loaded.
+    package var newest: TLSContext { (current.hasNewerFiles ? try? reload() : nil) ?? current }
 
     /// Reloads the files of the configuration. Open connections keep the old context. Their owner closes those whose
     /// peer the new context ``TLSContext/isRevoked(_:)``.

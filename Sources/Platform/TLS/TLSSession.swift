@@ -26,6 +26,8 @@ final class TLSSession {
     private var refused: RefusedCertificate?
     /// Problems that the verification accepted although they should be fixed.
     private var warnings: [TLSWarning] = []
+    /// The certificate that the peer's renews.
+    private var original: Certificate?
     let ssl: OpaquePointer
 
     /// Prepares a connection; nothing is sent before ``handshake()``.
@@ -137,8 +139,10 @@ final class TLSSession {
             throw TLSError(.peerRefused, "the peer shows no certificate")
         }
         do {
+            var peer: Certificate = try Certificate(pointer)
+            peer.renews = original?.original
             return TLSHandshakeCompleted(
-                peer: try Certificate(pointer),
+                peer: peer,
                 version: String(cString: SSL_get_version(ssl)),
                 warnings: warnings,
                 serverTime: serverTime
@@ -152,14 +156,48 @@ final class TLSSession {
 extension TLSSession {
     /// Evaluates each libssl verification error for the peer's certificate, and records it as a message.
     static let verification: SSL_verify_cb = { isFine, store in
-        guard isFine != 1 else { return 1 }
+        // The last call accepts the peer's own certificate.
+        guard isFine != 1 || X509_STORE_CTX_get_error_depth(store) == 0 else { return 1 }
         let ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx())
         guard let store, let ssl, let data = SSL_get_ex_data(OpaquePointer(ssl), 0) else { return 0 }
         let session = Unmanaged<TLSSession>.fromOpaque(data).takeUnretainedValue()
-        let verdict = session.judge(X509_STORE_CTX_get_error(store), X509_STORE_CTX_get_current_cert(store))
+        let verdict: Int32 =
+            if isFine == 1 { session.judgeRenewal(store) } else if TLSSession.isIssuerBelowOldRoot(store) {
+                X509_V_OK
+            } else {
+                session.judge(X509_STORE_CTX_get_error(store), X509_STORE_CTX_get_current_cert(store))
+            }
         if verdict != X509_V_OK { session.noteRefused(X509_STORE_CTX_get0_cert(store), verdict) }
         X509_STORE_CTX_set_error(store, verdict)
         return verdict == X509_V_OK ? 1 : 0
+    }
+
+    /// Applies the rules of ``Renewal`` to a certificate that libssl has accepted.
+    private func judgeRenewal(_ store: OpaquePointer) -> Int32 {
+        do throws(CryptographyError) {
+            original = try Renewal.verify(
+                path: Self.elements(of: X509_STORE_CTX_get0_chain(store)),
+                presented: Self.elements(of: X509_STORE_CTX_get0_untrusted(store))
+            )
+        } catch {
+            refusal = "the peer's certificate is refused: \(error.message)"
+            return X509_V_ERR_CERT_REJECTED
+        }
+        guard let original, context.isRevoked(original) else { return X509_V_OK }
+        refusal = reason(against: original, X509_V_ERR_CERT_REVOKED)
+        return X509_V_ERR_CERT_REVOKED
+    }
+
+    /// Roots of earlier releases allow no intermediate CA. An issuer that such a root has signed is exempt, so that turning renewal
+    /// on needs no new root on every host. RFC 5280 (section 6.1) does not require a trust anchor's constraints to be applied.
+    private static func isIssuerBelowOldRoot(_ store: OpaquePointer) -> Bool {
+        let path: [OpaquePointer] = elements(of: X509_STORE_CTX_get0_chain(store))
+        return X509_STORE_CTX_get_error(store) == X509_V_ERR_PATH_LENGTH_EXCEEDED && path.count == 3
+            && Renewal.isIssuer(path[1])
+    }
+
+    private static func elements(of stack: OpaquePointer?) -> [OpaquePointer] {
+        (0..<max(0, OPENSSL_sk_num(stack))).compactMap { OpaquePointer(OPENSSL_sk_value(stack, $0)) }
     }
 
     /// The result for libssl, which it also sends to the peer: its own error code, or none.

@@ -3,6 +3,7 @@ import Agent
 import Hooks
 import StatusEndpoint
 import AgentState
+import CertificateRenewal
 import ConfigurationFile
 import Domain
 import Host
@@ -119,6 +120,9 @@ struct WorkingAgent {
                     group.addTask { try await reload.keepFencesVerified() }
                     group.addTask { try await reload.monitorFences() }
                     group.addTask { try await reload.serveOpenRequests() }
+                    group.addTask {
+                        try await AgentCertificates(of: client, tls: tls, clock: SystemTime(), logger: logger).run()
+                    }
                     group.addTask { try await reload.monitorDefects() }
                     group.addTask { try await reload.monitorDatabases() }
                     group.addTask { try await reload.monitorShortages() }

@@ -35,6 +35,7 @@ struct ControllerCheck {
             let controller = try file.tls.controller(file.id, in: file.cluster)
             return file.tls.tried(of: "controller \(controller.id)", at: SystemTime().wall).1
         }
+        report.add(file.issuer.findings + file.etcdIssuer.findings)
         let directory = StoreDirectory(file.dataDirectory.path)
         let running = directory.isInUse ? "a running controller" : nil
         let isDefault = directory.path == ControllerFile.defaultDataDirectory

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CertificateRenewal
 import ConfigurationFile
 import Controller
 import Cryptography
@@ -62,6 +63,16 @@ struct ControllerProgram: AsyncParsableCommand {
             clock: SystemTime(),
             logger: logger
         )
+        var certificates: ControllerCertificates = ControllerCertificates(
+            of: server,
+            tls: tls,
+            file: place,
+            clock: SystemTime(),
+            logger: logger
+        )
+        // After a long downtime, etcd accepts this controller only with a renewed certificate.
+        await certificates.refresh()
+        try store.reloadFiles()
         let links = try file.pageLinks
         chosen.keep(in: place.dataDirectory, log: logger)
         let controller = Controller(
@@ -100,7 +111,10 @@ struct ControllerProgram: AsyncParsableCommand {
             metrics.add(HostResource.disks(of: [(place.dataDirectory.path, "this controller stops")]))
         }
         try await untilStopped(
-            run: { try await store.run(keeping: rotation, logger: logger) { try await controller.run() } },
+            run: { [certificates] in
+                async let _ = certificates.run(site: pages?.tls) { await controller.report(expiring: $0) }
+                try await store.run(keeping: rotation, logger: logger) { try await controller.run() }
+            },
             stop: {
                 supervisor.stopping()
                 await controller.leave()

@@ -6,13 +6,13 @@ import TLS
 /// The ways to the controllers over the network, with the operator's certificate.
 enum ControllerLinks {
     static func all(_ settings: ConnectionSettings) throws(PortError) -> [any OperatorLink] {
-        let client = OperatorClient(cluster: settings.cluster, tls: try context(settings))
+        let tls: ReloadableTLS = ReloadableTLS(try context(settings))
         var links: [any OperatorLink] = []
         for text in settings.controllers {
             guard let address = NetworkAddress(text) else {
                 throw PortError(.rejected, "\(text) is not a valid address of a controller: write HOST or HOST:PORT")
             }
-            links.append(ControllerAddressLink(client: client, place: address))
+            links.append(ControllerAddressLink(cluster: settings.cluster, tls: tls, place: address))
         }
         return links
     }
@@ -36,10 +36,13 @@ enum ControllerLinks {
 
 /// The way to one controller.
 private struct ControllerAddressLink: OperatorLink {
-    let client: OperatorClient
+    let cluster: String
+    let tls: ReloadableTLS
     let place: NetworkAddress
 
     var address: String { place.description }
+    /// The API server and the console outlive a certificate.
+    private var client: OperatorClient { OperatorClient(cluster: cluster, tls: tls.newest) }
 
     func isFound(within limit: Duration) async -> Bool { await client.finds(place, within: limit) }
 

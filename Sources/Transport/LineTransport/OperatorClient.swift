@@ -234,7 +234,7 @@ final class OperatorConnection: ChannelInboundHandler {
         switch unwrapInboundIn(data) {
         case .chunk(let chunk): receive(chunk, context)
         case .controller(.refusal(let refusal)): receive(refusal, context)
-        case .controller, .agent: fail("it sent a frame that operators may not get", context)
+        case .controller, .agent, .renewal: fail("it sent a frame that operators may not get", context)
         }
     }
 

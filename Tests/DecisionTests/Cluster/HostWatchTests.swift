@@ -74,6 +74,20 @@ import Testing
         #expect(cluster.pages.last?.severity == .resolved)
     }
 
+    @Test func controllersCertificateIsPagedBeyondItsExpiryUntilItIsReplaced() {
+        let cluster = Cluster.healthy()
+        cluster.handle(
+            .ownCertificatesChecked([ExpiringCertificate(file: "etcd.crt", end: cluster.wall + .seconds(20))])
+        )
+        cluster.run(for: .seconds(100))
+        #expect(Self.titles(cluster, .page, "in etcd.crt").count == 1)
+        #expect(Self.titles(cluster, .note, "a certificate expires").count == 1)
+        #expect(Self.titles(cluster, .resolved, "in etcd.crt").isEmpty)
+        cluster.handle(.ownCertificatesChecked([]))
+        cluster.run(for: .seconds(5))
+        #expect(Self.titles(cluster, .resolved, "in etcd.crt").count == 1)
+    }
+
     @Test func newChannelHearsOfWhatIsOpenAndTheOthersNotAgain() throws {
         let cluster = Cluster.healthy()
         cluster.introduce("b1") { $0.shortages = [Shortage("the disk of /srv", "nothing is left")] }

@@ -176,7 +176,6 @@ struct LinkServerTests {
             handler: handler
         )
         try await issue("new.example.com")
-        try server.tls?.reload()
         let path = try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")?.dropFirst(28))
         let place = "new.example.com:\(server.port)"
         let arguments = ["-s", "-i", "-m", "60", "--cacert", scratch.file("crt"), "--resolve", "\(place):127.0.0.1"]

@@ -43,6 +43,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         desk, name_server = NamespaceHost(outside, "desk", 20, directory, diary), NamespaceHost(outside, "ns1", 53, directory, diary)
         super().__init__(regions, desk, name_server, "::", diary)
         self.controller = self.witness.first
+        self.controller_count: int = 1
         #: The host of the database that is to take writes.
         self.active = self.servers.home
         self.customer = Customer(name_server, NAME)
@@ -96,7 +97,8 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         """`holdfast init`, the bundles, and what the guide has operators add to them."""
         regions = zip(("active", "standby", "witness"), self.regions, strict=True)
         places = " ".join(f"--{role} {site.name}={','.join(host.known for host in site.hosts)}" for role, site in regions)
-        self.desk.do(f"holdfast init acme --application shop --operator ada --controllers 1 {places} --writes {self.servers.port} "
+        self.desk.do(f"holdfast init acme --application shop --operator ada --controllers {self.controller_count} {places} "
+                     f"--writes {self.servers.port} "
                      f"--dns {NAME} --dns-server {self.names.host.known} --dns-key dns.key")
         side_by_side(lambda host: host.do("sh", self.desk.read(f"/srv/acme/hosts/{host.known}")), self.agents)
         for host in self.agents:

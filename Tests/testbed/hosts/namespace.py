@@ -120,6 +120,11 @@ class NamespaceHost(SiteHost):
             run("gcc", "-shared", "-fPIC", "-o", self.file("/etc/clock.so"), HERE / "clock.c")
         self.append(f"/etc/systemd/system/{unit}.service", f"Environment=LD_PRELOAD=/etc/clock.so CLOCK_AHEAD={ahead}\n")
 
+    def step_clock(self, ahead: int) -> None:
+        """Moves the clocks of `set_clock` while their units run."""
+        self.file("/etc/clock.new").symlink_to(str(ahead))
+        self.file("/etc/clock.new").replace(self.file("/etc/clock.ahead"))
+
     def fill(self, place: str, leaving: float = 0) -> None:
         """Somebody's log takes all but that share of a disk."""
         with self.file(f"{place}/other.log").open("ab") as log:

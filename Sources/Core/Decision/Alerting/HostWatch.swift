@@ -7,7 +7,7 @@ struct HostWatch: Sendable {
     /// The expiry times of certificates presented since the last notification.
     fileprivate var expiries: [PeerIdentity: Timestamp] = [:]
     fileprivate var expiriesDueAt: Instant?
-    /// The same for agents and controllers, with when each was last presented: a renewed one is not presented again.
+    /// The same for agents, with when each was last presented: a renewed one is not presented again.
     fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant)] = [:]
     /// The open problems that this leader knows were paged.
     fileprivate var paged: [IncidentSubject: [String: PagedProblem]] = [:]
@@ -83,7 +83,7 @@ extension Alerting {
     /// Pages once for each problem, and resolves the incident when none is left.
     mutating func pageAboutHosts() {
         forgetReconnectedAgents()
-        pageAbout(refusals + expiringCertificates, about: .certificates)
+        pageAbout(refusals + expiringCertificates + expiringOnControllers, about: .certificates)
         pageAbout(shortages, about: .shortages)
         notifyOfExpiries()
     }
@@ -135,27 +135,30 @@ extension Alerting {
 
     /// Sends one note a month ahead for all certificates that were issued together.
     private mutating func notifyOfExpiries() {
-        guard !hostWatch.expiries.isEmpty else { return }
+        let published: [(holder: String, end: Timestamp, advice: String)] = publishedExpiries.map {
+            ($0.holder, $0.end, Self.controllerAdvice)
+        }
+        .filter { !cluster.hasEverReported(.certificateExpires(holder: $0.0, at: $0.1), about: .certificates) }
+        guard !hostWatch.expiries.isEmpty || !published.isEmpty else { return hostWatch.expiriesDueAt = nil }
         guard let due = hostWatch.expiriesDueAt else {
             return hostWatch.expiriesDueAt = now.instant + Self.timeToHearAll
         }
         guard due <= now.instant else { return }
-        let expiries = hostWatch.expiries.sorted { ($0.value, $0.key.displayText) < ($1.value, $1.key.displayText) }
+        let shown: [(holder: String, end: Timestamp, advice: String)] = hostWatch.expiries.map {
+            ($0.displayText, $1, $0.renewal)
+        }
+        let expiries = (shown + published).sorted { ($0.end, $0.holder) < ($1.end, $1.holder) }
         (hostWatch.expiries, hostWatch.expiriesDueAt) = ([:], nil)
-        let fact = { (peer: PeerIdentity, end: Timestamp) in
-            IncidentFact.certificateExpires(holder: peer.displayText, at: end)
-        }
-        let unreported = expiries.filter { !cluster.hasEverReported(fact($0.key, $0.value), about: .certificates) }
-        let newEntries = unreported.map { peer, end in
-            "the certificate of \(peer.displayText) ends at \(end): \(peer.renewal)"
-        }
-        guard !newEntries.isEmpty, let first = expiries.first?.value else { return }
+        let fact: (String, Timestamp) -> IncidentFact = IncidentFact.certificateExpires
+        let unreported = expiries.filter { !cluster.hasEverReported(fact($0.holder, $0.end), about: .certificates) }
+        let newEntries = unreported.map { "the certificate of \($0.holder) ends at \($0.end): \($0.advice)" }
+        guard !newEntries.isEmpty, let first = expiries.first?.end else { return }
         let title =
             newEntries.count == 1
             ? "a certificate expires at \(first)" : "\(newEntries.count) certificates expire, the first at \(first)"
         let id = cluster.nextIncident
         record(.incident(.opened(id, about: .certificates, title)))
-        record(.incident(.noted(id, newEntries, facts: unreported.map { fact($0.key, $0.value) })))
+        record(.incident(.noted(id, newEntries, facts: unreported.map { fact($0.holder, $0.end) })))
         record(.incident(.resolved(id: id, by: nil, reason: "there is time to renew them")))
         notify(.note, .certificates, id, title, newEntries, to: channels(for: nil))
     }
@@ -164,7 +167,7 @@ extension Alerting {
     fileprivate var expiringCertificates: [HostFault] {
         hostWatch.expiring.compactMap { peer, shown in
             guard now.instant < shown.shownAt + HostWatch.renewedAfter, shown.end > now.wall,
-                shown.end - now.wall < HostWatch.lastWarning, let region = region(of: peer)
+                shown.end - now.wall < HostWatch.lastWarning, case .agent(let region, _) = peer
             else { return nil }
             let name = "the expiring certificate of \(peer.displayText)"
             return HostFault(
@@ -176,12 +179,30 @@ extension Alerting {
         }.sorted { $0.name < $1.name }
     }
 
-    private func region(of peer: PeerIdentity) -> RegionID? {
-        switch peer {
-        case .agent(let region, _): region
-        case .controller(let id): snapshot.places[id]?.region
-        case .operator: nil
+    /// Each controller publishes its own: the leader never sees a follower's certificate, or the one for etcd.
+    private var publishedExpiries: [(holder: String, end: Timestamp, region: RegionID)] {
+        snapshot.controllerSet.everyone.flatMap { id in
+            (monitoring.health(of: id)?.expiring ?? []).map {
+                ("controller \(id) in \($0.file)", $0.end, snapshot.places[id]?.region ?? settings.region)
+            }
         }
+    }
+
+    private var expiringOnControllers: [HostFault] {
+        publishedExpiries.filter { $0.end - now.wall < HostWatch.lastWarning }.map { holder, end, region in
+            let name: String = "the expiring certificate of \(holder)"
+            return HostFault(
+                name: name,
+                state: "ends at \(end.text)",
+                region: region,
+                displayText: "\(name) ends at \(end): \(Self.controllerAdvice)"
+            )
+        }
+    }
+
+    private static var controllerAdvice: String {
+        "install a new one (holdfast add-host --renew, or holdfast pki issue controller --renew), and check the expiry of its CA; "
+            + "if automatic renewal is on, journalctl -u holdfast-controller on its host says why it failed"
     }
 
     /// When the leader checks the hosts again without any event.

@@ -59,6 +59,8 @@ extension ControllerMachine {
         case storeTidied(failure: String?)
         /// A peer presented a certificate that needs an operator's attention.
         case certificateShown(PeerIdentity, CertificateFault)
+        /// The set of this controller's own certificates that need an operator has changed.
+        case ownCertificatesChecked([ExpiringCertificate])
         /// A timer tick; arrives several times a second.
         case ticked
     }
@@ -73,7 +75,7 @@ extension ControllerMachine.Event {
             .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
             .dnsAdopted, .resumeRequested,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
-            .storeProbed, .storeTidied, .certificateShown,
+            .storeProbed, .storeTidied, .certificateShown, .ownCertificatesChecked,
             .notifiedWithoutQuorum, .notificationEnded, .stopRequested, .left, .forgotten:
             false
         }

@@ -69,6 +69,7 @@ package struct ControllerMachine: Sendable {
         case .storeAnswered(let age): monitoring(.storeAnswered(ago: age))
         case .storeFailed(let reason): monitoring(.storeFailed(reason))
         case .storeProbed(let probe): monitoring(.storeProbed(probe))
+        case .ownCertificatesChecked(let expiring): monitoring(.ownCertificatesChecked(expiring))
         case .stopRequested: monitoring(.stopRequested)
         case .left(let isStored): monitoring(.left(isStored: isStored))
         case .forgotten: monitoring(.forgotten)

@@ -19,6 +19,7 @@ struct Monitoring: Layer {
         case storeAnswered(ago: Duration)
         case storeFailed(String)
         case storeProbed(StoreProbe)
+        case ownCertificatesChecked([ExpiringCertificate])
         case stopRequested
         case left(isStored: Bool)
         case forgotten
@@ -94,6 +95,7 @@ struct Monitoring: Layer {
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .storeProbed(let probe): health.note(probe)
+        case .ownCertificatesChecked(let expiring): health.note(expiring: expiring)
         case .stopRequested: beginToStop()
         case .left(let isStored): noteHandOverStored(isStored: isStored)
         case .forgotten: noteForgotten()

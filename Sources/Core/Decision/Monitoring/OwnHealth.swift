@@ -8,8 +8,13 @@ struct OwnHealth: Sendable {
     fileprivate(set) var preferredMembers: [ControllerID: String] = [:]
     /// The position at which journal replay has stalled, and since when, while the store has later records.
     fileprivate var stall: (position: JournalPosition, since: Instant)?
+    fileprivate var expiring: [ExpiringCertificate]?
 
     mutating func note(_ probe: StoreProbe) { self.probe = probe }
+
+    mutating func note(expiring certificates: [ExpiringCertificate]) {
+        expiring = certificates.isEmpty ? nil : certificates
+    }
 
     mutating func note(_ snapshot: CoordinationSnapshot) {
         for (controller, publication) in snapshot.publications {
@@ -37,7 +42,8 @@ extension Monitoring {
             unheard: unheardAgents,
             awaitedGrants: leases.grantors.values.compactMap { $0.awaitedGrant(at: now.instant) },
             defects: [stalledJournal, fullDisk, wrongClock].compactMap(\.self),
-            configurationDefect: settings.configurationDefect
+            configurationDefect: settings.configurationDefect,
+            expiring: health.expiring
         )
     }
 

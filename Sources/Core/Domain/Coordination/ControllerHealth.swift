@@ -10,19 +10,23 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
     package var defects: [ControllerDefect]
     /// The file, with the line if known, whose error makes it run on its last good configuration.
     package var configurationDefect: String?
+    /// Its certificates that operators have to renew; `nil` if there are none.
+    package var expiring: [ExpiringCertificate]?
 
     package init(
         storeMembers: [StoreMember] = [],
         unheard: [UnheardAgents]? = [],
         awaitedGrants: [AwaitedGrant] = [],
         defects: [ControllerDefect] = [],
-        configurationDefect: String? = nil
+        configurationDefect: String? = nil,
+        expiring: [ExpiringCertificate]? = nil
     ) {
         self.storeMembers = storeMembers
         self.unheard = unheard
         self.awaitedGrants = awaitedGrants
         self.defects = defects
         self.configurationDefect = configurationDefect
+        self.expiring = expiring
     }
 
     /// Whether it receives the agent's reports; `nil` if unknown.
@@ -37,6 +41,18 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
     /// Whether it is known to receive reports from too few of the region's agents for that region's evidence to count.
     package func lacksMajority(in region: RegionID) -> Bool {
         unheard?.contains { $0.region == region && !$0.hearsMajority } ?? false
+    }
+}
+
+/// A certificate on a controller's host that expires soon, or has expired.
+package struct ExpiringCertificate: Hashable, Codable, Sendable {
+    package var file: String
+    /// When it or its CA expires, whichever is first.
+    package var end: Timestamp
+
+    package init(file: String, end: Timestamp) {
+        self.file = file
+        self.end = end
     }
 }
 

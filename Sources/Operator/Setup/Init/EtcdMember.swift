@@ -19,6 +19,7 @@ extension ControllerTopology {
             functions: Self.functions + EtcdRevocationList.function,
             preparations: ["need_etcd"],
             commands: files + [
+                HostBundle.makeEtcdRenewable,
                 HostBundle.put("etcd.env", environment(of: node, in: cluster)),
                 "replace_lost_member \(node.id) \(urls.map(ShellText.word).joined(separator: " "))",
                 "start holdfast-etcd",
@@ -134,7 +135,7 @@ enum EtcdRevocationList {
     /// Updates the list in a bundle. A bundle from an earlier release, which wrote PEM, is converted to write DER.
     static func renew(in bundle: inout StoredBundle, with pem: String) {
         bundle.replace(name, with: pem)
-        bundle.replace(command: plainPut, with: derPut, defining: function)
+        bundle.replace(command: plainPut, with: derPut, defining: HostBundle.certificateFunctions + function)
     }
 
     fileprivate static let function = #"""
@@ -142,6 +143,7 @@ enum EtcdRevocationList {
         # put_der FILE: writes the PEM of standard input to the file as DER.
         put_der() {
             sed '/^-----/d' | base64 -d >"$folder/$1.new"
+            if keeps_newer "$1"; then return; fi
             [ -e "$folder/$1" ] && [ "$(base64 "$folder/$1")" = "$(base64 "$folder/$1.new")" ] || changed=yes
             mv -f "$folder/$1.new" "$folder/$1"
         }

@@ -14,7 +14,7 @@ struct PKICommand: ParsableCommand {
             """,
         subcommands: [
             PKIInitCommand.self, PKIIssueCommand.self, PKIRevokeCommand.self, PKIListCommand.self,
-            PKIRevocationListCommand.self,
+            PKIRevocationListCommand.self, PKIEnableRenewalCommand.self,
         ]
     )
 }
@@ -82,7 +82,7 @@ private struct PKIListCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let (directory, times) = (pki.directory, environment.times)
-        let view = IndexView(try directory.index())
+        let view = IndexView(try directory.index(), in: directory)
         try output.show(view, in: environment, as: CertificateText.lines(view, times))
         let (end, listEnd) = (try directory.certificate().notAfter, try directory.listEnd())
         let warnings = CertificateText.warnings(view, directory, authorityEnd: end, listEnd: listEnd, times)
@@ -96,15 +96,18 @@ private struct IndexView: Encodable {
         let entry: PKIIndex.Entry
         /// Whether it is the last one of its holder.
         let isNewest: Bool
+        /// Whether its holder can renew it, and so use it beyond its expiry.
+        let isRenewable: Bool
 
         private enum Keys: CodingKey {
-            case isNewest
+            case isNewest, isRenewable
         }
 
         func encode(to encoder: any Encoder) throws {
             try entry.encode(to: encoder)
             var container = encoder.container(keyedBy: Keys.self)
             try container.encode(isNewest, forKey: .isNewest)
+            try container.encode(isRenewable, forKey: .isRenewable)
         }
     }
 
@@ -113,10 +116,12 @@ private struct IndexView: Encodable {
     let revocationListNumber: Int64
     let certificates: [Certificate]
 
-    init(_ index: PKIIndex) {
+    init(_ index: PKIIndex, in directory: PKIDirectory) {
         (version, cluster, revocationListNumber) = (index.version, index.cluster, index.revocationListNumber)
         let newest = Dictionary(index.certificates.map { ($0.file, $0.serial) }, uniquingKeysWith: { $1 })
-        certificates = index.certificates.map { Certificate(entry: $0, isNewest: newest[$0.file] == $0.serial) }
+        certificates = index.certificates.map {
+            Certificate(entry: $0, isNewest: newest[$0.file] == $0.serial, isRenewable: directory.isRenewable($0))
+        }
     }
 }
 
@@ -127,7 +132,7 @@ private struct PKIRevokeCommand: RunnableCommand {
         abstract: "Revokes a certificate and writes a new revocation list.",
         discussion: """
             Use it when a key was stolen, or when a host or an operator is gone. It takes effect on each host when \
-            the new list is there and the program was reloaded. A revoked agent can no longer renew its leases, so \
+            the new list is there, and covers automatic renewals. A revoked agent can no longer renew its leases, so \
             its fence closes.
 
             A revocation cannot be undone: issue a new certificate.
@@ -135,17 +140,25 @@ private struct PKIRevokeCommand: RunnableCommand {
     )
 
     @Argument(help: "The certificate's file or serial.") var subject: String
+    @Flag(help: "Also revoke every other certificate of the same holder.") var all: Bool = false
     @OptionGroup var pki: PKIOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let entry = try pki.directory.revoke(subject, now: environment.now)
+        let entry = try pki.directory.revoke(subject, all: all, now: environment.now)
         let list = pki.directory.listFile
         let lines = [
             StyledText("\(entry.kind.rawValue) \(entry.name) is revoked, serial \(entry.serial)"),
-            StyledText("to make this effective, copy \(list) to every host and reload the programs (SIGHUP)"),
+            StyledText("to make this effective, copy \(list) to every host"),
         ]
         try output.show(entry, in: environment, as: lines)
+        let others: [PKIIndex.Entry] = try pki.directory.index().certificates.filter {
+            $0.file == entry.file && pki.directory.isRenewable($0)
+        }
+        guard !others.isEmpty else { return }
+        environment.warn(
+            "\(entry.name) can still use and renew \(others.map(\.serial).joined(separator: ", ")): --all revokes every certificate of a holder"
+        )
     }
 }
 
@@ -155,7 +168,7 @@ private struct PKIRevocationListCommand: RunnableCommand {
         commandName: "crl",
         abstract: "Renews the revocation list before it expires.",
         discussion: """
-            The list is valid for a year. Copy the new one to every host and reload the programs. Connections and \
+            The list is valid for a year. Copy the new one to every host. Connections and \
             leases go on.
             """
     )
@@ -172,7 +185,7 @@ private struct PKIRevocationListCommand: RunnableCommand {
         try directory.change { (index, authority) throws(CommandFailure) in
             try directory.writeList(of: &index, signedBy: authority, days: days, now: now)
         }
-        let message = "\(directory.listFile) is renewed: copy it to every host and reload the programs (SIGHUP)"
+        let message = "\(directory.listFile) is renewed: copy it to every host"
         try output.confirm(OperatorAnswer(.done, message), in: environment)
     }
 }
@@ -219,6 +232,10 @@ private enum CertificateText {
     private static func state(of certificate: IndexView.Certificate, _ times: TimeText) -> StyledText {
         let entry = certificate.entry
         if let time = entry.revokedAt { return StyledText("revoked \(times.relative(time))", .bad) }
+        if certificate.isRenewable {
+            return certificate.isNewest
+                ? StyledText("auto-renewing", .good) : StyledText("superseded, renewable", .faint)
+        }
         let rest = entry.expiresAt - times.now
         guard certificate.isNewest else { return StyledText(rest > .zero ? "superseded" : "expired", .faint) }
         guard rest > .zero else { return StyledText("expired", .bad) }
@@ -242,7 +259,9 @@ private enum CertificateText {
         if let listEnd, listEnd < soon {
             warnings.append("the revocation list expires \(times.both(listEnd)): renew it with holdfast pki crl")
         }
-        let newest = view.certificates.filter(\.isNewest).map(\.entry).sorted { $0.file < $1.file }
+        let newest = view.certificates.filter { $0.isNewest && !$0.isRenewable }.map(\.entry).sorted {
+            $0.file < $1.file
+        }
         return warnings
             + newest.filter { $0.revokedAt == nil && $0.expiresAt < soon }.map { entry in
                 "\(entry.file).crt expires \(times.both(entry.expiresAt)): renew it with \(entry.renewal(in: directory))"

@@ -111,15 +111,18 @@ extension PKIDirectory {
         return Validity(notBefore: start, notAfter: min(end, authority.certificate.notAfter))
     }
 
-    /// Revokes a certificate, by its serial or its file, and writes the next list.
-    func revoke(_ subject: String, now: Timestamp) throws(CommandFailure) -> PKIIndex.Entry {
+    /// Revokes a certificate, by its serial or its file, optionally with all others of its holder, and writes the next list.
+    func revoke(_ subject: String, all: Bool, now: Timestamp) throws(CommandFailure) -> PKIIndex.Entry {
         let serial = try serial(of: subject)
         return try change { (index, authority) throws(CommandFailure) in
             guard let place = index.certificates.firstIndex(where: { $0.serial == serial.hex }) else {
                 throw CommandFailure(.failed, "\(serial) was not issued here: see holdfast pki list")
             }
             // Revoking twice is not an error: the first attempt may have failed to write the list.
-            index.certificates[place].revokedAt = index.certificates[place].revokedAt ?? now
+            for (other, entry) in index.certificates.enumerated()
+            where other == place || all && entry.file == index.certificates[place].file {
+                index.certificates[other].revokedAt = entry.revokedAt ?? now
+            }
             try writeList(of: &index, signedBy: authority, days: CertificateLifetime.revocationList, now: now)
             return index.certificates[place]
         }
@@ -128,7 +131,11 @@ extension PKIDirectory {
     private func serial(of subject: String) throws(CommandFailure) -> CertificateSerial {
         if TextFile.exists(subject) {
             return try CommandFailure.wrapping { () throws(CryptographyError) in
-                try Certificate(pem: try TextFile.readPEM(subject)).serial
+                let pem: String = try TextFile.readPEM(subject)
+                if let original = Renewal.original(in: try Certificate.all(pem: Array(pem.utf8))) {
+                    return original.serial
+                }
+                return try Certificate(pem: pem).serial
             }
         }
         guard let serial = CertificateSerial(hex: subject) else {

@@ -8,6 +8,7 @@ import Ports
 ///
 /// - `ca.crt`, what everyone trusts; `ca.key`, for its owner only; `ca.crl`, what is revoked
 /// - `issued/KIND-NAME.crt` and `.key`
+/// - `issuer.crt` and `.key`, with which controllers renew certificates
 /// - `index.json`, what was issued and revoked
 struct PKIDirectory: Hashable, Sendable {
     let path: String
@@ -171,6 +172,8 @@ struct PKIIndex: Hashable, Codable {
         var revokedAt: Timestamp?
         /// `nil` unless the holder is an operator with a restricted role.
         var may: OperatorRole?
+        /// The intermediate CA with which an etcd member renews this certificate.
+        var issuerSerial: String?
 
         var roleSuffix: String { may.map { " (may \($0.rawValue))" } ?? "" }
     }
@@ -186,9 +189,11 @@ struct PKIIndex: Hashable, Codable {
 
     /// The entries of the next revocation list.
     var revocations: [Revocation] {
-        certificates.compactMap { entry in
-            guard let time = entry.revokedAt, let serial = CertificateSerial(hex: entry.serial) else { return nil }
-            return Revocation(serial: serial, revokedAt: time)
+        certificates.flatMap { entry -> [Revocation] in
+            guard let time = entry.revokedAt else { return [] }
+            return [entry.serial, entry.issuerSerial].compactMap { $0.flatMap { CertificateSerial(hex: $0) } }.map {
+                Revocation(serial: $0, revokedAt: time)
+            }
         }
     }
 }

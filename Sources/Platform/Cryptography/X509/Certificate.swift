@@ -15,6 +15,8 @@ package struct Certificate: Hashable, Sendable {
     package let isAuthority: Bool
     /// The digest of the whole certificate in DER form: no two certificates share one.
     package let fingerprint: SHA256
+    /// Set where its chain is known, and is that of a ``Renewal``.
+    package var renews: Original?
 
     /// The identities in it; ours have exactly one.
     package var uris: [String] { names.uris }

@@ -7,8 +7,8 @@ import Domain
 package final class CertificateAuthority: @unchecked Sendable {
     /// What the CA's own certificate says.
     package let certificate: Certificate
-    private let pointer: OpaquePointer
-    private let signingKey: PrivateKey
+    let pointer: OpaquePointer
+    let signingKey: PrivateKey
 
     /// Opens a CA.
     ///
@@ -33,14 +33,14 @@ package final class CertificateAuthority: @unchecked Sendable {
 
     deinit { X509_free(pointer) }
 
-    /// Makes a new authority: a key and a certificate that is signed with it and may issue end certificates only.
+    /// Makes a new authority: a key and a certificate that is signed with it and allows one intermediate CA.
     ///
     /// - Throws: ``CryptographyError`` when the name cannot be one or libcrypto refuses.
     package static func create(name: String, validity: Validity) throws(CryptographyError) -> IssuedCertificate {
         let key = try PrivateKey.generate()
-        let draft = try CertificateDraft(subject: name, validity: validity, key: key)
+        let draft = try CertificateDraft(subject: name, validity: validity, publicKey: key.pointer)
         try draft.addExtension(NID_subject_key_identifier, "hash", issuer: draft.pointer)
-        try draft.addExtension(NID_basic_constraints, "critical,CA:TRUE,pathlen:0", issuer: draft.pointer)
+        try draft.addExtension(NID_basic_constraints, "critical,CA:TRUE,pathlen:1", issuer: draft.pointer)
         try draft.addExtension(NID_key_usage, "critical,keyCertSign,cRLSign", issuer: draft.pointer)
         try draft.sign(issuer: draft.pointer, key: key)
         return try draft.issued(with: key)
@@ -57,15 +57,20 @@ package final class CertificateAuthority: @unchecked Sendable {
             )
         }
         let key = try PrivateKey.generate()
-        let draft = try CertificateDraft(subject: request.name, validity: request.validity, key: key)
+        let draft = try CertificateDraft(subject: request.name, validity: request.validity, publicKey: key.pointer)
+        try sign(draft, for: request.names)
+        return try draft.issued(with: key)
+    }
+
+    /// Completes the certificate of a peer.
+    func sign(_ draft: CertificateDraft, for names: AlternativeNames) throws(CryptographyError) {
         try draft.addExtension(NID_subject_key_identifier, "hash", issuer: pointer)
         try draft.addExtension(NID_authority_key_identifier, "keyid:always", issuer: pointer)
         try draft.addExtension(NID_basic_constraints, "critical,CA:FALSE", issuer: pointer)
         try draft.addExtension(NID_key_usage, "critical,digitalSignature", issuer: pointer)
         try draft.addExtension(NID_ext_key_usage, "clientAuth,serverAuth", issuer: pointer)
-        try request.names.add(to: draft.pointer)
+        try names.add(to: draft.pointer)
         try draft.sign(issuer: pointer, key: signingKey)
-        return try draft.issued(with: key)
     }
 
     /// Makes a revocation list in PEM form: it says of every certificate in `revoked` that it is not valid any more,
@@ -115,7 +120,7 @@ final class CertificateDraft {
     let pointer: OpaquePointer
 
     /// Starts a certificate, version 3, with a new random serial.
-    init(subject: String, validity: Validity, key: PrivateKey) throws(CryptographyError) {
+    init(subject: String, validity: Validity, publicKey: OpaquePointer) throws(CryptographyError) {
         guard validity.notBefore < validity.notAfter else {
             throw CryptographyError(.malformed, "\(subject): a certificate must end after it begins")
         }
@@ -127,7 +132,7 @@ final class CertificateDraft {
             && serial.write(to: X509_get_serialNumber(pointer))
             && validity.notBefore.withASN1 { X509_set1_notBefore(pointer, $0) }
             && validity.notAfter.withASN1 { X509_set1_notAfter(pointer, $0) }
-            && X509_set_pubkey(pointer, key.pointer) == 1
+            && X509_set_pubkey(pointer, publicKey) == 1
         guard isFilled else { throw .library("cannot make a certificate") }
         try DistinguishedName.add(commonName: subject, to: X509_get_subject_name(pointer))
     }

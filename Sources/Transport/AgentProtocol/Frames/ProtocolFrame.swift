@@ -6,6 +6,8 @@ package enum ProtocolFrame: Hashable, Sendable {
     /// Sent by controllers; a refusal may also come from an agent or an operator.
     case controller(ControllerMessage)
     case chunk(Chunk)
+    /// An agent's request to renew its certificate, or the response; PEM.
+    case renewal(String)
 
     /// A shorter frame in place of one whose line is too long; `nil` if nothing can be left out.
     var shortened: ProtocolFrame? {
@@ -14,7 +16,7 @@ package enum ProtocolFrame: Hashable, Sendable {
         case .agent(.hookOutput(let output)): .agent(.hookOutput(output.shortened))
         case .agent(.hookStatus(let status)): status.shortened.map { .agent(.hookStatus($0)) }
         case .agent(.hello(let hello)): .agent(.hello(hello.shortened))
-        case .agent(.bye), .controller, .chunk: nil
+        case .agent(.bye), .controller, .chunk, .renewal: nil
         }
     }
 }

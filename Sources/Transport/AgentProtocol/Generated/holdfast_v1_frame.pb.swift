@@ -159,6 +159,17 @@ nonisolated struct WireFrame: Sendable {
     set {frame = .chunk(newValue)}
   }
 
+  /// Certificates in PEM form. An agent sends this instead of `hello`, on a connection of its own: the certificate that
+  /// the root issued to it, then any certificate for its new key that is signed with the first one's key. The
+  /// controller answers with the four certificates that the agent presents from then on, or with `error`, and closes.
+  var renewal: String {
+    get {
+      if case .renewal(let v)? = frame {return v}
+      return String()
+    }
+    set {frame = .renewal(newValue)}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum OneOf_Frame: Equatable, Sendable {
@@ -177,6 +188,10 @@ nonisolated struct WireFrame: Sendable {
     case error(WireRefusal)
     /// Between operators and controllers, in both directions.
     case chunk(WireChunk)
+    /// Certificates in PEM form. An agent sends this instead of `hello`, on a connection of its own: the certificate that
+    /// the root issued to it, then any certificate for its new key that is signed with the first one's key. The
+    /// controller answers with the four certificates that the agent presents from then on, or with `error`, and closes.
+    case renewal(String)
 
   }
 
@@ -214,7 +229,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Frame"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}report\0\u{3}hook_output\0\u{3}hook_status\0\u{1}bye\0\u{2}\u{b}ack\0\u{1}assignment\0\u{3}hook_order\0\u{3}hook_stop\0\u{1}error\0\u{2}\u{c}chunk\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}report\0\u{3}hook_output\0\u{3}hook_status\0\u{1}bye\0\u{2}\u{b}ack\0\u{1}assignment\0\u{3}hook_order\0\u{3}hook_stop\0\u{1}error\0\u{2}\u{c}chunk\0\u{1}renewal\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -365,6 +380,14 @@ nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
           self.frame = .chunk(v)
         }
       }()
+      case 33: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.frame != nil {try decoder.handleConflictingOneOf()}
+          self.frame = .renewal(v)
+        }
+      }()
       default: break
       }
     }
@@ -419,6 +442,10 @@ nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     case .chunk?: try {
       guard case .chunk(let v)? = self.frame else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 32)
+    }()
+    case .renewal?: try {
+      guard case .renewal(let v)? = self.frame else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 33)
     }()
     case nil: break
     }

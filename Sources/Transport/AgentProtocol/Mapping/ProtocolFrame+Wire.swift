@@ -7,6 +7,7 @@ extension WireFrame {
         case .agent(let message): self.frame = OneOf_Frame(message)
         case .controller(let message): self.frame = OneOf_Frame(message)
         case .chunk(let chunk): self.frame = .chunk(WireChunk(chunk))
+        case .renewal(let pem): self.frame = .renewal(pem)
         }
     }
 }
@@ -47,6 +48,7 @@ extension WireFrame: WireReadable {
         case .hookStop(let stop): .controller(.hookStop(try Field.message(stop, "hookStop")))
         case .error(let refusal): .controller(.refusal(try Field.message(refusal, "error")))
         case .chunk(let chunk): .chunk(try Field.message(chunk, "chunk"))
+        case .renewal(let pem): .renewal(pem)
         case nil: throw FieldFault("", "a frame of a kind that this version does not know", code: .unknownFrame)
         }
     }

@@ -42,7 +42,7 @@ package struct ReportMemory {
         switch frame {
         case .agent(.hello), .agent(.report), .controller(.ack), .controller(.assignment):
             ProtocolLimits.line(forChecks: mostChecks)
-        case .agent, .controller, .chunk: ProtocolLimits.guaranteedLine
+        case .agent, .controller, .chunk, .renewal: ProtocolLimits.guaranteedLine
         }
     }
 

@@ -93,6 +93,20 @@ package final class AgentClient: ControllerLink {
         return context
     }
 
+    package var configuration: Configuration { parts.configuration }
+
+    /// The controllers whose connections were opened with a certificate that has since been replaced, on either side.
+    package func outdatedConnections() async -> [NetworkAddress] {
+        var addresses: [NetworkAddress] = []
+        for connector in connectors where await connector.isOutdated() { addresses.append(connector.address) }
+        return addresses
+    }
+
+    /// Closes the connection to a controller, and opens a new one after the shortest backoff.
+    package func reconnect(to address: NetworkAddress) {
+        for connector in connectors where connector.address == address { connector.reconnect() }
+    }
+
     /// Sends pending messages, and closes all connections permanently. The reader gets pending events, and then the
     /// end.
     package func close() async {

@@ -15,6 +15,9 @@ final class ControllerConnection: ChannelInboundHandler {
     private let connector: ControllerConnector
     let parts: ClientParts
     private let frames: FrameHandler
+    /// The certificate that this side presents.
+    private let own: Certificate?
+    private let openedAt: Timestamp
     private(set) var context: ChannelHandlerContext?
     private(set) var certificate: Certificate?
     /// Set while the connection is announced.
@@ -27,7 +30,9 @@ final class ControllerConnection: ChannelInboundHandler {
     private var silenceTimer: Scheduled<Void>?
     private var expiryTimer: Scheduled<Void>?
 
-    init(connector: ControllerConnector, parts: ClientParts, frames: FrameHandler) {
+    init(connector: ControllerConnector, parts: ClientParts, frames: FrameHandler, presenting own: Certificate?) {
+        self.own = own
+        openedAt = parts.clock.now.wall
         self.connector = connector
         self.parts = parts
         self.frames = frames
@@ -80,7 +85,7 @@ final class ControllerConnection: ChannelInboundHandler {
         case .controller(let message):
             note(message)
             push(.received(controller, message))
-        case .agent, .chunk:
+        case .agent, .chunk, .renewal:
             leave(Refusal(.wrongIdentity, "a controller may not send this frame to an agent"))
         }
     }
@@ -131,6 +136,19 @@ extension ControllerConnection {
         sendWaiting()
         endReason = endReason ?? "this agent closes its connections"
         return context?.close()
+    }
+
+    /// Whether this side has a newer certificate, or the controller should have one by now.
+    var isOutdated: Bool {
+        guard let certificate else { return false }
+        return own != parts.tls.current.certificate
+            || certificate.isOverdueForRenewal(at: parts.clock.now.wall)
+                && !certificate.isOverdueForRenewal(at: openedAt)
+    }
+
+    func closeToReconnect() {
+        endReason = "reconnecting with current certificates"
+        _ = finish()
     }
 
     func closeIfRevoked(by tls: TLSContext) {

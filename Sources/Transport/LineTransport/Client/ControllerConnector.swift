@@ -75,6 +75,12 @@ final class ControllerConnector: ReadResuming {
         eventLoop.execute { self.state.value.connection?.closeIfRevoked(by: context) }
     }
 
+    func isOutdated() async -> Bool {
+        (try? await eventLoop.submit { self.state.value.connection?.isOutdated }.get()) ?? false
+    }
+
+    func reconnect() { eventLoop.execute { self.state.value.connection?.closeToReconnect() } }
+
     func soon(_ deliver: @escaping @Sendable () -> Void) { deliver() }
 
     func resumeReading() {
@@ -119,13 +125,19 @@ extension ControllerConnector {
     }
 
     private func prepare(_ channel: any NIOCore.Channel) throws {
+        let context: TLSContext = parts.tls.current
         let tls = try TLSHandler(
-            context: parts.tls.current,
+            context: context,
             role: .client(expecting: nil),
             handshakeTimeout: TimeAmount(parts.configuration.handshakeTimeout)
         )
         let frames = FrameHandler(mostChecks: state.value.mostChecks)
-        let connection = ControllerConnection(connector: self, parts: parts, frames: frames)
+        let connection = ControllerConnection(
+            connector: self,
+            parts: parts,
+            frames: frames,
+            presenting: context.certificate
+        )
         try channel.pipeline.syncOperations.addHandlers([tls, frames, connection])
     }
 

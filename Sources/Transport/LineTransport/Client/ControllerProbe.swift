@@ -38,15 +38,23 @@ package struct ControllerProbe: Sendable {
     /// - Throws: ``PortError/Code/unavailable`` if nothing answers, ``PortError/Code/rejected`` if one side refuses the
     ///   other.
     package func query(at address: NetworkAddress) async throws(PortError) -> Response {
+        try await exchange(with: address) { [ProbeConnection(cluster: cluster, clock: clock, promise: $0)] }
+    }
+
+    /// Opens a connection, whose handlers behind TLS complete the promise.
+    func exchange<Value: Sendable>(
+        with address: NetworkAddress,
+        through rest: @escaping @Sendable (EventLoopPromise<Value>) -> [any ChannelHandler]
+    ) async throws(PortError) -> Value {
         let timeout = TimeAmount(Self.timeLimit)
         let loop = group.next()
-        let promise = loop.makePromise(of: Response.self)
+        let promise = loop.makePromise(of: Value.self)
         HostResolver.shared.connect(
             to: address.host,
             port: address.port,
             lookingUpWithin: Self.maxLookupTime,
             on: loop
-        ) { [cluster, tls, clock] in
+        ) { [tls] in
             ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     let handlers: [any ChannelHandler] = [
@@ -55,16 +63,20 @@ package struct ControllerProbe: Sendable {
                             role: .client(expecting: nil),
                             handshakeTimeout: timeout,
                             closeTimeout: timeout
-                        ),
-                        ProbeConnection(cluster: cluster, clock: clock, promise: promise),
+                        )
                     ]
-                    try channel.pipeline.syncOperations.addHandlers(handlers)
+                    try channel.pipeline.syncOperations.addHandlers(handlers + rest(promise))
                 }
             }
         }
         .whenFailure { promise.fail($0) }
         do {
-            return try await promise.futureResult.get()
+            // A stopping agent must not wait for an unreachable controller.
+            return try await withTaskCancellationHandler {
+                try await promise.futureResult.get()
+            } onCancel: {
+                promise.fail(CancellationError())
+            }
         } catch let error as TLSError {
             throw PortError(.rejected, error.message)
         } catch let refusal as Refusal {
@@ -74,7 +86,7 @@ package struct ControllerProbe: Sendable {
         }
     }
 
-    private static let timeLimit = Duration.seconds(5)
+    static let timeLimit = Duration.seconds(5)
     /// The system queries its second name server after five seconds.
     private static let maxLookupTime = Duration.seconds(15)
 }

@@ -60,6 +60,9 @@ package final class AgentServer: AgentGateway {
         }
     }
 
+    /// Renews the certificates of agents.
+    package var issuer: RenewalIssuer { parts.issuer }
+
     package func send(_ message: ControllerMessage, to agent: AgentID) {
         guard let peer = parts.hub.peer(agent) else { return }
         peer.loop.post(.send(message, peer.connection))
@@ -135,4 +138,5 @@ struct ServerParts: Sendable {
     let hub: GatewayHub
     let handshakeQueue: HandshakeQueue
     let rejectedConnections: RejectedConnections
+    let issuer: RenewalIssuer = RenewalIssuer()
 }

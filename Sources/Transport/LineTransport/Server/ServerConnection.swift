@@ -112,6 +112,7 @@ final class ServerConnection: ChannelInboundHandler {
 /// Checks an agent's messages: first a hello, then messages of the process that sent it.
 extension ServerConnection {
     private func receiveFirst(_ frame: ProtocolFrame, from peer: AgentPeer) throws(Refusal) {
+        if case .renewal(let request) = frame { return renew(request) }
         guard case .hello(let hello)? = try message(in: frame) else {
             throw Refusal(.outOfOrder, "the first frame of an agent's connection must be hello")
         }
@@ -138,6 +139,19 @@ extension ServerConnection {
         deliver(message, from: peer)
     }
 
+    /// One signature for each handshake: the connection ends either way.
+    private func renew(_ request: String) {
+        guard let certificate else { return }
+        do throws(Refusal) {
+            let chain: String = try server.issuer.renew(certificate, request: request, at: server.clock.now.wall)
+            leave(reason: "a renewal of certificate \(certificate.original.serial) was issued")
+            context?.writeAndFlush(wrapOutboundOut(.renewal(chain)), promise: nil)
+            context?.close(promise: nil)
+        } catch {
+            end(with: error)
+        }
+    }
+
     /// `nil` for an error, which is never answered.
     private func message(in frame: ProtocolFrame) throws(Refusal) -> AgentMessage? {
         switch frame {
@@ -147,6 +161,7 @@ extension ServerConnection {
             return nil
         case .controller: throw Refusal(.wrongIdentity, "only controllers may send this frame, but an agent sent it")
         case .chunk: throw Refusal(.wrongIdentity, "only operators may send chunks, but an agent sent one")
+        case .renewal: throw Refusal(.outOfOrder, "a renewal needs a connection of its own, without hello")
         }
     }
 
@@ -172,7 +187,7 @@ extension ServerConnection {
         switch frame {
         case .chunk(let chunk): receive(chunk, from: name, role)
         case .controller(.refusal(let refusal)): logPeersRefusal(refusal)
-        case .agent, .controller: throw Refusal(.wrongIdentity, "an operator may send chunks only")
+        case .agent, .controller, .renewal: throw Refusal(.wrongIdentity, "an operator may send chunks only")
         }
     }
 
@@ -239,16 +254,17 @@ extension ServerConnection {
         if let certificate { reportCertificate(fault, of: certificate.uris) }
     }
 
-    /// Call this once the peer is announced: a new certificate clears the fault of the old one. It also checks this
-    /// server's own certificate.
+    /// Call this once the peer is announced: a new certificate clears the fault of the old one.
     private func reportExpiringCertificates() {
-        for shown in [certificate, server.tls.current.certificate].compactMap({ $0 })
-        where shown.notAfter - server.clock.now.wall < Self.soon {
-            reportCertificate(.endsSoon(shown.notAfter), of: shown.uris)
-        }
+        guard let certificate else { return }
+        let isRenewing: Bool = if case .agent = phase { server.issuer.authority != nil } else { false }
+        let end: Timestamp? = server.tls.current.upcomingExpiry(
+            of: certificate,
+            isRenewing: isRenewing,
+            at: server.clock.now.wall
+        )
+        if let end { reportCertificate(.endsSoon(end)) }
     }
-
-    private static let soon = Duration.seconds(30 * 86_400)
 }
 
 /// Disconnects a peer whose certificate expires while the connection is open: a new connection would be refused too.

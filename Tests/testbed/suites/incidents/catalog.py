@@ -5,6 +5,7 @@ import time
 from datetime import UTC, datetime
 
 from testbed.clients.writes import writes
+from testbed.suites.incidents import renewal
 from testbed.suites.incidents.runner import CAN, CANNOT, MAYBE, Incident
 from testbed.suites.variants.rules import hold
 from testbed.support.answer import REFUSED
@@ -141,6 +142,14 @@ def the_certificate_of_an_agent_has_expired(incident: Incident) -> None:
         incident.home.write(f"/etc/holdfast/agent.{end}", cluster.desk.read(issued))
     incident.home.do("systemctl reload holdfast-agent")
     incident.expect_served(incident.home)
+
+
+def certificates_renew_themselves_with_etcd(incident: Incident) -> None:
+    renewal.run_with_short_lifetimes(incident)
+
+
+def two_years_pass_unattended(incident: Incident) -> None:
+    renewal.run_with_moved_clocks(incident)
 
 
 def the_only_controller_dies(incident: Incident) -> None:

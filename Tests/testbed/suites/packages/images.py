@@ -102,7 +102,7 @@ class Machines:
 
     def start_controller(self, config: object = f"config-{CONTROLLER}") -> None:
         self.container(CONTROLLER, "--detach", "--name", f"controller-{CONTROLLER}", "--restart", "always", "--stop-timeout", "120",
-                       "--volume", f"{config}:/etc/holdfast:ro", "--volume", f"state-{CONTROLLER}:/var/lib/holdfast/controller",
+                       "--volume", f"{config}:/etc/holdfast", "--volume", f"state-{CONTROLLER}:/var/lib/holdfast/controller",
                        "holdfast-controller")
 
     def start_agent(self, host: str) -> None:

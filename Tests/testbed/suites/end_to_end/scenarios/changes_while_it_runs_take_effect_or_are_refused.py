@@ -169,13 +169,13 @@ def a_revoked_agent_is_shut_out_and_a_renewed_one_is_not(world: World) -> None:
     world.wait_until_well(EAST)
     authority = world.cluster.authority
     before, began = connections(), time.time()
-    # Both sides read their new certificates, and go on with the connections that they have.
+    # Both sides read their new certificates. Only the agent with a new one reconnects.
     old = authority.serial("west-1")
     authority.issue("controller", CONTROLLER, ip=WITNESS.address)
     authority.issue("agent", WEST.name, "west-1")
-    reload(world, CONTROLLER, "west-1")
     world.wait_for("the controller to show its new certificate", lambda: shown_serial(authority) == authority.serial(CONTROLLER))
-    expect(connections() == before, f"no connection is dropped: {before - connections()}")
+    world.wait_for("the renewed agent to reconnect", lambda: before - connections())
+    expect(len(before - connections()) == 1, f"no other connection is dropped: {before - connections()}")
 
     # The old one of west-1 and the only one of west-2: the first is back with its new one, the second is turned away.
     authority.revoke(old)

@@ -1,4 +1,4 @@
-"""Certificates are valid for a year, and after eleven months no one remembers."""
+"""Automatic renewal is off, and after eleven months no one remembers."""
 
 from testbed.clusters.namespace import NamespaceCluster
 
@@ -7,6 +7,7 @@ ABOUT = "certificates"
 
 
 def files(cluster: NamespaceCluster) -> None:
+    cluster.controller.do("rm /etc/holdfast/issuer.crt")
     cluster.renew_certificate(cluster.servers.away, days=10)
 
 
