@@ -8,7 +8,7 @@ import Testing
         try bench.write(token, to: "token")
         let dns = ["--dns", name, "--dns-server", "cloudflare", "--dns-key", bench.path("token")]
         let options = try InitOptions.parse(["acme"] + InitTests.regions + dns)
-        return try FirstPlan(await options.outline(in: bench.commandEnvironment(FakeTime(), FakeTerminal()))).text
+        return try FirstPlan(await options.outline(in: bench.commandEnvironment(FakeTime(), FakeTerminal())).first).text
     }
 
     @Test(arguments: ["shop.example.com", "example.com"])

@@ -58,6 +58,23 @@ struct InitTests {
         #expect(files["shop.yaml"]?.contains("ttl: 15s") == isSingle)
     }
 
+    @Test func twoSitesGetOneControllerInTheStandby() async throws {
+        let bench = try Bench()
+        let run = await set(bench, ["--active", "a=h1", "--standby", "b=h2,h3", "--fencing", "confirmed"])
+        #expect(run.error.contains("if its host is lost, nothing is monitored"), "\(run.error)")
+        #expect(try files(bench.path("acme"))["operator/config.yaml"] == "controllers: [\"h3\"]\n")
+    }
+
+    @Test func watchOnlyBundlesTouchNothingOfTheApplication() async throws {
+        let bench = try Bench()
+        let run = await set(
+            bench,
+            Self.regions + ["--watch-only", "--postgres", "15", "--files", "/srv", "--job", "shop"]
+        )
+        #expect(run.code == 0 && !run.output.contains(/prepare-postgres|is closed/), "\(run.output)\(run.error)")
+        #expect(try !files(bench.path("acme/hosts")).values.contains { $0.contains(/fences:|jobs:|rsync|psql/) })
+    }
+
     // MARK: The first plan
 
     static let grid: [[String]] = {
@@ -72,7 +89,11 @@ struct InitTests {
             [], ["--web", "8443/health?deep=1", "--start-time", "5m"],
             ["--writes", "5432,6432", "--web", "8080", "--needs-database"],
         ]
-        return places.flatMap { place in pages.map { place + $0 } }
+        let modes = [
+            ["--active", "a=10.1.0.5", "--standby", "b=10.2.0.5", "--fencing", "confirmed"],
+            regions + ["--files", "/srv/a", "--files", "/srv/b", "--job", "shop"],
+        ]
+        return places.flatMap { place in pages.map { place + $0 } } + modes
     }()
 
     @Test(arguments: grid)
@@ -88,7 +109,7 @@ struct InitTests {
             let more =
                 (hasTakeOver ? takeOver : []) + (hasDNS ? dns : []) + (hasAlerts ? alerts : [])
                 + (choice & 8 > 0 ? ["--postgres", "15/main"] : [])
-            let plan = try FirstPlan(await InitOptions.parse(["acme"] + options + more).outline(in: environment))
+            let plan = try FirstPlan(await InitOptions.parse(["acme"] + options + more).outline(in: environment).first)
             let left = (hasTakeOver || hasDNS ? [] : ["clients-not-led"]) + (hasAlerts ? [] : ["nobody-told"])
             #expect(Set(plan.warnings.map(\.code.rawValue)) == Set(left), "\(more): \(plan.text)")
         }
@@ -244,15 +265,22 @@ struct InitTests {
     @Test func questionsAndOptionsGiveTheSamePlan() async throws {
         let lines = [
             "acme", "shop", "us-east-1=10.1.0.5, 10.1.0.6", "us-west-2", "us-west-2=10.2.0.5,10.2.0.6",
-            "eu-west-1=10.3.0.5,10.3.0.6", "2", "", "", "", "15/main", "5432/", " 8080/health ", "maybe", "Yes", "", "",
-            "", "",
+            "eu-west-1=10.3.0.5,10.3.0.6", "", "2", "", "", "", "15/main", "5432/", " 8080/health ", "maybe", "Yes", "",
+            "",
+            "", "", "/srv/a /srv/b/", "", "shop",
         ]
         let bench = try Bench(terminal: { FakeTerminal(isInteractive: true, lines: lines) })
         let asked = await bench.run(["init", "--dir", bench.path("acme")])
         #expect(asked.code == 0, "\(asked.output)\(asked.error)")
         let reported = try Bench()
         #expect(
-            await set(reported, Self.regions + ["--web", "8080/health", "--postgres", "15", "--needs-database"]).code
+            await set(
+                reported,
+                Self.regions + [
+                    "--web", "8080/health", "--postgres", "15", "--needs-database", "--files", "/srv/a", "--files",
+                    "/srv/b",
+                ]
+            ).code
                 == 0
         )
         let paths = ["shop.yaml", "agents/us-east-1.yaml", "operator/config.yaml"]
@@ -283,6 +311,16 @@ struct InitTests {
         (regions + ["--web", "health"], "--web: write PORT"),
         (regions + ["--start-time", "soon"], "--start-time: write a duration"),
         (regions + ["--start-time", "6m"], "--start-time: write at most 5m"),
+        (regions + ["--fencing", "none"], "--fencing: write lease or confirmed"),
+        (regions + ["--files", "uploads"], "--files: write an absolute path"),
+        (regions + ["--files", "/srv", "--files", "/srv/a"], "/srv/a is part of another"),
+        (regions + ["--files-exclude", "/log"], "needs --files"),
+        (regions + ["--job", "a b"], "--job: write the name"),
+        (["--active", "a=h1", "--standby", "b=h2", "--fencing", "confirmed", "--controllers", "3"], "no witness"),
+        (
+            ["--active", "a=h1", "--standby", "b=h2", "--fencing", "confirmed", "--controller", "a=h1"],
+            "would fail with a"
+        ),
         (regions + ["--writes", "0"], "--writes: "),
         (regions + ["--dns-server", "ns1"], "--dns is missing"),
         (regions + ["--dns", "shop.example.com", "--dns-server", "ns1"], "--dns-key: "),

@@ -4,6 +4,7 @@ import ArgumentParser
 package enum SetupCommands {
     /// In the order in which the help lists them.
     package static let all: [any ParsableCommand.Type] = [
-        InitCommand.self, CheckCommand.self, AddHostCommand.self, AddControllersCommand.self, PKICommand.self,
+        InitCommand.self, CheckCommand.self, AddApplicationCommand.self, RemoveApplicationCommand.self,
+        AddHostCommand.self, AddControllersCommand.self, PKICommand.self,
     ]
 }

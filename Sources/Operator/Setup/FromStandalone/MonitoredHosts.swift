@@ -36,11 +36,14 @@ struct MonitoredHosts {
     }
 
     private static func refusePlanSettings(in options: InitOptions) throws(CommandFailure) {
+        let new: ApplicationOptions = options.settings
         let settings: KeyValuePairs<String, String?> = [
-            "application": options.application, "writes": options.writes, "postgres": options.postgres,
-            "web": options.web, "needs-database": options.needsDatabase ? "" : nil, "start-time": options.startTime,
-            "take-over": options.takeOver, "dns": options.dns, "dns-server": options.dnsServer,
-            "dns-zone": options.dnsZone, "dns-key": options.dnsKey, "alerts": options.alerts,
+            "application": options.application, "writes": new.writes, "postgres": new.postgres,
+            "web": new.web, "needs-database": new.needsDatabase ? "" : nil, "start-time": new.startTime,
+            "take-over": new.takeOver, "dns": new.dns, "dns-server": new.dnsServer,
+            "dns-zone": new.dnsZone, "dns-key": new.dnsKey, "alerts": new.alerts, "fencing": new.fencing,
+            "watch-only": new.watchOnly ? "" : nil, "files": new.files.first, "files-exclude": new.filesExclude.first,
+            "job": new.job.first,
         ]
         if let option = settings.first(where: { $0.value != nil }) {
             throw CommandFailure(.usage, "--\(option.key) is for a new plan: with --from, edit your plan instead")

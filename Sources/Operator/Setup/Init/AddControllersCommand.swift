@@ -95,9 +95,11 @@ private struct ClusterExpansion {
                 "\(away.agent) is not connected, and would not know the new controllers: \(advice)"
             )
         }
-        // `holdfast init` names agents after their hosts.
-        agents = known.map {
-            ($0.agent, InternetAddress($0.agent.rawValue.replacing("-", with: ":"))?.description ?? $0.agent.rawValue)
+        // `holdfast init` names agents after their hosts, but an agent keeps its name when the address changes.
+        let bundled: [BundledAgent] = try directory.agents()
+        agents = known.map(\.agent).map { id in
+            let named: String = InternetAddress(id.rawValue.replacing("-", with: ":"))?.description ?? id.rawValue
+            return (id, bundled.first { $0.id == id }?.host ?? named)
         }
     }
 
@@ -172,7 +174,7 @@ private struct ClusterExpansion {
     /// The files in /etc/holdfast that plans reference and the controller can read, such as the DNS key, as a base64
     /// archive.
     private func sharedFiles() async throws(CommandFailure) -> String {
-        let others = ["agent.*", "controller.*", "ca.*", "etcd*", "host", PostgresSetUp.markName].map {
+        let others = ["agent.*", "controller.*", "ca.*", "etcd*", "host", "*" + PostgresSetUp.markName].map {
             "! -name '\($0)'"
         }
         let script = """
@@ -256,7 +258,9 @@ private struct ClusterExpansion {
             systemctl restart holdfast-agent
             """#
         try await remote.run(script, on: host)
-        try await remote.wait(for: "\(agent) to get grants of all controllers: journalctl -u holdfast-agent there says why") {
+        try await remote.wait(
+            for: "\(agent) to get grants of all controllers: journalctl -u holdfast-agent there says why"
+        ) {
             () async throws(CommandFailure) in
             guard let view = try await cluster.ask(.agents).first(where: { $0.agent == agent }) else { return false }
             return view.isConnected && view.leases.allSatisfy { $0.remaining == nil || $0.held.count == 3 }

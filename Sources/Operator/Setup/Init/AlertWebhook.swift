@@ -5,18 +5,19 @@ import Runbook
 /// on the controllers instead.
 struct AlertWebhook {
     let url: String
+    var prefix: String = ""
 
     /// What the plan has in the channel's `with:`.
     var parameter: String {
         get throws(CommandFailure) {
-            isSecret ? "url_file: /etc/holdfast/\(Self.file)" : "url: \(try JSONText.line(of: url))"
+            isSecret ? "url_file: /etc/holdfast/\(file)" : "url: \(try JSONText.line(of: url))"
         }
     }
 
     /// The commands for the bundle of each controller.
-    var commands: [String] { isSecret ? [HostBundle.put(Self.file, url, owner: "holdfast")] : [] }
+    var commands: [String] { isSecret ? [HostBundle.put(file, url, owner: "holdfast")] : [] }
 
     private var isSecret: Bool { SecretURL.containsKey(url) }
 
-    private static let file = "alerts.url"
+    private var file: String { "\(prefix)alerts.url" }
 }

@@ -12,7 +12,7 @@ struct CheckCommand: RunnableCommand {
         abstract: "Shows the progress of the set-up after holdfast init, and which command comes next.",
         discussion: """
             It asks the controllers, and by ssh the hosts that these do not know yet. It changes nothing. It ends with exit \
-            code 1 until the application is guarded and a failover would succeed.
+            code 1 until the application is guarded and a failover would succeed, or, after init --watch-only, until it is watched.
             """
     )
 
@@ -31,10 +31,16 @@ struct CheckCommand: RunnableCommand {
             let advice = "name the directory of holdfast init with --dir. Of an older cluster, ask holdfast ready"
             throw CommandFailure(.usage, "there is no \(directory.setUpFile): \(advice)")
         }
+        guard setUp.removed?[setUp.application] == nil else {
+            throw CommandFailure(
+                .usage,
+                "the first application, \(setUp.application), was removed: run holdfast ready instead"
+            )
+        }
         let survey = try await Survey(of: setUp, in: directory, environment)
         let report = CheckReport(survey, setUp.steps(in: directory, survey.progress, environment))
         try output.show(report, in: environment, as: report.lines(setUp.application, isSingleSite: survey.isSingleSite))
-        guard !report.isGuarded else { return }
+        guard !report.isGuarded, report.isWatched != true else { return }
         var failure = CommandFailure(.failed, "\(setUp.application) is not guarded yet")
         failure.isShown = true
         throw failure
@@ -48,6 +54,7 @@ private struct Survey {
     private(set) var obstacles: [ReadinessView.Obstacle] = []
     private(set) var notes: [String] = []
     private(set) var isSingleSite: Bool = false
+    private(set) var isWatchOnly: Bool = false
 
     init(of setUp: SetUp, in directory: ClusterDirectory, _ environment: CommandEnvironment)
         async throws(CommandFailure)
@@ -137,6 +144,8 @@ private struct Survey {
     private mutating func note(_ ready: ReadinessView) {
         progress.isPlanApplied = true
         isSingleSite = ready.isSingleSite == true
+        isWatchOnly = ready.isWatchOnly == true
+        guard !isWatchOnly else { return notes += ready.obstacles.map(\.reason) }
         let (adoptions, others) = (ready.obstacles.filter(\.isAdoption), ready.obstacles.filter { !$0.isAdoption })
         progress.isDNSAdopted = adoptions.isEmpty
         obstacles += adoptions + others + (ready.doubt.map { [.init($0, remedy: .inspect("holdfast ready"))] } ?? [])
@@ -158,6 +167,8 @@ extension ReadinessView.Obstacle {
 /// The JSON output for a set-up.
 private struct CheckReport: Encodable {
     let isGuarded: Bool
+    /// Whether a watch-only set-up is complete; `nil` for others.
+    let isWatched: Bool?
     let steps: [SetUpStep]
     /// Obstacles that remain although their step is done.
     let obstacles: [ReadinessView.Obstacle]
@@ -174,7 +185,9 @@ private struct CheckReport: Encodable {
         obstacles = open != nil && isWaiting ? [] : survey.obstacles
         notes = survey.notes
         next = obstacles.lazy.compactMap(\.remedy).first ?? open?.command
-        isGuarded = open == nil && obstacles.isEmpty
+        let isComplete: Bool = open == nil && obstacles.isEmpty
+        isGuarded = isComplete && !survey.isWatchOnly
+        isWatched = survey.isWatchOnly ? isComplete : nil
     }
 
     func lines(_ application: ApplicationID, isSingleSite: Bool) -> [StyledText] {
@@ -188,7 +201,9 @@ private struct CheckReport: Encodable {
                     .good
                 )
             ]
-            : next.map { [StyledText("next:"), StyledText($0, .strong)] } ?? []
+            : isWatched == true
+                ? [StyledText("\(application) is watched, but not guarded", .good)]
+                : next.map { [StyledText("next:"), StyledText($0, .strong)] } ?? []
         return done + wrong + notes.flatMap { StyledText.lines(of: "· \($0)") } + [""] + end
     }
 }

@@ -9,23 +9,21 @@ extension ClusterDirectory {
         var bundles = try outline.controllers.all.map { node throws(CommandFailure) in
             try controllerBundle(of: node, outline, now)
         }
-        for region in outline.regions.reversed() {
-            let postgres = region == outline.witness ? nil : outline.postgres
-            try write(try Self.agentConfiguration(outline, of: region), to: agentFile(region.region), .everyone)
-            if let postgres {
-                try write(postgres.login(to: region.first.description), to: loginFile(region.region), .ownerOnly)
-            }
+        let application: ApplicationOutline = outline.first
+        for region in application.placement.regions.reversed() {
+            let shared: HostSettings = try HostSettings(application, in: region, isFirst: false)
+            try write(shared.configuration(outline.controllers), to: agentFile(region.region), .everyone)
+            if let login = shared.login { try write(login, to: loginFile(region.region), .ownerOnly) }
             for host in region.hosts {
                 let place = bundles.firstIndex { $0.host == host } ?? bundles.count
                 if place == bundles.count { bundles.append(try bundle(for: host, now)) }
-                let isFirst = region != outline.witness && host == region.first
                 bundles[place].parts.append(
-                    try isFirst ? firstAgent(of: region, outline, now) : agent(on: host, of: region.region, now)
+                    try host == region.first
+                        ? firstAgent(of: region, outline, now) : agent(on: host, of: region.region, now)
                 )
             }
         }
-        let serving = outline.postgres == nil ? outline.active.hosts : [outline.active.first]
-        return try write(bundles, outline.controllers, serving: serving)
+        return try write(bundles, outline.controllers, serving: application.serving)
     }
 
     /// - Returns: their hosts, with those last whose agents close a port that customers use.
@@ -55,8 +53,7 @@ extension ClusterDirectory {
             try topology.isSingle
                 ? .init(program: .controller, commands: []) : etcdMember(of: node, among: topology, now)
         ]
-        bundle.parts[0].commands += outline.dns.map { [HostBundle.put("dns.key", $0.key, owner: "holdfast")] } ?? []
-        bundle.parts[0].commands += outline.alerts.map { AlertWebhook(url: $0).commands } ?? []
+        bundle.parts[0].commands += outline.first.controllerFiles
         bundle.parts[0].commands += try commands(starting: node, by: topology.configuration(of: node), now)
         return bundle
     }
@@ -112,8 +109,10 @@ extension ClusterDirectory {
         -> HostBundle.Part
     {
         var commands = try files(ofAgent: host, in: region, try TextFile.read(agentFile(region)), now)
-        if TextFile.exists(loginFile(region)) {
-            commands.append(HostBundle.put(PostgresSetUp.loginFile, try TextFile.read(loginFile(region))))
+        for prefix in [""] + (try setUp()?.added ?? []).map(\.filePrefix) {
+            let file: String = loginFile(region, prefix: prefix)
+            guard TextFile.exists(file) else { continue }
+            commands.append(HostBundle.put(prefix + PostgresSetUp.loginFile, try TextFile.read(file)))
         }
         return HostBundle.Part(program: .agent, commands: commands + [Self.startAgent])
     }
@@ -124,14 +123,29 @@ extension ClusterDirectory {
         _ outline: ClusterOutline,
         _ now: Timestamp
     ) throws(CommandFailure) -> HostBundle.Part {
-        var part = HostBundle.Part(program: .agent, commands: [])
-        var configuration = try Self.agentConfiguration(outline, of: region)
-        if let postgres = outline.postgres {
-            part = postgres.part(in: region, of: outline)
-            configuration = outline.controllers.line + "\n" + (try postgres.serving(outline, on: region.first))
+        let settings: HostSettings = try HostSettings(outline.first, in: region, isFirst: true)
+        var part: HostBundle.Part = HostBundle.Part(
+            program: .agent,
+            preparations: settings.requirements,
+            commands: settings.files
+        )
+        part.commands += try files(
+            ofAgent: region.first,
+            in: region.region,
+            settings.configuration(outline.controllers),
+            now
+        )
+        if let server = settings.server {
+            part.functions = PostgresSetUp.functions
+            part.preparations += server.variables(
+                in: region,
+                of: outline.first,
+                isPrimary: region == outline.first.active
+            )
+            part.preparations.append("set_up_server")
+            part.commands.append("try_agent")
         }
-        part.commands += try files(ofAgent: region.first, in: region.region, configuration + Self.hooks(outline), now)
-        part.commands += (outline.postgres == nil ? [] : ["try_agent"]) + [Self.startAgent]
+        part.commands.append(Self.startAgent)
         return part
     }
 
@@ -146,22 +160,5 @@ extension ClusterDirectory {
         let issued = try issue(.agent(region: region, id: host.agent), now)
         return [("agent.yaml", configuration), ("agent.crt", issued.certificate), ("agent.key", issued.key)]
             .map { HostBundle.put($0, $1) }
-    }
-}
-
-// The generated configuration files contain only settings that have no suitable default.
-extension ClusterDirectory {
-    private static func agentConfiguration(_ outline: ClusterOutline, of region: RegionHosts) throws(CommandFailure)
-        -> String
-    {
-        let fences = "fences:\n  \(outline.application): {ports: \(try JSONText.line(of: outline.writePorts))}\n"
-        return outline.controllers.line + "\n"
-            + (region == outline.witness ? "" : fences + (outline.postgres?.monitoringSettings ?? ""))
-    }
-
-    private static func hooks(_ outline: ClusterOutline) throws(CommandFailure) -> String {
-        guard !outline.takeOver.isEmpty else { return "" }
-        let command = try JSONText.line(of: outline.takeOver)
-        return "hooks:\n  take-over: {command: \(command), timeout: 5m}\n"
     }
 }

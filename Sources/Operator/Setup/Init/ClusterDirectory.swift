@@ -9,7 +9,7 @@ import Foundation
 /// - `hosts/HOST`, a ``HostBundle`` for each host
 /// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later; `REGION.dsn` is their login
 /// - `operator`, the files of ~/.config/holdfast
-/// - `APPLICATION.yaml`, the first plan
+/// - `APPLICATION.yaml`, the first plan of each application
 /// - `history`, the script of a ``StandaloneHistory``
 /// - `set-up.json`, a ``SetUp``
 struct ClusterDirectory: Hashable, Sendable {
@@ -29,7 +29,9 @@ struct ClusterDirectory: Hashable, Sendable {
     func bundleFile(_ host: some CustomStringConvertible) -> String { "\(path)/hosts/\(host)" }
 
     func agentFile(_ region: RegionID) -> String { "\(path)/agents/\(region).yaml" }
-    func loginFile(_ region: RegionID) -> String { "\(path)/agents/\(region).dsn" }
+    func loginFile(_ region: RegionID, prefix: String = "") -> String {
+        "\(path)/agents/\(region).\(prefix.isEmpty ? "dsn" : prefix + PostgresSetUp.loginFile)"
+    }
 
     /// Whether these are the settings of an operator of this cluster.
     func isTrusted(by settings: ConnectionSettings) -> Bool {
@@ -40,13 +42,16 @@ struct ClusterDirectory: Hashable, Sendable {
     func create(_ outline: ClusterOutline, _ plan: FirstPlan, now: Timestamp) throws(CommandFailure) -> SetUp {
         try create(outline.cluster, for: outline.operatorName, outline.controllers, now: now) {
             () throws(CommandFailure) in
-            try write(plan.text, to: planFile(outline.application), .everyone)
+            let first: ApplicationOutline = outline.first
+            try write(plan.text, to: planFile(first.application), .everyone)
             let setUp = SetUp(
-                application: outline.application,
-                writePorts: outline.writePorts,
+                application: first.application,
+                writePorts: first.writePorts,
                 hosts: try makeHosts(outline, now),
-                primary: outline.postgres.map { _ in outline.active.first.description },
-                hasDNS: outline.dns != nil
+                primary: first.postgres == nil || first.isWatchOnly ? nil : first.active.first.description,
+                hasDNS: first.dns != nil && !first.isWatchOnly,
+                fencing: first.placement.fencing,
+                isWatchOnly: first.isWatchOnly
             )
             try save(setUp)
             return setUp
@@ -63,7 +68,7 @@ struct ClusterDirectory: Hashable, Sendable {
     ) throws(CommandFailure) -> SetUp {
         let contents = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         guard contents.isEmpty else {
-            let advice = "add a host with holdfast add-host, or name another directory with --dir"
+            let advice = "extend it with holdfast add-host or add-application, or name another directory with --dir"
             throw CommandFailure(.refused, "\(path) is there already and stays as it is: \(advice)")
         }
         do throws(CommandFailure) {
@@ -169,7 +174,7 @@ extension ClusterDirectory {
         try bundle.save()
     }
 
-    private func holder(of certificate: String, in file: String) throws(CommandFailure) -> PeerIdentity {
+    func holder(of certificate: String, in file: String) throws(CommandFailure) -> PeerIdentity {
         let serial = try CommandFailure.wrapping { () throws(CryptographyError) in
             try Certificate(pem: certificate).serial
         }

@@ -4,11 +4,33 @@ import Domain
 /// The inputs of `holdfast init`: a cluster and its first application.
 struct ClusterOutline: Hashable, Sendable {
     let cluster: String
-    let application: ApplicationID
+    let controllers: ControllerTopology
+    /// Who sets the cluster up.
+    let operatorName: OperatorName
+    let first: ApplicationOutline
+}
+
+/// Where an application runs, and how it is fenced.
+struct Placement: Hashable, Sendable {
     let active: RegionHosts
     let standby: RegionHosts
     let witness: RegionHosts?
-    let controllers: ControllerTopology
+    let fencing: Fencing
+    let hasSingleController: Bool
+
+    var regions: [RegionHosts] { [active, standby] + (witness.map { [$0] } ?? []) }
+
+    /// Without a witness, or with a single agent in a region, controllers never fail over automatically.
+    var isAutomatic: Bool { fencing == .lease && witness != nil && regions.allSatisfy { $0.hosts.count > 1 } }
+}
+
+/// An application, as `holdfast init` and `holdfast add-application` set it up.
+struct ApplicationOutline: Hashable, Sendable {
+    let application: ApplicationID
+    /// What the names of its files on the hosts begin with; empty for the application of `holdfast init`.
+    let prefix: String
+    let placement: Placement
+    let isWatchOnly: Bool
     /// The ports that accept writes. Fences close them.
     let writePorts: [UInt16]
     let postgres: PostgresSetUp?
@@ -19,13 +41,25 @@ struct ClusterOutline: Hashable, Sendable {
     let dns: DNSOutline?
     /// The URL that gets the alerts.
     let alerts: String?
-    /// Who sets the cluster up.
-    let operatorName: OperatorName
+    let directories: [ReplicatedDirectory]
+    /// The systemd units that run only in the active region.
+    let jobs: [String]
 
-    var regions: [RegionHosts] { [active, standby] + (witness.map { [$0] } ?? []) }
+    var active: RegionHosts { placement.active }
+    var standby: RegionHosts { placement.standby }
 
-    /// Without a witness, or with a single agent in a region, controllers never fail over automatically.
-    var isAutomatic: Bool { witness != nil && regions.allSatisfy { $0.hosts.count > 1 } }
+    /// The hosts whose agents close a port that customers use now.
+    var serving: [HostAddress] { isWatchOnly ? [] : postgres == nil ? active.hosts : [active.first] }
+
+    var hook: String { prefix.isEmpty ? "take-over" : "\(application)-take-over" }
+    var dnsKeyFile: String { "\(prefix)dns.key" }
+}
+
+/// A directory that the standby's first host copies from the active one.
+struct ReplicatedDirectory: Hashable, Sendable {
+    let name: String
+    let path: String
+    let exclude: [String]
 }
 
 /// What the application needs to start and to serve its page.

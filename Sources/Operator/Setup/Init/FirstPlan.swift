@@ -8,16 +8,22 @@ import Runbook
 struct FirstPlan {
     let text: String
     let warnings: [Finding]
+    /// A plan that only gives the active region its lease.
+    let leaseOnly: String
+    private let startsApplication: Bool
 
     /// - Throws: a lint error, if answers that are valid individually conflict with each other.
-    init(_ outline: ClusterOutline) throws(CommandFailure) {
+    init(_ outline: ApplicationOutline, facts: LintFacts = LintFacts()) throws(CommandFailure) {
         let parts = [
             Self.opening(outline), try Self.regions(outline), try Self.checks(outline), try Self.dns(outline),
             try Self.scenario(outline), try Self.channels(outline),
         ]
         text = parts.joined(separator: "\n")
+        leaseOnly = Self.identity(outline) + Self.lease(outline) + (try Self.regions(outline))
+        startsApplication = !outline.startup.needsDatabase || !outline.takeOver.isEmpty || !outline.jobs.isEmpty
         let reading = PlanFile.read(text: text, fileName: Self.fileName(outline))
-        let findings = reading.findings.map(\.finding) + (reading.plan.map { Lint.findings(in: $0) } ?? [])
+        let findings =
+            reading.findings.map(\.finding) + (reading.plan.map { Lint.findings(in: $0, facts: facts) } ?? [])
         if let error = findings.first(where: { $0.severity == .error }) {
             throw CommandFailure(.usage, "no valid plan follows from these answers: \(error.path): \(error.message)")
         }
@@ -26,43 +32,65 @@ struct FirstPlan {
         warnings = findings.filter { $0.severity == .warning && seen.insert($0.message).inserted }
     }
 
-    private static func fileName(_ outline: ClusterOutline) -> String { "\(outline.application).yaml" }
+    /// What to tell the operator once it is written to that file.
+    func cautions(in file: String) -> [String] {
+        let start: String =
+            "no step starts the application after a move: add --job or --take-over, or have its service restart without a limit"
+        return warnings.map { "\(file): \($0.message)" } + (startsApplication ? [] : [start])
+    }
 
-    private static func opening(_ outline: ClusterOutline) -> String {
+    private static func fileName(_ outline: ApplicationOutline) -> String { "\(outline.application).yaml" }
+
+    private static func opening(_ outline: ApplicationOutline) -> String {
+        let rpo: String = !outline.directories.isEmpty ? ", rpo: 2m" : outline.postgres == nil ? "" : ", rpo: 1m"
         // The RTO covers the timeouts of all steps.
-        let lease =
-            "detection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
         return """
             # What Holdfast does when a region of \(outline.application) fails.
             # After a change: holdfast plan apply \(fileName(outline)) --reason "..."
-            version: 1
-            application: \(outline.application)
-
-            objectives: {rto: 1h\(outline.postgres == nil ? "" : ", rpo: 1m")}
-
-            """ + (outline.controllers.isSingle ? "\n" + lease : "")
+            \(identity(outline))
+            objectives: {rto: \(1 + (outline.directories.count + 2) / 3)h\(outline.isWatchOnly ? "" : rpo)}
+            \(lease(outline))
+            """
     }
 
-    private static func regions(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+    private static func identity(_ outline: ApplicationOutline) -> String {
+        let fencing: String = "fencing: confirmed                       # writes go on without Holdfast\n"
+        let watch: String = "watch_only: true                         # records what it would have done\n"
+        return "version: 1\napplication: \(outline.application)\n"
+            + (outline.placement.fencing == .confirmed ? fencing : "") + (outline.isWatchOnly ? watch : "")
+    }
+
+    private static func lease(_ outline: ApplicationOutline) -> String {
+        guard outline.placement.hasSingleController, outline.placement.fencing == .lease else { return "" }
+        return
+            "\ndetection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
+    }
+
+    private static func regions(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
         func serving(_ region: RegionHosts, _ role: String) throws(CommandFailure) -> String {
             let web = try JSONText.line(of: outline.page.origin(on: region.first))
             let address = try JSONText.line(of: "\(region.first.inURL):\(outline.page.port)")
             let host = outline.startup.needsDatabase ? ", host: \(address)" : ""
             return "  \(region.region): {role: \(role), endpoints: {web: \(web)\(host)}}\n"
         }
-        let witness = outline.witness.map { "  \($0.region): {role: witness}\n" } ?? ""
+        let witness = outline.placement.witness.map { "  \($0.region): {role: witness}\n" } ?? ""
         return try "regions:\n" + serving(outline.active, "active") + serving(outline.standby, "standby") + witness
     }
 
-    private static func checks(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+    private static func checks(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
         let url = try JSONText.line(of: "{{region.endpoints.web}}\(outline.page.path)")
         let database = outline.postgres.map {
             """
-              db: {uses: postgres, with: {database: "\($0.name)"}, critical: true}
-              replica-lag: {uses: postgres.replication, with: {database: "\($0.name)", warn_above: 1m}}
+              db: {uses: postgres, with: {database: "\($0.database)"}, critical: true}
+              replica-lag: {uses: postgres.replication, with: {database: "\($0.database)", warn_above: 1m}}
 
             """
         }
+        let files: [String] = outline.directories.enumerated().map { index, directory in
+            "  \(filesID(index))-lag: {uses: files.replication, with: {directory: \"\(directory.name)\"}}\n"
+        }
+        // Agents that only watch have no login and copy nothing.
+        let replication: String = outline.isWatchOnly ? "" : (database ?? "") + files.joined()
         let purpose =
             outline.startup.needsDatabase
             ? "the application itself" : "a page that needs no database: the standby's is fenced"
@@ -83,10 +111,12 @@ struct FirstPlan {
                 critical: true
                 from: [local, vantage]               # from inside the region and from the others
 
-            """ + (outline.startup.needsDatabase ? standby : "") + (database ?? "")
+            """ + (outline.startup.needsDatabase ? standby : "") + replication
     }
 
-    private static func dns(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+    private static func filesID(_ index: Int) -> String { index == 0 ? "files" : "files-\(index + 1)" }
+
+    private static func dns(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
         guard let dns = outline.dns else {
             let example = DNSOutline(
                 record: "\(outline.application).example.com",
@@ -94,8 +124,8 @@ struct FirstPlan {
                 zone: "example.com",
                 key: ""
             )
-            let needs =
-                !outline.takeOver.isEmpty ? "needs: take-over, " : outline.postgres == nil ? "" : "needs: promote, "
+            let data: String? = outline.postgres == nil ? outline.directories.indices.last.map(filesID) : "promote"
+            let needs: String = (outline.takeOver.isEmpty ? data : "take-over").map { "needs: \($0), " } ?? ""
             let section = try records(of: example, outline).split(separator: "\n").map { "# \($0)\n" }.joined()
             return """
                 # To change DNS when the application moves, fill this in, add this step to each runbook, and give `verify` the line `needs: dns`:
@@ -106,7 +136,7 @@ struct FirstPlan {
         return try records(of: dns, outline)
     }
 
-    private static func records(of dns: DNSOutline, _ outline: ClusterOutline) throws(CommandFailure) -> String {
+    private static func records(of dns: DNSOutline, _ outline: ApplicationOutline) throws(CommandFailure) -> String {
         let hosts = [outline.active.first, outline.standby.first]
         let type =
             switch (hosts[0].address, hosts[1].address) {
@@ -117,8 +147,8 @@ struct FirstPlan {
         let server = try JSONText.line(of: dns.server)
         let (provider, parameters, ttl): (DNSProviderKind, String, Int) =
             DNSOutline.isCloudflare(dns.server)
-            ? (.cloudflare, "zone: \(dns.zone), token_file: /etc/holdfast/dns.key", 60)
-            : (.rfc2136, "server: \(server), zone: \(dns.zone), key_file: /etc/holdfast/dns.key", 5)
+            ? (.cloudflare, "zone: \(dns.zone), token_file: /etc/holdfast/\(outline.dnsKeyFile)", 60)
+            : (.rfc2136, "server: \(server), zone: \(dns.zone), key_file: /etc/holdfast/\(outline.dnsKeyFile)", 5)
         let values = try hosts.map { host throws(CommandFailure) in try JSONText.line(of: [host.description]) }
         return """
             dns:
@@ -136,11 +166,14 @@ struct FirstPlan {
             """
     }
 
-    private static func scenario(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+    private static func scenario(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
+        let lacking: String =
+            outline.placement.fencing == .lease
+            ? "a witness, and two agents in every region" : "a witness and a fencing_hook"
         let mode =
-            outline.isAutomatic
+            outline.placement.isAutomatic
             ? "automatic                      # `approval` asks an operator first"
-            : "approval                       # automatic needs a witness, and two agents in every region"
+            : "approval                       # automatic needs \(lacking)"
         let grace = outline.startup.time.map { ", restart_grace: \($0.text)" } ?? ""
         let failure = """
             scenarios:
@@ -150,7 +183,7 @@ struct FirstPlan {
                 runbook:
             \(try steps(outline, isPlanned: false))
             """
-        guard outline.postgres != nil else { return failure }
+        guard outline.postgres != nil || !outline.directories.isEmpty else { return failure }
         return """
             \(failure)
               # What `holdfast switchover` and `holdfast failback` run: nothing is lost, and the old server follows the new one.
@@ -161,7 +194,7 @@ struct FirstPlan {
             """
     }
 
-    private static func steps(_ outline: ClusterOutline, isPlanned: Bool) throws(CommandFailure) -> String {
+    private static func steps(_ outline: ApplicationOutline, isPlanned: Bool) throws(CommandFailure) -> String {
         var text = ""
         var last: String?
         func add(_ id: String, _ kind: String, with: String, _ more: String...) {
@@ -170,10 +203,15 @@ struct FirstPlan {
             last = id
         }
         func database(in region: String) -> String? {
-            outline.postgres.map { #"region: "{{\#(region)}}", database: "\#($0.name)""# }
+            outline.postgres.map { #"region: "{{\#(region)}}", database: "\#($0.database)""# }
         }
         if isPlanned, let source = database(in: "source") {
             add("fence", "postgres.fence", with: source, "outputs: [lsn]")
+        }
+        for (index, directory) in outline.directories.enumerated() {
+            let parameters: String =
+                #"region: "{{target}}", directory: "\#(directory.name)""# + (isPlanned ? ", final_pass: true" : "")
+            add(filesID(index), "files.promote", with: parameters, "retry: {attempts: 3, backoff: 2s}")
         }
         if let target = database(in: "target") {
             add(
@@ -189,7 +227,7 @@ struct FirstPlan {
                 """
         }
         if !outline.takeOver.isEmpty {
-            let parameters = #"region: "{{target}}", hook: take-over"#
+            let parameters = #"region: "{{target}}", hook: \#(outline.hook)"#
             add("take-over", "hook", with: parameters, "timeout: 5m", "retry: {attempts: 2, backoff: 5s}")
         }
         if outline.dns != nil {
@@ -206,8 +244,8 @@ struct FirstPlan {
         return text
     }
 
-    private static func channels(_ outline: ClusterOutline) throws(CommandFailure) -> String {
-        let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast")
+    private static func channels(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
+        let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast", prefix: outline.prefix)
         let section = "communications: {channels: {on-call: {uses: webhook, with: {\(try webhook.parameter)}}}}\n"
         return outline.alerts == nil ? "# Who is notified, by a POST to this URL:\n# \(section)" : section
     }

@@ -63,7 +63,7 @@ struct HostBundle {
             """
     }
 
-    private static let functions = #"""
+    static let functions: String = #"""
         set -eu
         umask 022
         root=${DESTDIR-}

@@ -14,7 +14,8 @@ struct InitCommand: RunnableCommand {
             eu-west-1=10.3.0.5,10.3.0.6
 
             It writes a new directory, changes nothing else, and prints the commands that bring the bundles to the hosts. \
-            holdfast check says at any time which of them comes next. More hosts: holdfast add-host.
+            holdfast check says at any time which of them comes next. More hosts: holdfast add-host. More applications: \
+            holdfast add-application.
 
             With --from it turns a standalone plan into a monitored one, with its commands and its history: one controller, \
             no fences, and an approval for every move. Standalone runs of that plan are refused afterwards. One server is enough:
@@ -38,18 +39,13 @@ struct InitCommand: RunnableCommand {
             throw CommandFailure(.usage, "--state-dir needs --from: name the standalone plan")
         }
         let outline = try await answers.outline(in: environment)
-        let plan = try FirstPlan(outline)
+        let plan = try FirstPlan(outline.first)
         let directory = ClusterDirectory(path: dir ?? outline.cluster)
         let setUp = try directory.create(outline, plan, now: environment.now)
-        let report = InitReport(setUp, in: directory, isPlanValid: outline.postgres != nil, environment)
-        try output.show(report, in: environment, as: report.lines(outline.cluster, hints: report.hints(outline)))
+        let report = InitReport(setUp, in: directory, isPlanValid: outline.first.postgres != nil, environment)
+        try output.show(report, in: environment, as: report.lines(outline.cluster, hints: report.hints(outline.first)))
         guard output.output == .text else { return }
-        for warning in plan.warnings { environment.warn("\(report.plan): \(warning.message)") }
-        if outline.startup.needsDatabase, outline.takeOver.isEmpty {
-            environment.warn(
-                "no step starts the application after a move: add --take-over, or have its service restart without a limit"
-            )
-        }
+        plan.cautions(in: report.plan).forEach(environment.warn)
         if outline.controllers.isSingle { environment.warn(setUp.singleController) }
     }
 
@@ -88,7 +84,7 @@ private struct InitReport: Encodable {
         steps = setUp.steps(in: directory, SetUpProgress(isPlanValid: isPlanValid), environment)
     }
 
-    func hints(_ outline: ClusterOutline) -> [StyledText] {
+    func hints(_ outline: ApplicationOutline) -> [StyledText] {
         let isForgotten = outline.postgres == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
         let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
         let standby =
@@ -150,7 +146,8 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Where the controller outside the regions that serve runs; by default on the witness's first host.",
+            "Where the controller outside the regions that serve runs; by default on the witness's first host. "
+                + "With --fencing confirmed and no witness, on the standby's last host.",
             valueName: "region=host"
         )
     )
@@ -158,67 +155,13 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "3, one in each region, or 1, whose loss keeps customers from writing. By default 3, but 1 if --controller is given.",
+            "3, one in each region, or 1, whose loss stops writes under lease fencing. By default 3, but 1 with --controller or two sites.",
             valueName: "number"
         )
     )
     var controllers: String?
 
-    @Option(
-        help: ArgumentHelp(
-            "The ports through which writes come, that of PostgreSQL first; by default 5432.",
-            valueName: "port,port"
-        )
-    )
-    var writes: String?
-
-    @Option(
-        help: ArgumentHelp(
-            "PostgreSQL on the first host of both regions that serve, such as 15/main. The bundles set up its standby too.",
-            valueName: "version/cluster"
-        )
-    )
-    var postgres: String?
-
-    @Option(help: ArgumentHelp("The page that shows that a region is healthy; by default 80/.", valueName: "port/path"))
-    var web: String?
-
-    @Flag(
-        help:
-            "The application cannot start, or serve that page, without its database. It may then be stopped in the standby."
-    )
-    var needsDatabase = false
-
-    @Option(
-        help: ArgumentHelp(
-            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s.",
-            valueName: "duration"
-        )
-    )
-    var startTime: String?
-
-    @Option(
-        help: ArgumentHelp(
-            "What a region's first host runs to take over, such as a script that deploys the application.",
-            valueName: "command"
-        )
-    )
-    var takeOver: String?
-
-    @Option(help: ArgumentHelp("The DNS name that is to follow the application.", valueName: "name"))
-    var dns: String?
-
-    @Option(help: ArgumentHelp("The primary name server of its zone, or cloudflare.", valueName: "host"))
-    var dnsServer: String?
-
-    @Option(help: ArgumentHelp("Its zone; by default the name without its first part.", valueName: "name"))
-    var dnsZone: String?
-
-    @Option(help: ArgumentHelp("The TSIG key from tsig-keygen, or a Cloudflare API token.", valueName: "file"))
-    var dnsKey: String?
-
-    @Option(help: ArgumentHelp("Where alerts are posted.", valueName: "url"))
-    var alerts: String?
+    @OptionGroup var settings: ApplicationOptions
 
     @Option(help: ArgumentHelp("Your name in the journal; by default that of your account.", valueName: "name"))
     var `operator`: String?

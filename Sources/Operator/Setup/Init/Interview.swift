@@ -43,4 +43,14 @@ struct Interview {
         }
     }
 
+    /// The values of a repeatable option. On a terminal they are separated by spaces.
+    func answers<Value>(
+        _ question: Question,
+        given: [String],
+        as read: (String) throws(CommandFailure) -> Value
+    ) async throws(CommandFailure) -> [Value] {
+        try await answer(question, given: given.first) { text throws(CommandFailure) in
+            try (given.isEmpty ? text.split(whereSeparator: \.isWhitespace).map(String.init) : given).map(read)
+        }
+    }
 }

@@ -5,13 +5,15 @@ import Domain
 /// A PostgreSQL server on the first host of each region that serves, and what the bundles do for it.
 struct PostgresSetUp: Hashable, Sendable {
     let version: Int
-    /// Debian's name of the cluster. Plans call the database so too.
+    /// Debian's name of the cluster.
     let name: String
     let port: UInt16
+    /// See ``ApplicationOutline/prefix``.
+    private let prefix: String
     private let passwords: [String]
 
     /// Parses `15/main` or `15`.
-    init(_ text: String, port: UInt16) throws(CommandFailure) {
+    init(_ text: String, port: UInt16, prefix: String) throws(CommandFailure) {
         guard
             let (_, number, name) = text.wholeMatch(of: /([0-9]{1,3})(?:\/([A-Za-z0-9][A-Za-z0-9_.-]{0,62}))?/)?.output,
             let version = Int(number)
@@ -20,6 +22,7 @@ struct PostgresSetUp: Hashable, Sendable {
         self.version = version
         self.name = String(name ?? "main")
         self.port = port
+        self.prefix = prefix
         // The system's generator is the secure one.
         passwords = (0..<2).map { _ in Hex.encode((0..<16).map { _ in UInt8.random(in: 0...255) }) }
     }
@@ -29,8 +32,13 @@ struct PostgresSetUp: Hashable, Sendable {
     static let markName = "postgres-prepared"
     static let loginFile = "database.dsn"
 
-    /// The lines of agent.yaml on a host that only monitors the server.
-    var monitoringSettings: String { "databases:\n  \"\(name)\": {dsn_file: \(Self.loginFile)}\n" }
+    static let sourceLoginFile: String = "database-source.dsn"
+
+    /// Its name in plans. Added applications use their own, because every host can have a cluster `main`.
+    var database: String { prefix.isEmpty ? name : String(prefix.dropLast()) }
+
+    /// Its entry in agent.yaml on a host that only monitors the server.
+    var monitoring: AgentEntry { AgentEntry("databases", database, " {dsn_file: \(prefix)\(Self.loginFile)}") }
 
     /// The connection string by which agents reach a server.
     func login(to host: String) -> String { login("holdfast", passwords[0], host) }
@@ -39,52 +47,52 @@ struct PostgresSetUp: Hashable, Sendable {
         "host=\(host) port=\(port) dbname=postgres user=\(role) password=\(password)\n"
     }
 
-    /// The fence and the database of agent.yaml on a server's own host, which fills in the words between `@`.
-    func serving(_ outline: ClusterOutline, on host: HostAddress) throws(CommandFailure) -> String {
-        """
-        fences:
-          \(outline.application): {ports: \(try JSONText.line(of: outline.writePorts)), standbys: [@POSTGRES_STANDBYS@]}
-        databases:
-          "\(name)":
-            dsn_file: \(Self.loginFile)
-            address: "\(host)"
-            server:
-              application: \(outline.application)
-              data: "@POSTGRES_DATA@"
-              programs: @POSTGRES_PROGRAMS@
-              stop: [systemctl, stop, @POSTGRES_UNIT@]
-              start: [systemctl, start, @POSTGRES_UNIT@]
-              source_dsn_file: database-source.dsn
+    /// A word that the server's own host fills in.
+    func placeholder(_ name: String) -> String { "@\(prefix)POSTGRES_\(name)@" }
 
-        """
+    /// Its entry in agent.yaml on a server's own host.
+    func serving(_ application: ApplicationID, on host: HostAddress) -> AgentEntry {
+        let value: String = """
+
+              dsn_file: \(prefix)\(Self.loginFile)
+              address: "\(host)"
+              server:
+                application: \(application)
+                data: "\(placeholder("DATA"))"
+                programs: \(placeholder("PROGRAMS"))
+                stop: [systemctl, stop, \(placeholder("UNIT"))]
+                start: [systemctl, start, \(placeholder("UNIT"))]
+                source_dsn_file: \(prefix)\(Self.sourceLoginFile)
+            """
+        return AgentEntry("databases", database, value)
     }
 
-    /// What the agent's part of the bundle begins with on a server's own host.
-    func part(in region: RegionHosts, of outline: ClusterOutline) -> HostBundle.Part {
-        let isPrimary = region == outline.active
-        let other = (isPrimary ? outline.standby : outline.active).first
-        let agents = region.hosts.dropFirst().map(\.description).joined(separator: " ")
-        return HostBundle.Part(
-            program: .agent,
-            functions: Self.functions,
-            preparations: [
-                "application=\(outline.application) version=\(version) name=\(name) port=\(port) role=\(isPrimary ? "primary" : "standby")",
-                "here=\(region.first) other=\(other) agent_hosts='\(agents)'",
-                "agent_password=\(passwords[0]) rejoin_password=\(passwords[1])", "set_up_server",
-            ],
-            commands: [
-                HostBundle.put(Self.loginFile, login(to: "@POSTGRES_SOCKET@")),
-                HostBundle.put("database-source.dsn", login("rejoin", passwords[1], other.description)),
-            ]
-        )
+    /// The commands that write the connection strings on a server's own host.
+    func logins(following other: HostAddress) -> [String] {
+        [
+            HostBundle.put(prefix + Self.loginFile, login(to: placeholder("SOCKET"))),
+            HostBundle.put(prefix + Self.sourceLoginFile, login("rejoin", passwords[1], other.description)),
+        ]
+    }
+
+    /// The shell variables that ``functions`` need on the first host of a region.
+    func variables(in region: RegionHosts, of outline: ApplicationOutline, isPrimary: Bool) -> [String] {
+        let other: HostAddress = (region == outline.active ? outline.standby : outline.active).first
+        let agents: String = region.hosts.dropFirst().map(\.description).joined(separator: " ")
+        return [
+            "application=\(outline.application) version=\(version) name=\(name) port=\(port) role=\(isPrimary ? "primary" : "standby")",
+            "here=\(region.first) other=\(other) agent_hosts='\(agents)'",
+            "agent_password=\(passwords[0]) rejoin_password=\(passwords[1])",
+        ] + (prefix.isEmpty ? [] : ["prefix=\(prefix)"])
     }
 }
 
 // The script never deletes data: only an empty server becomes a replica, and even its old directory is kept.
 extension PostgresSetUp {
-    private static let functions = #"""
+    static let functions: String = #"""
 
         has_server=yes
+        prefix=
         as_postgres() { (cd / && runuser -u postgres -- "$@"); }
         setting() { as_postgres "$programs/postgres" -C "$1" -D "$settings"; }
         client() { as_postgres "$programs/psql" -XAtqw -v ON_ERROR_STOP=1 -p "$port" -d postgres "$@"; }
@@ -111,21 +119,21 @@ extension PostgresSetUp {
             fi
             [ -x "$programs/postgres" ] || fail "PostgreSQL $version is not installed: install it, then run this again"
             if ! [ -e "$settings/postgresql.conf" ]; then
-                [ "$role" = standby ] || fail "there is no PostgreSQL $version/$name on this host: name yours in holdfast init --postgres, or run $create"
+                [ "$role" = standby ] || fail "there is no PostgreSQL $version/$name on this host: name yours with --postgres, or run $create"
                 $create >/dev/null
                 systemctl enable --quiet --now "$unit"
             fi
             data=$(setting data_directory) hba=$(realpath "$(setting hba_file)") socket=$(setting unix_socket_directories)
             data=${data%/} socket=${socket%%,*}
-            [ "$(setting port)" = "$port" ] || fail "PostgreSQL $version/$name has the port $(setting port) here, not $port: name it first in holdfast init --writes"
+            [ "$(setting port)" = "$port" ] || fail "PostgreSQL $version/$name has the port $(setting port) here, not $port: name it first with --writes"
             case $data in *[\"\\\|\&]*) fail "$data has a character that this script cannot write: set up this host by hand" ;; esac
             servers=$(addresses "$other")
             # shellcheck disable=SC2086
             agent_addresses=$(addresses $agent_hosts)
             # shellcheck disable=SC2086
             standbys=$(printf '"%s", ' $servers $agent_addresses | sed 's/, $//')
-            filling="s|@POSTGRES_DATA@|$data|; s|@POSTGRES_PROGRAMS@|$programs|; s|@POSTGRES_UNIT@|$unit|"
-            filling="$filling; s|@POSTGRES_SOCKET@|$socket|; s|@POSTGRES_STANDBYS@|$standbys|"
+            filling="s|@${prefix}POSTGRES_DATA@|$data|; s|@${prefix}POSTGRES_PROGRAMS@|$programs|; s|@${prefix}POSTGRES_UNIT@|$unit|"
+            filling="$filling; s|@${prefix}POSTGRES_SOCKET@|$socket|; s|@${prefix}POSTGRES_STANDBYS@|$standbys|"
         }
 
         rule() { case $3 in *:*) echo "host $1 $2 $3/128 $4" ;; *) echo "host $1 $2 $3/32 $4" ;; esac }
@@ -180,7 +188,7 @@ extension PostgresSetUp {
                 WHERE backend_type = 'client backend' AND usename NOT IN ('holdfast', 'rejoin')
                 AND host(client_addr) IN ($(echo "$standbys" | tr '"' "'"))")
             [ -z "$clients" ] || fail "nothing was changed: $clients would be locked out. The other server and this region's agents pass" \
-                "the fence, so no application may connect from their hosts: move it, or name other hosts in holdfast init"
+                "the fence, so no application may connect from their hosts: move it, or name other hosts for the region"
             changes=$(missing_settings)
             write_rules "$hba"
             echo "$changes" | sed '/^$/d; s/.*/ALTER SYSTEM SET &;/' | client -h "$socket"
@@ -249,7 +257,6 @@ extension PostgresSetUp {
             [ -z "$changes" ] || { echo "- these settings:" && echo "$changes" | sed 's/^/    /'; }
             if needs_restart "$changes"; then echo "- one restart"; fi
             echo "- when its agent starts, in each database that is used by the Unix socket: a schema holdfast and a trigger on each table"
-            fail "to make these changes: ssh root@$here sh -s prepare-postgres < BUNDLE"
         }
 
         # The role is only that of the first day: by now the application may have moved, and this host may be a new one.
@@ -277,7 +284,10 @@ extension PostgresSetUp {
                     ;;
                 f:t:f:*) copy_primary ;;
                 f:t:t:*) fail "the data are on $other, and this server is empty: fail over first, then run this again" ;;
-                f:?:*:primary:*) show_changes ;;
+                f:?:*:primary:*)
+                    show_changes
+                    fail "to make these changes: ssh root@$here sh -s prepare-postgres < BUNDLE"
+                    ;;
                 f:f:*) fail "PostgreSQL here has data of its own, which are never replaced: move them away, or name another host" ;;
                 *) fail "$other does not let this host follow it: run its bundle with prepare-postgres first. It said: $(ask_other '' 2>&1)" ;;
             esac
@@ -290,12 +300,12 @@ extension PostgresSetUp {
 
         set_up_server() {
             find_server
-            if [ "$part" = prepare-postgres ] || [ "$(cat \#(mark) 2>/dev/null)" != "$(mark)" ]; then
+            if [ "$part" = prepare-postgres ] || [ "$(cat "$folder/${prefix}\#(markName)" 2>/dev/null)" != "$(mark)" ]; then
                 choose_server
                 leave_for_standby
                 mkdir -p "$folder"
                 echo "$here" >"$folder/host"
-                mark >\#(mark)
+                mark >"$folder/${prefix}\#(markName)"
             elif is_primary; then
                 leave_for_standby
             fi

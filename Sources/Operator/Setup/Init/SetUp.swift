@@ -28,11 +28,21 @@ struct SetUp: Codable, Hashable, Sendable {
     let primary: String?
     let hasDNS: Bool
     var standalone: Standalone?
+    /// Of the first plan. These four are `nil` in directories of earlier releases.
+    var fencing: Fencing?
+    var isWatchOnly: Bool?
+    /// The applications of `holdfast add-application`.
+    var added: [ApplicationID]?
+    /// Where each removed application was active. Controllers continue there if its name is used again.
+    var removed: [ApplicationID: RegionID]?
+
+    private var hasFences: Bool { standalone == nil && isWatchOnly != true }
 
     static let fileName = "set-up.json"
 
     var singleController: String {
-        let cost: String = standalone == nil ? "customers cannot write after 15 s" : "nothing is monitored"
+        let cost: String =
+            hasFences && fencing != .confirmed ? "customers cannot write after 15 s" : "nothing is monitored"
         return "there is one controller: if its host is lost, \(cost), and no one is paged"
     }
 }
@@ -90,7 +100,7 @@ extension SetUp {
                 command: Self.operatorCommand(directory, environment),
                 isDone: done.isOperatorSetUp
             ),
-            (primary != nil || standalone != nil) && done.isPlanValid
+            (primary != nil || !hasFences) && done.isPlanValid
                 ? nil
                 : SetUpStep(
                     title: "read and complete the plan, until this finds no error",
@@ -113,13 +123,13 @@ extension SetUp {
                 )
             },
             SetUpStep(
-                title: "set up the hosts" + (standalone == nil ? " that serve no customers" : "")
+                title: "set up the hosts" + (hasFences ? " that serve no customers" : "")
                     + (primary == nil ? "" : ", and the standby"),
                 command: Self.loop(first) { "ssh root@\($0) sh \(bundle($0))" },
                 isDone: first.isEmpty
             ),
             SetUpStep(
-                title: standalone != nil
+                title: !hasFences
                     ? "apply the plan"
                     : "set up \(serving) and apply the plan: in between, port \(ports) is closed there",
                 // Without a leader the plan could not be applied, and the port would stay closed.
@@ -127,7 +137,7 @@ extension SetUp {
                     separator: " && "
                 ),
                 isDone: last.isEmpty && done.isPlanApplied,
-                closesPorts: standalone == nil,
+                closesPorts: hasFences,
                 appliesPlan: true
             ),
             !hasDNS

@@ -1,6 +1,5 @@
 """The six hosts of clusters/systemd.py with a real application, and its set-up as the guide has it."""
 
-import json
 import re
 import shutil
 from collections.abc import Callable
@@ -20,10 +19,13 @@ DATABASE_CONTAINER, APPLICATION_CONTAINER = "172.18.0.2", "172.18.0.3"
 #: Where the application finds its database, in each mode.
 MODES = {"tcp": "127.0.0.1", "socket": "/var/run/postgresql", "containers": DATABASE_CONTAINER}
 #: All that is added to the plans of `holdfast init`. The times let debug builds share two processors with all the rest.
-ADDED = """
+DETECTION = """
 detection: {report_every: 2s, silence_after: 8s, confirm: 9s, recover: 10s, lease: {ttl: 15s}, cool_down: 20s}
-drills: {there-and-back: {scenario: switchover, every: 365d, window: "Sat 02:00-05:00", stay: 5s}}
 """
+ADDED = DETECTION + """drills: {there-and-back: {scenario: switchover, every: 365d, window: "Sat 02:00-05:00", stay: 5s}}
+"""
+#: The options for the name server and the pager.
+SERVICES = INIT_OPTIONS[INIT_OPTIONS.index("--dns-server"):]
 #: As Docker Compose wires two containers, with both ports published, and without br_netfilter. Only the network is their own.
 CONTAINERS = """#!/bin/sh -e
 echo 1 >/proc/sys/net/ipv4/ip_forward
@@ -166,49 +168,23 @@ class ApplicationCluster(SystemdCluster):
         page = f"$(hostname -I | cut -d ' ' -f 1):{application.port}{application.page}"
         return str(hook).replace("localhost:3000/api/healthz", page).replace("gitea", application.name)
 
-    def init(self, application: Application, options: str) -> None:
-        database = application.database
-        self.desk.type(
-            f"holdfast init acme --application {application.name} {INIT_OPTIONS} --postgres 15/{database.cluster} "
-            f"--writes {database.port} --web {application.port}{application.page} --needs-database --start-time 30s {options} "
-            f"--dns {application.name}.example.com"
-        ).must_be(DONE)
-        plan = next((self.desk.root / "root").glob(f"*/{application.name}.yaml"))
-        plan.write_text(plan.read_text() + ADDED)
-
-    def add(self, application: Application) -> None:
-        """"Add an application" of operations.md."""
-        name, pair = application.name, self.pair(application)
-        self.init(application, "--dir /root/second")
-        self.desk.type(f"mv second/{name}.yaml acme && rm -r second").must_be(DONE)
-        self.replicate(pair)
-        for host in *self.east.hosts, *self.west.hosts:
-            self.configure(host, name, pair)
-        for address in *WEST, *EAST:
-            self.host(address).run("systemctl", "reload", "holdfast-agent")
-        wait_for("the plan is applied", lambda: self.desk.type(f"holdfast plan apply acme/{name}.yaml --reason second").code == DONE)
-        self.desk.type(f"holdfast dns adopt {name} public --reason second").must_be(DONE)
-
-    def replicate(self, pair: ServerPair[Machine]) -> None:
-        """"Set up two servers manually" of postgresql.md."""
-        for host in pair.hosts:
-            pair.allow(host, *(f"host all all {address}/32 reject" for address in pair.peers(host)))
-            pair.configure(host, wal_keep_size="256MB")
-        self.home.run("systemctl", "restart", pair.unit)
-        pair.create_roles()
-        self.away.run("systemctl", "stop", pair.unit)
-        pair.start_standby()
-
     @staticmethod
-    def configure(host: Machine, application: str, pair: ServerPair[Machine]) -> None:
-        for file, login in pair.logins(host).items():
-            host.write(f"/etc/holdfast/{file}", f"{login}\n", 0o600)
-        text = host.read("/etc/holdfast/agent.yaml")
-        if host in pair.hosts:
-            fence = {"ports": [pair.port], "standbys": pair.peers(host)}
-            text = text.replace("\nfences:\n", f"\nfences:\n  {application}: {json.dumps(fence)}\n")
-        database = json.dumps(pair.agent_database(host, application))
-        host.write("/etc/holdfast/agent.yaml", text.replace("\ndatabases:\n", f"\ndatabases:\n  {pair.name}: {database}\n"))
+    def describe(application: Application) -> str:
+        database = application.database
+        return (f"--postgres 15/{database.cluster} --writes {database.port} --web {application.port}{application.page} "
+                f"--needs-database --start-time 30s --dns {application.name}.example.com")
+
+    def init(self, application: Application, options: str) -> None:
+        self.desk.do(f"holdfast init acme --application {application.name} {INIT_OPTIONS} {self.describe(application)} {options}")
+        self.desk.append(f"/root/acme/{application.name}.yaml", ADDED)
+
+    def adding(self, application: Application) -> str:
+        return f"holdfast add-application {application.name} --active us-east-1 {self.describe(application)} {SERVICES} --reason trial"
+
+    def add(self, application: Application, options: str = "") -> None:
+        self.desk.do(f"{self.adding(application)} {options}")
+        self.desk.append(f"/root/acme/{application.name}.yaml", ADDED)
+        self.desk.do(f"holdfast plan apply acme/{application.name}.yaml --reason 'a slow machine'")
 
     # Faults
 

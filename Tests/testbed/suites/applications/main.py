@@ -12,6 +12,9 @@ from testbed.suites.applications.products import INSTALLED, Gitea
 from testbed.support.programs import NEEDS_PROGRAMS
 
 RUNS = [*((name, mode) for name in ("gitea", "django") for mode in MODES), ("both", "tcp"), ("gitea", "restores")]
+RUNS += [("both", "lifecycle"), ("gitea", "two-sites")]
+#: The runs that have a script of their own.
+SCRIPTS = {"restores": "restores.py", "lifecycle": "lifecycle.py", "two-sites": "lifecycle.py"}
 APART = ["unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child"]
 
 
@@ -23,7 +26,7 @@ def passes(binaries: str, name: str, mode: str) -> bool:
     logs = INSTALLED / "failed" / f"{name}-{mode}"
     shutil.rmtree(logs, ignore_errors=True)
     with tempfile.TemporaryDirectory(prefix="holdfast-applications-") as work:
-        script = Path(__file__).with_name("restores.py" if mode == "restores" else "claims.py")
+        script = Path(__file__).with_name(SCRIPTS.get(mode, "claims.py"))
         command = [*APART, sys.executable, "-B", str(script), binaries, work, str(logs), name, mode]
         return subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode == 0
 
@@ -32,11 +35,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="deploy/applications")
     parser.add_argument("--binaries")
     parser.add_argument("application", nargs="?", choices=["gitea", "django", "both"])
-    parser.add_argument("mode", nargs="?", choices=[*MODES, "restores"])
+    parser.add_argument("mode", nargs="?", choices=[*MODES, *SCRIPTS])
     options = parser.parse_args()
     runs = [(name, mode) for name, mode in RUNS if options.application in (None, name) and options.mode in (None, mode)]
     if not runs:
-        parser.error("the two run side by side only by tcp, and only Gitea is restored")
+        parser.error(f"there is no such run; choose one of: {', '.join(map(' '.join, RUNS))}")
     if not options.binaries:
         return NEEDS_PROGRAMS
     failed = [f"{name} {mode}" for name, mode in runs if not passes(options.binaries, name, mode)]

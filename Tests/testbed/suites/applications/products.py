@@ -87,7 +87,7 @@ class Gitea(Application):
 
     PROGRAM = INSTALLED / "gitea/bin/gitea"
     name, port, page, query = "gitea", 3000, "/api/healthz", "SELECT name FROM issue"
-    files = ("/home/gitea", "/etc/gitea")
+    files: tuple[str, ...] = ("/home/gitea", "/etc/gitea")
     token = ""
 
     def install(self, host: Machine) -> None:

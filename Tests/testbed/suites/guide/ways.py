@@ -86,6 +86,8 @@ NOT_RUN = {
     "deploy/end-to-end": "deploy/prove runs all scenarios",
     "deploy/habits": "deploy/prove runs thirty sets of variants, and all incident tests",
     "deploy/lab test": "deploy/prove runs all scenarios",
+    "holdfast add-application": "deploy/applications does it, on hosts with systemd",
+    "holdfast remove-application": "deploy/applications does it, on hosts with systemd",
     "holdfast add-controllers": "deploy/package.d/test does it, on hosts with systemd",
     "holdfast break-glass": "two_operators_break_the_glass_without_a_majority does it, with a controller that is stopped",
     "holdfast controllers add": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",

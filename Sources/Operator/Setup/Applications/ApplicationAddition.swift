@@ -1,0 +1,219 @@
+import Client
+import Domain
+import OperatorAPI
+import PlanFile
+import YAML
+
+/// Sets up an application on a running cluster. No port closes until every host has accepted its new agent.yaml.
+///
+/// A repeated run replaces what an interrupted one has left, passwords included.
+struct ApplicationAddition {
+    private struct Host {
+        let agent: BundledAgent
+        let settings: HostSettings
+        let document: AgentDocument
+        let isServing: Bool
+        /// A reload does not change an existing fence.
+        let needsRestart: Bool
+        /// The shell functions and variables of its bundle.
+        let preamble: String
+    }
+
+    private let outline: ApplicationOutline
+    private let plan: FirstPlan
+    private let cluster: Cluster
+    private let remote: RemoteHosts
+    private var edit: DirectoryEdit
+    /// The active region's first.
+    private var hosts: [Host] = []
+    private var serverChanges: [String] = []
+
+    private var planFile: String { edit.directory.planFile(outline.application) }
+
+    /// Reads the hosts, and changes nothing.
+    init(
+        _ outline: ApplicationOutline,
+        _ plan: FirstPlan,
+        _ edit: DirectoryEdit,
+        _ cluster: Cluster,
+        _ environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        (self.outline, self.plan, self.edit, self.cluster) = (outline, plan, edit, cluster)
+        remote = RemoteHosts(environment)
+        if TextFile.exists(planFile), try TextFile.read(planFile) != plan.text {
+            throw CommandFailure(.refused, "\(planFile) exists, and is never overwritten: move it away")
+        }
+        let leftovers: ApplicationFootprint = ApplicationFootprint(
+            application: outline.application,
+            prefix: outline.prefix
+        )
+        try self.edit.remove(leftovers, secrets: leftovers.secrets)
+        try self.edit.add(outline)
+        let connected: Set<AgentID> = Set(try await cluster.ask(.agents).filter(\.isConnected).map(\.agent))
+        for region in outline.isWatchOnly ? [] : [outline.active, outline.standby] {
+            for agent in edit.agents where region.hosts.map(\.description).contains(agent.host) {
+                guard connected.contains(agent.id) else {
+                    let advice: String = "start it, or name the other hosts as \(region.region)=HOST,HOST"
+                    throw CommandFailure(.refused, "the agent on \(agent.host) is not connected: \(advice)")
+                }
+                hosts.append(try await inspect(agent, in: region, replacing: leftovers))
+            }
+        }
+        guard let primary = hosts.first(where: { $0.settings.server != nil }) else { return }
+        let script: String = """
+            find_server
+            is_primary || fail "PostgreSQL $version/$name is not a running primary: start it, or correct --active"
+            show_changes
+            """
+        serverChanges = try await run(script, on: primary)
+    }
+
+    private func inspect(
+        _ agent: BundledAgent,
+        in region: RegionHosts,
+        replacing leftovers: ApplicationFootprint
+    ) async throws(CommandFailure) -> Host {
+        let settings: HostSettings = try HostSettings(
+            outline,
+            in: region,
+            isFirst: agent.host == region.first.description
+        )
+        var document: AgentDocument = try await AgentDocument(on: agent.host, remote)
+        let hasFence: Bool = document.tree["fences"]?[outline.application.rawValue] != nil
+        try leftovers.remove(from: &document)
+        for fence in document.entries("fences") {
+            let ports: [Tree] = fence.value["ports"].map { $0.items ?? [$0] } ?? []
+            guard let port = outline.writePorts.first(where: { ports.map(\.text).contains(String($0)) }) else {
+                continue
+            }
+            throw CommandFailure(
+                .refused,
+                "port \(port) on \(agent.host) belongs to the fence of \(fence.key): name this application's own port with "
+                    + "--writes. Applications that share a database server belong in one plan"
+            )
+        }
+        for entry in settings.entries { try document.add(entry) }
+        let server: [String] =
+            settings.server.map {
+                [PostgresSetUp.functions] + $0.variables(in: region, of: outline, isPrimary: region == outline.active)
+            } ?? []
+        return Host(
+            agent: agent,
+            settings: settings,
+            document: document,
+            isServing: outline.serving.map(\.description).contains(agent.host),
+            needsRestart: hasFence,
+            preamble: server.joined(separator: "\n")
+        )
+    }
+
+    /// The output of a dry run.
+    var preview: String {
+        let additions: [String] = hosts.map { host in
+            "\(host.document.place) would get "
+                + host.settings.entries.map { "\($0.section).\($0.key)" }.joined(separator: ", ")
+        }
+        let copies: [String] = (outline.isWatchOnly ? [] : outline.directories).map {
+            "\($0.path) on \(outline.standby.first) would be replaced by a copy from \(outline.active.first)"
+        }
+        return ([plan.text] + serverChanges + additions + copies + ["nothing was changed"]).joined(separator: "\n")
+    }
+
+    func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
+        for host in outline.controllerFiles.isEmpty ? [] : edit.controllerHosts {
+            try await remote.run(Self.script(outline.controllerFiles.joined(separator: "\n"), on: host), on: host)
+        }
+        for host in hosts where host.settings.server != nil {
+            report("setting up the PostgreSQL \(host.isServing ? "primary" : "standby") on \(host.agent.host)")
+            try await run((host.isServing ? "part=prepare-postgres\n" : "") + "set_up_server", on: host).forEach(report)
+        }
+        for host in hosts {
+            report("checking the new agent.yaml on \(host.agent.host)")
+            try await stage(host)
+        }
+        try edit.save()
+        try TextFile.replace(planFile, with: plan.text, .everyone)
+        report("reloading the agents, and applying the plan")
+        try await activate(hosts.filter { !$0.isServing })
+        do throws(CommandFailure) { try await activate(hosts.filter(\.isServing)) } catch {
+            throw await keepWriting(after: error, reason, retry: "remove-application \(outline.application)")
+        }
+        do throws(CommandFailure) { try await apply(plan.text, reason) } catch {
+            guard !outline.isWatchOnly else { throw error }
+            throw await keepWriting(after: error, reason, retry: "plan apply \(ShellText.word(planFile))")
+        }
+        guard outline.dns != nil, !outline.isWatchOnly else { return }
+        report("adopting the DNS record")
+        do throws(CommandFailure) {
+            _ = try await cluster.send(
+                .adoptDNS(application: outline.application, group: "public", override: nil, reason: reason)
+            )
+        } catch {
+            let command: String = "holdfast dns adopt \(outline.application) public --reason \(ShellText.word(reason))"
+            throw CommandFailure(
+                error.outcome,
+                "\(error.message)\neverything else is done. When that is repaired: \(command)"
+            )
+        }
+    }
+
+    private func stage(_ host: Host) async throws(CommandFailure) {
+        let hasServer: Bool = host.settings.server != nil
+        var commands: [String] = host.settings.requirements + (hasServer ? ["find_server"] : [])
+        commands += host.settings.files + [host.document.staging]
+        if hasServer, host.isServing {
+            // For clients on the Unix socket. It refuses no write until an agent uses it.
+            commands.append("holdfast-agent fence install \(outline.application) --config \(AgentDocument.stagedPath)")
+        }
+        commands.append(RemoteHosts.checking("holdfast-agent", AgentDocument.stagedPath))
+        try await run(commands.joined(separator: "\n"), on: host)
+    }
+
+    private func activate(_ hosts: [Host]) async throws(CommandFailure) {
+        for host in hosts {
+            let command: String = "systemctl \(host.needsRestart ? "restart" : "reload") holdfast-agent"
+            try await remote.run(
+                "mv \(AgentDocument.stagedPath) \(AgentDocument.path) && \(command)",
+                on: host.agent.host
+            )
+        }
+        let names: String = hosts.map(\.agent.host).joined(separator: ", ")
+        try await remote.wait(
+            for: "the new fence on \(names): journalctl -u holdfast-agent there says why",
+            .seconds(30)
+        ) {
+            () async throws(CommandFailure) in
+            let ready: [AgentID] = try await cluster.ask(.agents)
+                .filter { $0.fences.contains { $0.application == outline.application && $0.defect == nil } }.map(
+                    \.agent
+                )
+            return hosts.allSatisfy { ready.contains($0.agent.id) }
+        }
+    }
+
+    private func apply(_ text: String, _ reason: String) async throws(CommandFailure) {
+        _ = try await cluster.send(.applyPlan(source: text, fileName: planFile, reason: reason, dryRun: false))
+    }
+
+    /// The fences are in place by now, and stay closed without any plan.
+    private func keepWriting(after failure: CommandFailure, _ reason: String, retry command: String) async
+        -> CommandFailure
+    {
+        let retry: String = "holdfast \(command) --reason \(ShellText.word(reason))"
+        let state: String =
+            (try? await apply(plan.leaseOnly, reason)) != nil
+            ? "\(outline.application) has a plan without checks or failovers for now, so that writes go on"
+            : "THE PORTS OF \(outline.application) MAY BE CLOSED until it has a plan: see \"Open a fence manually\" in paged.md of the guide"
+        return CommandFailure(failure.outcome, "\(failure.message)\n\(state). Repair that, then: \(retry)")
+    }
+
+    @discardableResult
+    private func run(_ commands: String, on host: Host) async throws(CommandFailure) -> [String] {
+        try await remote.read(Self.script(host.preamble + "\n" + commands, on: host.agent.host), on: host.agent.host)
+    }
+
+    /// With the functions of a bundle. No command can read the rest of the script as its input.
+    private static func script(_ commands: String, on host: String) -> String {
+        "\(HostBundle.functions)(\nsame_host \(host)\n\(commands)\n) </dev/null"
+    }
+}

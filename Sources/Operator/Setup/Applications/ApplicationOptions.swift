@@ -1,0 +1,345 @@
+import ArgumentParser
+import Client
+import Domain
+
+/// What `holdfast init` and `holdfast add-application` need to know about an application.
+struct ApplicationOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "lease: failovers can be automatic, but writes stop if Holdfast fails. confirmed: writes go on without "
+                + "Holdfast, an operator decides each failover, and two sites are enough. By default lease, or as in the cluster's first plan.",
+            valueName: "mode"
+        )
+    )
+    var fencing: String?
+
+    @Flag(
+        help: "Only record what Holdfast would have done: no fences, and no change to PostgreSQL, files, units or DNS."
+    )
+    var watchOnly: Bool = false
+
+    @Option(
+        help: ArgumentHelp(
+            "The ports through which writes come, that of PostgreSQL first; by default 5432.",
+            valueName: "port,port"
+        )
+    )
+    var writes: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "PostgreSQL on the first host of both regions that serve, such as 15/main. The bundles set up its standby too.",
+            valueName: "version/cluster"
+        )
+    )
+    var postgres: String?
+
+    @Option(help: ArgumentHelp("The page that shows that a region is healthy; by default 80/.", valueName: "port/path"))
+    var web: String?
+
+    @Flag(
+        help:
+            "The application cannot start, or serve that page, without its database. It may then be stopped in the standby."
+    )
+    var needsDatabase = false
+
+    @Option(
+        help: ArgumentHelp(
+            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s.",
+            valueName: "duration"
+        )
+    )
+    var startTime: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "What a region's first host runs to take over, such as a script that deploys the application.",
+            valueName: "command"
+        )
+    )
+    var takeOver: String?
+
+    @Option(help: ArgumentHelp("The DNS name that is to follow the application.", valueName: "name"))
+    var dns: String?
+
+    @Option(help: ArgumentHelp("The primary name server of its zone, or cloudflare.", valueName: "host"))
+    var dnsServer: String?
+
+    @Option(help: ArgumentHelp("Its zone; by default the name without its first part.", valueName: "name"))
+    var dnsZone: String?
+
+    @Option(help: ArgumentHelp("The TSIG key from tsig-keygen, or a Cloudflare API token.", valueName: "file"))
+    var dnsKey: String?
+
+    @Option(help: ArgumentHelp("Where alerts are posted.", valueName: "url"))
+    var alerts: String?
+
+    @Option(
+        help: ArgumentHelp("A directory to replicate between the first hosts; may be repeated.", valueName: "directory")
+    )
+    var files: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "An rsync pattern to leave out of --files, such as /data/queues; may be repeated.",
+            valueName: "pattern"
+        )
+    )
+    var filesExclude: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "A systemd unit that runs only on the active region's first host, such as the application or a timer; may be repeated.",
+            valueName: "unit"
+        )
+    )
+    var job: [String] = []
+}
+
+extension ApplicationOptions {
+    func fencing(_ interview: Interview, default mode: Fencing) async throws(CommandFailure) -> Fencing {
+        try await interview.answer(Questions.fencing(defaultAnswer: mode.rawValue), given: fencing) {
+            text throws(CommandFailure) in
+            guard let mode = Fencing(rawValue: text), mode != .none else {
+                throw CommandFailure(.usage, "write lease or confirmed")
+            }
+            return mode
+        }
+    }
+
+    func outline(
+        of application: ApplicationID,
+        prefix: String,
+        _ placement: Placement,
+        _ interview: Interview
+    ) async throws(CommandFailure) -> ApplicationOutline {
+        let writes = try await interview.answer(Questions.writes, given: writes, as: Self.ports)
+        let postgres = try await interview.answer(Questions.postgres, given: postgres) { text throws(CommandFailure) in
+            try text.isEmpty ? nil : PostgresSetUp(text, port: writes[0], prefix: prefix)
+        }
+        let page = try await interview.answer(Questions.web, given: web) { text throws(CommandFailure) in
+            try WebPage(text, closed: writes)
+        }
+        let startup = try await startup(interview)
+        let takeOver = try await interview.answer(Questions.takeOver, given: takeOver) { text in
+            text.split(whereSeparator: \.isWhitespace).map(String.init)
+        }
+        return ApplicationOutline(
+            application: application,
+            prefix: prefix,
+            placement: placement,
+            isWatchOnly: watchOnly,
+            writePorts: writes,
+            postgres: postgres,
+            page: page,
+            startup: startup,
+            takeOver: takeOver,
+            dns: try await dnsOutline(interview),
+            alerts: try await interview.answer(Questions.alerts, given: alerts, as: Self.url),
+            directories: try await directories(of: application, interview),
+            jobs: try await interview.answers(Questions.jobs, given: job, as: Self.unit)
+        )
+    }
+
+    private func startup(_ interview: Interview) async throws(CommandFailure) -> Startup {
+        let needs = try await interview.answer(
+            Questions.needsDatabase,
+            given: needsDatabase ? "yes" : nil,
+            as: Self.yesOrNo
+        )
+        let time = try await interview.answer(
+            Questions.startTime(defaultAnswer: needs ? "2m" : "0s"),
+            given: startTime,
+            as: Self.startTime
+        )
+        // Lint warns if such an application's plan has no restart grace.
+        return Startup(needsDatabase: needs, time: time > .zero || needs ? time : nil)
+    }
+
+    private func dnsOutline(_ interview: Interview) async throws(CommandFailure) -> DNSOutline? {
+        let record = try await interview.answer(Questions.dns, given: dns) { text throws(CommandFailure) in
+            try text.isEmpty ? nil : Self.hostName(text)
+        }
+        guard let record else {
+            guard dnsServer == nil, dnsZone == nil, dnsKey == nil else {
+                throw CommandFailure(.usage, "--dns is missing: name the record that is to follow the application")
+            }
+            return nil
+        }
+        let server: String = try await interview.answer(Questions.dnsServer, given: dnsServer) {
+            text throws(CommandFailure) in
+            guard HostAndPort(text) != nil else {
+                throw CommandFailure(.usage, "write the name server's name or address, or cloudflare")
+            }
+            return text
+        }
+        let isCloudflare: Bool = DNSOutline.isCloudflare(server)
+        let labels: [Substring] = record.split(separator: ".")
+        // A top-level domain can be a private zone, but not one at Cloudflare.
+        let zone: String = isCloudflare && labels.count == 2 ? record : labels.dropFirst().joined(separator: ".")
+        return DNSOutline(
+            record: record,
+            server: server,
+            zone: try await interview.answer(Questions.dnsZone(defaultAnswer: zone), given: dnsZone, as: Self.hostName),
+            key: try await interview.answer(Questions.dnsKey, given: dnsKey) { text throws(CommandFailure) in
+                guard !text.isEmpty else { throw CommandFailure(.usage, "write the path of the key's file") }
+                let key = try TextFile.read(text)
+                if isCloudflare, key.split(whereSeparator: \.isWhitespace).count != 1 {
+                    throw CommandFailure(.usage, "\(text) must hold only a Cloudflare API token, in one line")
+                }
+                guard isCloudflare || key.contains("secret") else {
+                    throw CommandFailure(.usage, "\(text) has no key: make one with tsig-keygen holdfast > \(text)")
+                }
+                return key
+            }
+        )
+    }
+
+    private func directories(
+        of application: ApplicationID,
+        _ interview: Interview
+    ) async throws(CommandFailure) -> [ReplicatedDirectory] {
+        let paths: [String] = try await interview.answers(Questions.files, given: files, as: Self.directory)
+        guard !paths.isEmpty else {
+            guard filesExclude.isEmpty else {
+                throw CommandFailure(.usage, "--files-exclude needs --files: name the directory to replicate")
+            }
+            return []
+        }
+        for path in paths where paths.count(where: { "\(path)/".hasPrefix("\($0)/") }) > 1 {
+            throw CommandFailure(.usage, "--files: \(path) is part of another directory that you named: leave it out")
+        }
+        let exclude: [String] = try await interview.answers(Questions.exclude, given: filesExclude) { $0 }
+        return paths.enumerated().map { index, path in
+            ReplicatedDirectory(
+                name: "\(application)\(index == 0 ? "" : "-\(index + 1)")",
+                path: path,
+                exclude: exclude
+            )
+        }
+    }
+}
+
+// Parsers for user input.
+extension ApplicationOptions {
+    private static func directory(_ text: String) throws(CommandFailure) -> String {
+        let parts: [Substring] = text.split(separator: "/").filter { $0 != "." }
+        guard text.hasPrefix("/"), !parts.isEmpty, !parts.contains("..") else {
+            throw CommandFailure(.usage, "write an absolute path other than /, such as /var/lib/gitea")
+        }
+        return "/" + parts.joined(separator: "/")
+    }
+
+    /// As for systemctl, a name without a type is a service.
+    private static func unit(_ text: String) throws(CommandFailure) -> String {
+        guard text.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9_.:@-]{0,200}/) != nil else {
+            throw CommandFailure(.usage, "write the name of a systemd unit, such as gitea.service")
+        }
+        return text.contains(/\.(service|timer|socket|path|target|mount)$/) ? text : "\(text).service"
+    }
+
+    private static func hostName(_ text: String) throws(CommandFailure) -> String {
+        guard HostName.isHostName(text) else {
+            throw CommandFailure(.usage, "\"\(text)\" is not a host name, such as shop.example.com")
+        }
+        return HostName.canonical(text)
+    }
+
+    private static func yesOrNo(_ text: String) throws(CommandFailure) -> Bool {
+        switch text.lowercased() {
+        case "yes", "y": true
+        case "no", "n": false
+        case _: throw CommandFailure(.usage, "write yes or no")
+        }
+    }
+
+    private static func startTime(_ text: String) throws(CommandFailure) -> Duration {
+        guard let time = Duration(text: text), time >= .zero else {
+            throw CommandFailure(.usage, "write a duration, such as 90s or 2m")
+        }
+        guard time <= Startup.maxDuration else {
+            let advice = "for more, raise restart_grace and the times of take-over and verify in the plan afterwards"
+            throw CommandFailure(.usage, "write at most \(Startup.maxDuration.text); \(advice)")
+        }
+        return time
+    }
+
+    private static func ports(_ text: String) throws(CommandFailure) -> [UInt16] {
+        let parts = text.split { $0 == "," || $0.isWhitespace }
+        let ports = parts.compactMap { UInt16($0) }
+        guard !ports.isEmpty, ports.count == parts.count, !ports.contains(0) else {
+            throw CommandFailure(.usage, "write one or more ports, such as 5432,6432")
+        }
+        return ports
+    }
+
+    private static func url(_ text: String) throws(CommandFailure) -> String? {
+        guard text.isEmpty || WebAddress(text) != nil else {
+            throw CommandFailure(.usage, "write a URL, such as https://alerts.example.com/holdfast")
+        }
+        return text.isEmpty ? nil : text
+    }
+}
+
+private enum Questions {
+    typealias Question = Interview.Question
+
+    static func fencing(defaultAnswer: String) -> Question {
+        Question(
+            option: "--fencing",
+            text:
+                "Fencing: lease (automatic failovers; writes stop if Holdfast fails) or confirmed (an operator decides; "
+                + "writes go on without Holdfast; two sites are enough)",
+            defaultAnswer: defaultAnswer
+        )
+    }
+    static let writes = Question(
+        option: "--writes",
+        text: "Port through which writes come, which is closed in the standby",
+        defaultAnswer: "5432"
+    )
+    static let postgres = Question(
+        option: "--postgres",
+        text: "PostgreSQL on the first host of both regions, such as 15/main (none: another database, or none)"
+    )
+    static let web = Question(
+        option: "--web",
+        text: "Web page that shows that a region is healthy (PORT/PATH)",
+        defaultAnswer: "80/"
+    )
+    static let needsDatabase = Question(
+        option: "--needs-database",
+        text: "Does the application need its database to start, or to serve that page? Most do (yes or no)",
+        defaultAnswer: "no"
+    )
+    static func startTime(defaultAnswer: String) -> Question {
+        Question(
+            option: "--start-time",
+            text: "Time that a restart of the application may take before it starts a failover",
+            defaultAnswer: defaultAnswer
+        )
+    }
+    static let takeOver = Question(
+        option: "--take-over",
+        text: "Command with which a region takes over, on its first host (none: add steps to the plan)"
+    )
+    static let dns = Question(option: "--dns", text: "DNS name that is to follow the application (none: not now)")
+    static let dnsServer = Question(option: "--dns-server", text: "Primary name server of its zone, or cloudflare")
+    static func dnsZone(defaultAnswer: String) -> Question {
+        Question(option: "--dns-zone", text: "Zone", defaultAnswer: defaultAnswer)
+    }
+    static let dnsKey = Question(option: "--dns-key", text: "File of the TSIG key or API token")
+    static let alerts = Question(option: "--alerts", text: "URL to which alerts are posted (none: not now)")
+    static let files: Question = Question(
+        option: "--files",
+        text: "Directories to replicate, such as /var/lib/gitea (none: no files)"
+    )
+    static let exclude: Question = Question(
+        option: "--files-exclude",
+        text: "Patterns to leave out, such as /data/queues /log"
+    )
+    static let jobs: Question = Question(
+        option: "--job",
+        text: "systemd units that run only in the active region, such as gitea.service (none: leave them alone)"
+    )
+}

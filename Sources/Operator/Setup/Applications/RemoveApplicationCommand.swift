@@ -1,0 +1,230 @@
+import ArgumentParser
+import Client
+import Domain
+import Foundation
+import OperatorAPI
+import PlanFile
+import Runbook
+
+/// `holdfast remove-application`.
+struct RemoveApplicationCommand: RunnableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "remove-application",
+        abstract: "Stops guarding an application, without interrupting its writes.",
+        discussion: """
+            It works by ssh as root, without a password. It pauses the application, takes its fences and settings off the \
+            hosts and out of the bundles, and removes its plan. The application keeps running where it is active. Its data, \
+            PostgreSQL's replication and its DNS record stay; its directories are no longer replicated.
+
+            If it stops, repair what it names and run it again. To undo: holdfast add-application.
+            """
+    )
+
+    /// Appended to the name of a removed plan's file.
+    static let suffix: String = ".removed"
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir: String?
+    @Flag(help: "Show what would happen, and change nothing.") var dryRun: Bool = false
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let directory: ClusterDirectory = ClusterDirectory(named: dir)
+        try directory.requireTrust(connection, environment)
+        let cluster: Cluster = try connection.cluster(in: environment)
+        var removal: ApplicationRemoval = try await ApplicationRemoval(
+            of: application,
+            try DirectoryEdit(directory),
+            cluster,
+            environment
+        )
+        guard !dryRun else { return try output.confirm(OperatorAnswer(.done, removal.preview), in: environment) }
+        let isText: Bool = output.output == .text
+        try await removal.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
+        let message: String = """
+            \(application) is removed. The bundles have changed: replace your copies of them
+            nothing keeps its units from starting in the standby any more: disable them there
+            """
+        try output.confirm(OperatorAnswer(.done, message), in: environment)
+    }
+}
+
+/// Takes an application off a running cluster. Its plan goes last, so that an interrupted run can be repeated.
+private struct ApplicationRemoval {
+    private struct Host {
+        let agent: BundledAgent
+        let document: AgentDocument
+        /// The keys that leave its agent.yaml.
+        let removed: [String]
+    }
+
+    private let application: ApplicationID
+    private let cluster: Cluster
+    private let environment: CommandEnvironment
+    private let hasPlan: Bool
+    private var edit: DirectoryEdit
+    private var footprint: ApplicationFootprint
+    private var secrets: [String]
+    private var needsPause: Bool = false
+    /// The active region's last.
+    private var hosts: [Host] = []
+
+    private var remote: RemoteHosts { RemoteHosts(environment) }
+    /// The old agent.yaml, which a host keeps until its fence is uninstalled.
+    private var previous: String { "\(AgentDocument.path).with-\(application)" }
+
+    /// Reads the hosts, and changes nothing.
+    init(
+        of application: ApplicationID,
+        _ edit: DirectoryEdit,
+        _ cluster: Cluster,
+        _ environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        (self.application, self.edit, self.cluster, self.environment) = (application, edit, cluster, environment)
+        let status: StatusView = try await cluster.ask(.status)
+        let view: ApplicationView? = status.applications.first { $0.application == application }
+        let isAdded: Bool = edit.setUp.added?.contains(application) == true
+        guard view != nil || isAdded else {
+            let remedy: String = application.rawValue.remedy(among: status.applications.map(\.application.rawValue))
+            throw CommandFailure(.usage, "there is no application \(application); \(remedy)")
+        }
+        guard view?.openProposal == nil, !status.openExecutions.contains(where: { $0.application == application })
+        else {
+            throw CommandFailure(
+                .refused,
+                "a runbook of \(application) is running: wait for it, or see holdfast executions"
+            )
+        }
+        hasPlan = view != nil
+        let isFirst: Bool = application == edit.setUp.application && !isAdded
+        footprint = ApplicationFootprint(application: application, prefix: isFirst ? "" : application.filePrefix)
+        secrets = footprint.secrets
+        if hasPlan { try await findWhatOnlyItUses(among: status.applications.map(\.application)) }
+        try self.edit.remove(footprint, secrets: secrets)
+        try await inspectHosts(active: view?.activeRegion)
+    }
+
+    private mutating func findWhatOnlyItUses(among applications: [ApplicationID]) async throws(CommandFailure) {
+        let own: Plan = try await cluster.ask(.plan(of: application)).plan
+        (footprint.databases, footprint.hooks) = (own.values(of: "database"), own.values(of: "hook"))
+        needsPause = own.fencing != .none && !own.isWatchOnly
+        for other in applications where other != application {
+            let view: PlanView = try await cluster.ask(.plan(of: other))
+            footprint.databases.subtract(view.plan.values(of: "database"))
+            footprint.hooks.subtract(view.plan.values(of: "hook"))
+            secrets.removeAll { view.source.contains("/\($0)") }
+        }
+        // Operators' own hooks stay.
+        footprint.hooks.formIntersection(["take-over"])
+    }
+
+    private mutating func inspectHosts(active: RegionID?) async throws(CommandFailure) {
+        let views: [AgentStateView] = try await cluster.ask(.agents)
+        let retired: Set<AgentID> = Set(views.filter { $0.isDrained && !$0.isConnected }.map(\.agent))
+        let fenced: [AgentStateView] = views.filter {
+            !retired.contains($0.agent) && $0.fences.map(\.application).contains(application)
+        }
+        if let stranger = fenced.first(where: { !edit.agents.map(\.id).contains($0.agent) }) {
+            throw CommandFailure(
+                .refused,
+                "agent \(stranger.agent) fences \(application), but has no bundle in \(edit.directory.path): "
+                    + "follow \"Without bundles\" in applications.md of the guide"
+            )
+        }
+        var hasActiveFence: Bool = fenced.contains { $0.region == active }
+        let agents: [BundledAgent] = edit.agents.filter { !retired.contains($0.id) }
+        for agent in agents.filter({ $0.region != active }) + agents.filter({ $0.region == active }).reversed() {
+            let old: AgentDocument = try await AgentDocument(on: agent.host, remote)
+            var document: AgentDocument = old
+            try footprint.remove(from: &document)
+            let removed: [String] = (old.tree.entries ?? []).map(\.key).flatMap { section in
+                old.entries(section).filter { document.tree[section]?[$0.key] == nil }.map { "\(section).\($0.key)" }
+            }
+            hosts.append(Host(agent: agent, document: document, removed: removed))
+            guard removed.contains("fences.\(application)") else { continue }
+            hasActiveFence = hasActiveFence || agent.region == active
+            try await remote.run("holdfast-agent fence uninstall \(application) --dry-run", on: agent.host)
+        }
+        needsPause = needsPause && hasActiveFence
+    }
+
+    /// The output of a dry run.
+    var preview: String {
+        let changes: [String] = hosts.filter { !$0.removed.isEmpty }.map {
+            "\($0.document.place) would lose \($0.removed.joined(separator: ", "))"
+        }
+        return (changes + (hasPlan ? ["the plan of \(application) would be removed"] : []) + ["nothing was changed"])
+            .joined(separator: "\n")
+    }
+
+    mutating func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
+        for host in hosts where !host.removed.isEmpty {
+            let check: String = RemoteHosts.checking("holdfast-agent", AgentDocument.stagedPath)
+            try await remote.run("set -e\n\(host.document.staging)\n\(check)", on: host.agent.host)
+        }
+        if needsPause {
+            report("pausing \(application)")
+            _ = try await cluster.send(.pause(application: application, reason: reason, duration: nil))
+            try await cluster.awaitFences(of: application, paused: true, in: environment)
+        }
+        for host in hosts {
+            if !host.removed.isEmpty {
+                report("removing \(host.removed.joined(separator: ", ")) on \(host.agent.host)")
+            }
+            try await clear(host)
+        }
+        if let view = try await cluster.ask(.status).applications.first(where: { $0.application == application }) {
+            edit.setUp.removed = (edit.setUp.removed ?? [:]).merging([application: view.activeRegion]) { $1 }
+        }
+        try edit.save()
+        let file: String = edit.directory.planFile(application)
+        guard !TextFile.exists(file) || rename(file, file + RemoveApplicationCommand.suffix) == 0 else {
+            throw CommandFailure(.failed, "cannot rename \(file): move it away, and run this command again")
+        }
+        if hasPlan {
+            report("removing the plan")
+            _ = try await cluster.send(.removePlan(application, reason: reason))
+        }
+        for host in edit.controllerHosts where await !environment.onHost(host, Self.deleting(secrets)).hasSucceeded {
+            environment.warn("\(host) may still have its secrets; run there: \(Self.deleting(secrets))")
+        }
+    }
+
+    private func clear(_ host: Host) async throws(CommandFailure) {
+        let replacing: String =
+            "cp -p \(AgentDocument.path) \(previous)\nmv \(AgentDocument.stagedPath) \(AgentDocument.path)"
+        let script: String = """
+            set -e
+            \(host.removed.isEmpty ? "[ -e \(previous) ] || exit 0" : replacing)
+            systemctl restart holdfast-agent
+            holdfast-agent fence uninstall \(application) --previous \(previous) </dev/null
+            rm \(previous)
+            \(Self.deleting(footprint.files(unusedBy: host.document)))
+            """
+        try await remote.run(script, on: host.agent.host)
+        guard !host.removed.isEmpty else { return }
+        try await remote.wait(for: "the agent on \(host.agent.host): journalctl -u holdfast-agent there says why") {
+            () async throws(CommandFailure) in
+            try await cluster.ask(.agents).contains {
+                $0.agent == host.agent.id && $0.isConnected && !$0.fences.map(\.application).contains(application)
+            }
+        }
+    }
+
+    /// With the timestamped copies that bundles keep.
+    private static func deleting(_ files: [String]) -> String {
+        "rm -f" + files.map { " /etc/holdfast/\($0) /etc/holdfast/\($0).2*Z" }.joined()
+    }
+}
+
+extension Plan {
+    /// The values of a parameter in its checks and steps.
+    fileprivate func values(of parameter: String) -> Set<String> {
+        let actions: [Action] = scenarios.flatMap(\.runbook).flatMap {
+            [$0.action, $0.compensation].compactMap(\.self)
+        }
+        return Set((checks.map(\.with) + actions.map(\.with)).compactMap { $0[parameter]?.scalarText })
+    }
+}
