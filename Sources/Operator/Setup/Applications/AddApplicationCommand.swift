@@ -116,7 +116,7 @@ struct AddApplicationCommand: RunnableCommand {
             },
             fencing: try await settings.fencing(
                 interview,
-                default: first?.fencing ?? edit.setUp.fencing == .confirmed ? .confirmed : .lease
+                default: (first?.fencing ?? edit.setUp.fencing) == .confirmed ? .confirmed : .lease
             ),
             hasSingleController: status.controllers.count == 1
         )

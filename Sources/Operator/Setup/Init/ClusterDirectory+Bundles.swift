@@ -68,14 +68,13 @@ extension ClusterDirectory {
         names.dnsNames = Set(names.dnsNames + node.names.dnsNames).sorted()
         names.addresses = Set(names.addresses + node.names.addresses).sorted()
         let issued = try issue(.controller(node.id), names: names, now)
-        return [
+        return try issuerCommands() + [
             HostBundle.put("controller.crt", issued.certificate),
             HostBundle.put("controller.key", issued.key, owner: "holdfast"),
             HostBundle.put("controller.yaml", configuration), "start holdfast-controller",
         ]
     }
 
-    /// Its certificate lasts as long as the authority, so that it needs no renewal.
     func etcdMember(of node: ControllerNode, among topology: ControllerTopology, _ now: Timestamp)
         throws(CommandFailure)
         -> HostBundle.Part
@@ -84,14 +83,14 @@ extension ClusterDirectory {
         if !TextFile.exists(own.indexFile) {
             try own.create(cluster: cluster, days: CertificateLifetime.authority, now: now)
         }
-        let days = Int((try own.certificate().notAfter - now) / CertificateLifetime.day)
-        let issued = try issue(.controller(node.id), names: node.names, by: own, days: days, now)
+        let certificates: [String] = try etcdCertificates(of: node.id, names: node.names, now).map {
+            HostBundle.put($0.name, $0.text, owner: $0.name.hasSuffix(".key") ? "holdfast" : "root")
+        }
         let files = [
             HostBundle.put("etcd-ca.crt", try read(own.certificateFile)),
             EtcdRevocationList.put(try read(own.listFile)),
-            HostBundle.put("etcd.crt", issued.certificate), HostBundle.put("etcd.key", issued.key, owner: "holdfast"),
         ]
-        return topology.member(of: node, in: cluster, files: files)
+        return topology.member(of: node, in: cluster, files: files + certificates)
     }
 
     /// An empty bundle.

@@ -73,6 +73,7 @@ struct ClusterDirectory: Hashable, Sendable {
         }
         do throws(CommandFailure) {
             try pki.create(cluster: cluster, days: CertificateLifetime.authority, now: now)
+            try pki.enableRenewal()
             for folder in ["hosts", "agents", "operator"] { try makeFolder(folder) }
             try makeOperator(name, controllers, now)
             return try fill()
@@ -170,6 +171,7 @@ extension ClusterDirectory {
         if bundle.file(EtcdRevocationList.name) != nil {
             EtcdRevocationList.renew(in: &bundle, with: try read(etcdAuthority.listFile))
         }
+        try renewIssuers(in: &bundle, now)
         bundle.expire(at: Self.end(now))
         try bundle.save()
     }

@@ -63,7 +63,10 @@ struct HostBundle {
             """
     }
 
-    static let functions: String = #"""
+    /// The shell functions of every bundle.
+    static let functions: String = basicFunctions + certificateFunctions
+
+    private static let basicFunctions: String = #"""
         set -eu
         umask 022
         root=${DESTDIR-}
@@ -123,6 +126,7 @@ struct HostBundle {
         put() {
             file=$folder/$1
             (umask 077 && sed "$filling" >"$file.new")
+            if keeps_newer "$1"; then return; fi
             keep_old
             if [ "$2" != root ] && [ "$(id -u)" = 0 ]; then
                 owner=$(sed -n "s/^$2:[^:]*:\([0-9]*\):.*/\1/p" "$root/etc/passwd")
