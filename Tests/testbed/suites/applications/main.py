@@ -12,14 +12,14 @@ from testbed.suites.applications.products import INSTALLED, Gitea
 from testbed.support.programs import NEEDS_PROGRAMS
 
 RUNS = [*((name, mode) for name in ("gitea", "django") for mode in MODES), ("both", "tcp"), ("gitea", "restores")]
-RUNS += [("both", "lifecycle"), ("gitea", "two-sites")]
+RUNS += [("both", "lifecycle"), ("gitea", "two-sites"), ("shop", "files")]
 #: The runs that have a script of their own.
-SCRIPTS = {"restores": "restores.py", "lifecycle": "lifecycle.py", "two-sites": "lifecycle.py"}
+SCRIPTS = {"restores": "restores.py", "lifecycle": "lifecycle.py", "two-sites": "lifecycle.py", "files": "files.py"}
 APART = ["unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child"]
 
 
 def passes(binaries: str, name: str, mode: str) -> bool:
-    if name != "django" and not Gitea.PROGRAM.exists():
+    if name in ("gitea", "both") and not Gitea.PROGRAM.exists():
         print(f"SKIPPED {name} {mode}: Gitea comes from conda-forge, and there is no micromamba", flush=True)
         return True
     print(f"== {name} {mode}", flush=True)
@@ -34,7 +34,7 @@ def passes(binaries: str, name: str, mode: str) -> bool:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="deploy/applications")
     parser.add_argument("--binaries")
-    parser.add_argument("application", nargs="?", choices=["gitea", "django", "both"])
+    parser.add_argument("application", nargs="?", choices=["gitea", "django", "both", "shop"])
     parser.add_argument("mode", nargs="?", choices=[*MODES, *SCRIPTS])
     options = parser.parse_args()
     runs = [(name, mode) for name, mode in RUNS if options.application in (None, name) and options.mode in (None, mode)]
