@@ -172,8 +172,12 @@ let drivers: [Target] = [
         ],
         small
     ),
-    // Directories of files, from tar and restic.
-    library("Drivers/FileDriver", ["AgentFile", "CLinux", "Domain", "Driver", "Host", "Ports"], small),
+    // Directories of files, from tar and restic, and their replication with rsync.
+    library(
+        "Drivers/FileDriver",
+        ["AgentFile", "AgentState", "CLinux", "Domain", "Driver", "HTTP", "Host", "Ports", "TLS", nio, nioPosix],
+        small
+    ),
     // Backups of any other store, behind an operator's program.
     library("Drivers/CommandDriver", ["AgentFile", "Domain", "Driver", "Host", "Ports"], small),
     // Chooses the driver for a database or a set of backups.
@@ -185,7 +189,7 @@ let drivers: [Target] = [
     // systemd units, Lambda, CloudFront, S3 content and CloudFormation.
     library(
         "Drivers/ServiceDriver",
-        ["AWS", "AgentFile", "Cryptography", "Domain", "Driver", "HTTP", "Host", "Ports"],
+        ["AWS", "AgentFile", "AgentState", "Cryptography", "Domain", "Driver", "HTTP", "Host", "Ports"],
         small
     ),
     // Parameters in files and in the AWS Parameter Store.
@@ -220,7 +224,7 @@ let node: [Target] = [
         "Node/Checks",
         [
             "AWS", "AgentFile", "AgentState", "ConfigurationFile", "DNS", "Domain", "Driver", "DriverFactory", "HTTP",
-            "Hooks", "Host", "ParameterDriver", "Ports", "PostgreSQL", "PostgresDriver", "ServiceDriver",
+            "FileDriver", "Hooks", "Host", "ParameterDriver", "Ports", "PostgreSQL", "PostgresDriver", "ServiceDriver",
             "StatusEndpoint", nio, nioPosix,
         ],
         small
@@ -231,7 +235,7 @@ let node: [Target] = [
         [
             "AgentFile", "AgentProtocol", "AgentState", "Checks", "ConfigurationFile", "Domain", "Driver",
             "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports", "PostgresDriver",
-            "Program", "ServiceDriver", arguments, logging,
+            "FileDriver", "Program", "ServiceDriver", "TLS", arguments, logging,
         ],
         small
     ),
@@ -450,7 +454,7 @@ let testing: [Target] = [
         "RestoreTests",
         [
             "AgentFile", "AgentState", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "Hooks", "Host",
-            "TestSupport",
+            "AgentCommands", "Cryptography", "FileDriver", "Ports", "TLS", "TestSupport",
         ]
     ),
     suite(

@@ -8,7 +8,7 @@ import Testing
 @Suite struct LintTests {
     static let samples =
         wordSamples + judgementSamples + recoverySamples + sufficiencySamples + alertingSamples + backupSamples
-        + coldSamples
+        + coldSamples + fileSamples
         + restoreSamples + [standaloneSample]
 
     private static let standaloneSample = LintSample(

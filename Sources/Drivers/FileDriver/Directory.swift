@@ -51,6 +51,8 @@ struct Directory: Hashable, CustomStringConvertible {
         return (try? FileManager.default.contentsOfDirectory(atPath: path))?.isEmpty == false
     }
 
+    var mountsBelow: Set<String> { Set(Mount.all().map(\.point).filter { $0 != self && contains($0) }.map(\.path)) }
+
     /// Why it cannot be exchanged with a sibling; `nil` if no reason is known.
     var exchangeDefect: String? {
         if exists, identity == nil { return "\(path) is not a directory; move it away" }

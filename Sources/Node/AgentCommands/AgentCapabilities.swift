@@ -15,6 +15,7 @@ package struct AgentCapabilities {
     /// Those of the file, and the agent's own for databases, backups, parameters and services.
     package let hooks: [HookName: HookDefinition]
     package let checks: LocalCheckRunner
+    package let roleResources: RoleResources
     package let resourceMonitor: ResourceMonitor
     package let environment = ProcessInfo.processInfo.environment
     package let databases: [DatabaseName: DatabaseDefinition]
@@ -33,6 +34,7 @@ package struct AgentCapabilities {
         backups = try file.backupDefinitions
         let hooks = try file.hookDefinitions
         services = try file.serviceDefinitions
+        roleResources = try RoleResources(file)
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
         let builtinActions = BuiltinActions(
             program: [program ?? CommandLine.arguments[0]] + subcommand,
@@ -44,6 +46,7 @@ package struct AgentCapabilities {
                 backups: backups,
                 parameters: parameters,
                 services: services,
+                directories: roleResources.replicas.map(\.name),
                 limit: ProtocolLimits.maxNames - hooks.count
             )
         ) { first, _ in first }
@@ -54,6 +57,7 @@ package struct AgentCapabilities {
             backups: backups,
             services: services,
             parameters: parameters,
+            replicas: roleResources.replicas,
             environment: environment
         )
     }
@@ -66,7 +70,7 @@ package struct AgentCapabilities {
             parameters: parameters,
             services: services,
             in: environment
-        ).filter { hooks[$0.key] != nil }
+        ).merging(roleResources.defects(in: environment)) { $1 }.filter { hooks[$0.key] != nil }
     }
 
     /// A warning for each set of backups whose hooks for restores exceed a limit of the protocol.

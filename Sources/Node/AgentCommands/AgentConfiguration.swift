@@ -25,9 +25,13 @@ package struct AgentKeys: Codable {
     /// The systemd unit that supervises this agent. Its settings determine the bound of a command fence.
     package var unit: ConfiguredPath?
     package var hooks: [HookName: HookDefinition]?
+    package var directories: [DirectoryName: DirectoryDefinition]?
+    /// The systemd units that run only where each application is active.
+    package var jobs: [ApplicationID: [String]]?
 
     private enum CodingKeys: String, CodingKey {
         case cluster, id, region, controllers, tls, hooks, unit
+        case directories, jobs
         case statusListen = "status_listen"
     }
 }

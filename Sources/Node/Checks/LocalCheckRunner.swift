@@ -4,6 +4,7 @@ import Hooks
 import StatusEndpoint
 import AgentFile
 import Domain
+import FileDriver
 import HTTP
 import Ports
 
@@ -17,6 +18,7 @@ package struct LocalCheckRunner: CheckRunner {
     let backups: [BackupName: any BackupDriver]
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
+    private let replicas: [Replica]
     let serials = KnownSerials()
     private(set) var status: StatusServer?
 
@@ -26,6 +28,7 @@ package struct LocalCheckRunner: CheckRunner {
     ///   - backups: likewise.
     ///   - services: likewise.
     ///   - parameters: likewise.
+    ///   - replicas: likewise.
     ///   - environment: variables that may contain connection strings.
     ///   - dialer: opens the connections.
     package init(
@@ -34,6 +37,7 @@ package struct LocalCheckRunner: CheckRunner {
         backups: [BackupName: BackupDefinition] = [:],
         services: [ServiceName: ServiceDefinition] = [:],
         parameters: [ParameterName: ParameterDefinition] = [:],
+        replicas: [Replica] = [],
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
     ) {
@@ -45,6 +49,7 @@ package struct LocalCheckRunner: CheckRunner {
         self.backups = backups.reduce(into: [:]) { $0[$1.key] = $1.value.makeDriver(named: $1.key, over: web) }
         self.services = services
         self.parameters = parameters
+        self.replicas = replicas
         self.hooks = hooks
         self.dialer = dialer
         probe = NetworkWebProbe(over: web)
@@ -65,6 +70,7 @@ package struct LocalCheckRunner: CheckRunner {
         case .hook: await runHook(check)
         case .postgres: await observeDatabase(of: check) { await $0.observeServer(for: check) }
         case .postgresReplication: await observeDatabase(of: check) { await $0.observeReplication(for: check) }
+        case .filesReplication: await observeDirectory(of: check)
         case .backup: await checkBackups(check)
         case .cloudWatchAlarm: await checkAlarm(check)
         case .cloudWatchMetric: await checkMetric(check)
@@ -98,6 +104,15 @@ package struct LocalCheckRunner: CheckRunner {
             return .notRun("agent.yaml on this host defines no database \(name)")
         }
         return await observe(driver)
+    }
+
+    private func observeDirectory(of check: AssignedCheck) async -> Observation {
+        let name: String = check.with["directory"]?.scalarText ?? ""
+        let replica: Replica? = replicas.first {
+            $0.name.rawValue == name && $0.definition.application == check.application
+        }
+        return await replica?.observe()
+            ?? .notRun("agent.yaml on this host defines no directory \(name) of \(check.application)")
     }
 
     func definition(of hook: HookName) -> HookDefinition? { hooks[hook] }

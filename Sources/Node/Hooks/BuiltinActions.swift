@@ -32,6 +32,7 @@ package struct BuiltinActions: Sendable {
         backups: [BackupName: BackupDefinition],
         parameters: [ParameterName: ParameterDefinition],
         services: [ServiceName: ServiceDefinition],
+        directories: [DirectoryName] = [],
         limit: Int
     ) -> [HookName: HookDefinition] {
         var hooks: [HookName: HookDefinition] = [:]
@@ -46,6 +47,7 @@ package struct BuiltinActions: Sendable {
             test.inspect = nil
             hooks[BackupAction.test.hook(for: name)] = test
         }
+        for name in directories { hooks[name.promoteHook] = hook("files", "promote", name.rawValue) }
         for name in parameters.keys { hooks[name.setHook] = hook("parameter", "set", name.rawValue) }
         for (name, service) in services {
             for action in service.actions {

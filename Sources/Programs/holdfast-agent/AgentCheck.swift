@@ -66,6 +66,7 @@ struct AgentCheck {
             )
         }
         await checkCapabilities(of: file, &report)
+        await report.add { () async throws(PortError) in try await RoleResources(file).findings(in: environment) }
         return !report.hasErrors
     }
 

@@ -6,12 +6,13 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     case backup(BackupAction)
     case parameterSet
     case service(ServiceAction)
+    case filesPromote
 
     package static let allCases: [AgentStep] = {
         var steps: [AgentStep] = [.hook]
         for engine in DatabaseEngine.allCases { steps += DatabaseAction.allCases.map { .database(engine, $0) } }
         steps += BackupAction.allCases.map(AgentStep.backup)
-        return steps + [.parameterSet] + ServiceAction.allCases.map(AgentStep.service)
+        return steps + [.parameterSet] + ServiceAction.allCases.map(AgentStep.service) + [.filesPromote]
     }()
 
     package var name: String {
@@ -20,6 +21,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .database(let engine, let action): engine.name(of: action)
         case .backup(let action): action.name
         case .parameterSet: ParameterName.set
+        case .filesPromote: "files.promote"
         case .service(let action): action.rawValue
         }
     }
@@ -30,6 +32,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .database(let engine, let action): action.entry(on: engine)
         case .backup(let action): action.entry
         case .parameterSet: Self.parameterSetEntry
+        case .filesPromote: Self.filesPromoteEntry
         case .service(let action): action.entry
         }
     }
@@ -43,6 +46,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .database: .database
         case .backup: .backup
         case .parameterSet: .parameter
+        case .filesPromote: .directory
         case .service: .service
         }
     }
@@ -51,7 +55,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     package func isForEachAgent(_ parameters: Parameters) -> Bool {
         switch self {
         case .hook, .service: parameters["everywhere"] == .flag(true)
-        case .database, .backup: false
+        case .database, .backup, .filesPromote: false
         // Each host may have a file of its own.
         case .parameterSet: true
         }
@@ -65,6 +69,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .database(let engine, let action): engine.hook(action, for: DatabaseName(name))
         case .backup(let action): action.hook(for: BackupName(name))
         case .parameterSet: ParameterName(name).setHook
+        case .filesPromote: DirectoryName(name).promoteHook
         case .service(let action): action.hook(for: ServiceName(name))
         }
     }
@@ -86,6 +91,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
             let own = parameters.filter { !["region", "backup", "queries"].contains($0.key) }
             return own.mapValues { $0.scalarText ?? "" }.merging(Self.numbered(BackupName.query, parameters["queries"]))
             { $1 }
+        case .filesPromote: return parameters["final_pass"] == .flag(true) ? ["final_pass": "true"] : [:]
         case .parameterSet: return ["value": parameters["value"]?.scalarText ?? ""]
         }
     }
@@ -106,6 +112,7 @@ package enum AgentNoun: String, Hashable, Sendable {
     case backup
     case parameter
     case service
+    case directory
 
     /// The names of such resources on an agent that has these hooks.
     package func names(in hooks: some Sequence<HookName>) -> [String] {
@@ -115,6 +122,7 @@ package enum AgentNoun: String, Hashable, Sendable {
             case .database: DatabaseAction.promote.hooks(for: "").map(\.rawValue)
             case .backup: [BackupAction.test.hook(for: "").rawValue]
             case .parameter: [ParameterName("").setHook.rawValue]
+            case .directory: [DirectoryName("").promoteHook.rawValue]
             case .service: ServiceAction.allCases.map { $0.hook(for: "").rawValue }
             }
         return prefixes.flatMap { prefix in
@@ -126,7 +134,9 @@ package enum AgentNoun: String, Hashable, Sendable {
 
 extension HookName {
     /// Whether agents generate hooks with this name from other resources in agent.yaml.
-    package var isBuiltin: Bool { isReserved || !AgentNoun.service.names(in: [self]).isEmpty }
+    package var isBuiltin: Bool {
+        isReserved || [AgentNoun.service, .directory].contains { !$0.names(in: [self]).isEmpty }
+    }
 
     /// Whether agent.yaml may not define a hook with this name. Service hook names are not reserved: services were
     /// added later, so a user-defined hook of the same name takes precedence.

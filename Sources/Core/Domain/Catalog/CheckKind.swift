@@ -6,6 +6,7 @@ package enum CheckKind: String, Kind {
     case hook
     case postgres
     case postgresReplication = "postgres.replication"
+    case filesReplication = "files.replication"
     case backup
     case cloudWatchAlarm = "cloudwatch.alarm"
     case cloudWatchMetric = "cloudwatch.metric"
@@ -29,6 +30,7 @@ package enum CheckKind: String, Kind {
         case .hook: Self.hookTraits
         case .postgres: Self.postgresTraits
         case .postgresReplication: Self.postgresReplicationTraits
+        case .filesReplication: Self.filesReplicationTraits
         case .backup: Self.backupTraits
         case .cloudWatchAlarm: Self.alarmTraits
         case .cloudWatchMetric: Self.metricTraits
@@ -75,6 +77,7 @@ package enum CheckKind: String, Kind {
         case .backup: .backup(.test)
         case .service: .service(self == .cloudFormation ? .compare : .manifest)
         case .parameter: .parameterSet
+        case .directory: .filesPromote
         case .hook, nil: nil
         }
     }

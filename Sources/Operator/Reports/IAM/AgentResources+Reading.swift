@@ -4,10 +4,10 @@ import Domain
 import YAML
 
 extension AgentResources {
-    /// The resource names of one kind. Hooks are omitted, because their commands need no permissions.
+    /// The resource names of one kind. Hooks and directories are omitted, because they need no permissions.
     func names(of noun: AgentNoun) -> [String] {
         switch noun {
-        case .hook: []
+        case .hook, .directory: []
         case .database: databases.byName().map(\.name)
         case .backup: backups.byName().map(\.name)
         case .parameter: parameters.byName().map(\.name)

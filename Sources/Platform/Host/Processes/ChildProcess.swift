@@ -45,7 +45,7 @@ final class ChildProcess {
             return .failure(StartFailure(reason: "its input does not fit into a pipe"))
         }
         var pid: pid_t = 0
-        let error = prepared.spawn(&pid, input: input.readEnd, output: output.writeEnd)
+        let error = prepared.spawn(&pid, input: input.readEnd, output: output.writeEnd, socket: command.socket)
         guard error == 0 else { return .failure(StartFailure(reason: errorText(error))) }
         let ended = holdfast_pidfd_open(pid)
         guard ended >= 0 else {
@@ -139,9 +139,18 @@ struct PreparedCommand {
     private static let gate = ["/bin/sh", "-c", #"read -r word && exec "$@" </dev/null"#, "sh"]
 
     /// Starts the program; returns an error number or 0.
-    func spawn(_ pid: inout pid_t, input: Int32, output: Int32) -> Int32 {
+    func spawn(_ pid: inout pid_t, input: Int32, output: Int32, socket: Int32?) -> Int32 {
         func start(_ arguments: [String]) -> Int32 {
-            Spawn.start(&pid, arguments, environment, in: "/", input: input, output: output, errors: output)
+            Spawn.start(
+                &pid,
+                arguments,
+                environment,
+                in: "/",
+                input: input,
+                output: output,
+                errors: output,
+                socket: socket
+            )
         }
         let error = start(arguments)
         // A script without `#!` runs in a shell, as it does by hand and where it is held or run as another user.
@@ -172,7 +181,7 @@ struct PreparedCommand {
 }
 
 package enum Spawn {
-    /// Starts a program in a session of its own, with the usual signals and no other files than these three. Its arguments begin with the
+    /// Starts a program in a session of its own, with the usual signals and no other files than these. Its arguments begin with the
     /// program, a path or a name in `PATH`; the environment has `NAME=VALUE` each.
     ///
     /// - Returns: an error number, or 0 and the process id.
@@ -183,7 +192,8 @@ package enum Spawn {
         in directory: String? = nil,
         input: Int32,
         output: Int32,
-        errors: Int32
+        errors: Int32,
+        socket: Int32? = nil
     ) -> Int32 {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
@@ -204,7 +214,8 @@ package enum Spawn {
         posix_spawn_file_actions_adddup2(&actions, input, 0)
         posix_spawn_file_actions_adddup2(&actions, output, 1)
         posix_spawn_file_actions_adddup2(&actions, errors, 2)
-        posix_spawn_file_actions_addclosefrom_np(&actions, 3)
+        if let socket { posix_spawn_file_actions_adddup2(&actions, socket, 3) }
+        posix_spawn_file_actions_addclosefrom_np(&actions, socket == nil ? 3 : 4)
         if let directory { posix_spawn_file_actions_addchdir_np(&actions, directory) }
 
         var argv: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]

@@ -10,6 +10,8 @@ package struct Command: Hashable, Sendable {
     package var user: String?
     /// Its standard input; at most ``maxInputSize`` bytes.
     package var input: String
+    /// A socket that it gets as file descriptor 3. The caller keeps it open until the command has ended.
+    package var socket: Int32?
 
     package init(
         _ arguments: [String],

@@ -113,6 +113,7 @@ NOT_RUN = {
     "holdfast-agent backup": "Tests/AgentProgramTests does it, and makes the backups",
     "holdfast-agent database": "scenarios of deploy/end-to-end do it, each after the failure that it is for",
     "holdfast-agent fence": "a_database_elsewhere_takes_no_writes_without_its_lease does it",
+    "holdfast-agent files": "deploy/applications does it, and has a replicated directory",
     "holdfast-agent parameter": "Tests/AgentProgramTests does it, and has the parameters",
     "holdfast-agent service": "the_plan_on_aws_runs_from_the_symptom_to_the_recovery does it, with services such as those of AWS",
 }

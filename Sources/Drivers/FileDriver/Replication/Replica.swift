@@ -1,0 +1,260 @@
+import AgentFile
+import AgentState
+import Domain
+import Driver
+import Host
+import Ports
+
+/// This host's copy of a replicated directory (safety contract, 3.10).
+///
+/// Standbys pull, so only a host itself writes to its copy. A pass and a promotion exclude each other by a lock, also
+/// across processes, and each records the new role before it takes effect.
+package struct Replica: Hashable, Sendable {
+    package let name: DirectoryName
+    package let definition: DirectoryDefinition
+    private let directories: AgentDirectories
+
+    package init(_ name: DirectoryName, _ definition: DirectoryDefinition, in directories: AgentDirectories) {
+        (self.name, self.definition, self.directories) = (name, definition, directories)
+    }
+
+    private var path: String { definition.path.path }
+    private var acceptCommand: String { "holdfast-agent files accept \(name)" }
+
+    // MARK: As a standby
+
+    /// Makes one pass from whichever region is active, if this role allows it.
+    package func pull(as role: HostRole, _ identity: ReplicationIdentity) async throws {
+        try await change { state in
+            guard state.pulls(as: role) else { return }
+            var problems: [String] = []
+            for region in definition.hosts.keys.sorted() where region != identity.region {
+                do {
+                    return try await pass(from: region, knowing: role.epoch, identity, &state)
+                } catch {
+                    try Task.checkCancellation()
+                    problems.append("no pass from \(region): \((error as? PortError)?.message ?? "\(error)")")
+                }
+            }
+            let problem: String = String(problems.joined(separator: "; ").prefix(Self.maxProblemLength))
+            state.problem = problem
+            throw PortError(.unavailable, problem)
+        }
+    }
+
+    private func pass(
+        from region: RegionID,
+        knowing epoch: Epoch,
+        takingOverIn next: Epoch? = nil,
+        _ identity: ReplicationIdentity,
+        _ state: inout ReplicaState
+    ) async throws {
+        guard let address = definition.address(in: region) else {
+            throw PortError(.rejected, "directories.\(name).hosts: add the host in \(region)")
+        }
+        let start: ReplicaState.PassStart = .init(boot: try BootID.current().description, instant: SystemTime().instant)
+        try await ReplicationConnection.dial(address, as: identity).use { connection in
+            try await connection.send(
+                PassRequest(application: definition.application, directory: name, takesOverIn: next)
+            )
+            let response: PassResponse = try await connection.receive(PassResponse.self)
+            guard connection.peerRegion == region else {
+                throw PortError(.rejected, "\(address) is no agent of \(region); correct directories.\(name).hosts")
+            }
+            switch response {
+            case .refusal(let reason): throw PortError(.unavailable, reason)
+            case .offer(let offer):
+                if let reason = state.refusal(of: offer, knowing: epoch) { throw PortError(.rejected, reason) }
+                let tree: ReplicaTree = try await follow(offer, &state)
+                try await connection.relay { [state] socket in
+                    try await tree.receive(
+                        offer.lineage,
+                        excluding: definition.exclude ?? [],
+                        mayHaveDiverged: state.mayHaveDiverged,
+                        isFinal: next != nil,
+                        over: socket
+                    )
+                }
+            }
+        }
+        (state.lastPass, state.mayHaveDiverged, state.emptySource, state.problem) = (start, false, .refused, nil)
+    }
+
+    /// Durably becomes a standby of that source, unless that could wipe this copy.
+    private func follow(_ offer: SourceOffer, _ state: inout ReplicaState) async throws -> ReplicaTree {
+        let remedy: String = "restore its files, or to give up the standby's, run there: \(acceptCommand)"
+        guard state.lineage ?? offer.lineage == offer.lineage else {
+            throw PortError(.rejected, "its directory is not the one that was replicated before; \(remedy)")
+        }
+        if state.lineage == nil, await DedicatedThread.run({ !Directory(path: path).exists }) {
+            try await BackupTool.run("install", "-d", "-m", "700", "-o", offer.owner, "--", path)
+        }
+        let tree: ReplicaTree = try await tree(of: state)
+        guard tree.owner == offer.owner else {
+            throw PortError(
+                .rejected,
+                "\(path) belongs to \(offer.owner) there and to \(tree.owner) here; give both one owner"
+            )
+        }
+        let wouldWipe: Bool = offer.hasFiles || state.emptySource == .accepted ? false : try await tree.hasFiles()
+        if wouldWipe, state.lineage != nil { state.emptySource = .halted }
+        guard !wouldWipe, state.emptySource != .halted else {
+            throw PortError(.rejected, "its directory was found empty; \(remedy)")
+        }
+        let before: ReplicaState = state
+        if state.lineage == nil { try await tree.mark(offer.lineage) }
+        state.follow(offer, isUnchanged: before.isPrimary ? await tree.isUnchangedSinceFinalPass() : false)
+        state.mounts = tree.mounts
+        if state != before { try await save(state) }
+        return tree
+    }
+
+    // MARK: As the primary
+
+    /// Makes it the source of that epoch. Repeating it only records new mount points.
+    ///
+    /// - Parameters:
+    ///   - epoch: one in which this region is active.
+    ///   - source: for a final pass, the region that was active before.
+    /// - Throws: ``PortError/Code/rejected`` if trying again cannot help.
+    package func promote(in epoch: Epoch, afterPassFrom source: (RegionID, ReplicationIdentity)? = nil) async throws {
+        try await change { state in
+            guard state.epoch <= epoch else { throw PortError(.rejected, "epoch \(state.epoch) has begun") }
+            let isPromoted: Bool = state.isPromoted(in: epoch)
+            if let (region, identity) = source, !isPromoted || state.predecessor == nil {
+                guard !isPromoted else {
+                    throw PortError(
+                        .rejected,
+                        "\(path) was promoted without a final pass, and may be in use; skip this step"
+                    )
+                }
+                try await pass(from: region, knowing: state.epoch, takingOverIn: epoch, identity, &state)
+            }
+            let tree: ReplicaTree = try await tree(of: state)
+            if state.lineage == nil {
+                let lineage: UInt64 = .random(in: 0...UInt64.max)
+                try await tree.mark(lineage)
+                state.lineage = lineage
+            }
+            state.mounts = tree.mounts
+            if !isPromoted { state.promote(in: epoch, afterFinalPass: source != nil) }
+        }
+    }
+
+    package func isPromoted(in epoch: Epoch, afterFinalPass: Bool = false) async throws(PortError) -> Bool {
+        let state: ReplicaState = try await load()
+        return state.isPromoted(in: epoch) && (!afterFinalPass || state.predecessor != nil)
+    }
+
+    func offer(for request: PassRequest, as role: HostRole) async throws(PortError) -> (ReplicaTree, SourceOffer) {
+        let state: ReplicaState = try await load()
+        if let reason = state.refusal(of: request, as: role) { throw PortError(.unavailable, reason) }
+        guard let lineage = state.lineage else { throw PortError(.damaged, "\(stateFile) is damaged") }
+        let tree: ReplicaTree = try await tree(of: state)
+        let hasFiles: Bool = try await tree.hasFiles()
+        return (
+            tree,
+            SourceOffer(
+                lineage: lineage,
+                epoch: state.epoch,
+                predecessor: state.predecessor,
+                hasFiles: hasFiles,
+                owner: tree.owner
+            )
+        )
+    }
+
+    // MARK: For operators
+
+    /// Takes the directory as it is now. A standby starts over with its current source, and keeps what differs.
+    ///
+    /// - Returns: whether it is the source.
+    package func accept() async throws -> Bool {
+        let known: Epoch = try directories.highestEpoch(of: definition.application)
+        try await change { state in
+            guard state.isPromoted(in: known), let lineage = state.lineage else {
+                state = ReplicaState(epoch: state.epoch, emptySource: .accepted)
+                return
+            }
+            try await tree(of: ReplicaState()).mark(lineage)
+            state.mounts = []
+        }
+        return try await isPromoted(in: known)
+    }
+
+    /// The check `files.replication`. It fails only for a fault of this copy: a lost source must not hold a failover.
+    package func observe() async -> Observation {
+        do throws(PortError) {
+            let state: ReplicaState = try await load()
+            var observation: Observation = Observation(
+                outcome: .passed,
+                summary: state.isPrimary ? "source since epoch \(state.epoch)" : "no complete pass yet",
+                took: .zero
+            )
+            var warning: String? = state.problem
+            if let pass = state.lastPass, pass.boot == (try BootID.current().description) {
+                let lag: Duration = SystemTime().instant - pass.instant
+                observation.summary = "at most \(lag.roundedText) behind"
+                observation.figures[ReplicationFigure.lag.rawValue] = lag.inMilliseconds / 1000
+            }
+            if state.lineage != nil || warning == nil {
+                let tree: ReplicaTree = try await tree(of: state)
+                if warning == nil, let kept = await DedicatedThread.run({ tree.divergedFiles }) {
+                    warning = "files that only this host had are kept in \(kept); recover what you need, then remove it"
+                }
+            }
+            return warning.map(observation.warning) ?? observation
+        } catch {
+            return Observation(outcome: .failed, summary: error.message, took: .zero)
+        }
+    }
+
+    // MARK: Its state
+
+    /// - Throws: ``PortError/Code/rejected`` if the directory is no longer the one that the state describes.
+    private func tree(of state: ReplicaState) async throws(PortError) -> ReplicaTree {
+        try await DedicatedThread.run { () throws(PortError) in
+            let tree: ReplicaTree = try ReplicaTree(path)
+            let lost: String? =
+                state.lineage.map(tree.isMarked) == false ? path : state.mounts.subtracting(tree.mounts).min()
+            guard let lost else { return tree }
+            let remedy: String = "mount it, or if that is intended, run on its host: \(acceptCommand)"
+            throw PortError(.rejected, "\(lost) is not mounted, or was replaced; \(remedy)")
+        }
+    }
+
+    /// Holds the lock, and stores the state also if the work fails.
+    private func change(_ work: (inout ReplicaState) async throws -> Void) async throws {
+        let lock: FileLock = try await lock()
+        defer { lock.release() }
+        let before: ReplicaState = try await load()
+        var state: ReplicaState = before
+        var failure: (any Error)?
+        do { try await work(&state) } catch { failure = error }
+        if state != before { try await save(state) }
+        if let failure { throw failure }
+    }
+
+    private func lock() async throws -> FileLock {
+        while true {
+            if let lock = try await DedicatedThread.run({ try FileLock.take("\(stateFile).lock", .exclusive) }) {
+                return lock
+            }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+    }
+
+    private var stateFile: String { "\(directories.state)/directory-\(name).json" }
+
+    private func load() async throws(PortError) -> ReplicaState {
+        try await DedicatedThread.run { () throws(PortError) in try SealedFile.read(ReplicaState.self, from: stateFile)
+        } ?? ReplicaState()
+    }
+
+    private func save(_ state: ReplicaState) async throws(PortError) {
+        try await DedicatedThread.run { () throws(PortError) in try SealedFile.write(state, to: stateFile) }
+    }
+
+    /// A report has 1 KiB for each check.
+    private static let maxProblemLength: Int = 500
+}

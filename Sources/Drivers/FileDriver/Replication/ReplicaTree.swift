@@ -1,0 +1,128 @@
+import Domain
+import Driver
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+
+/// The files of a replicated directory. Everything runs as the directory's owner, who could otherwise redirect root
+/// with a symbolic link.
+///
+/// `.holdfast` in it is never copied. It has the marker `lineage-N`, which vanishes with an unmounted or replaced
+/// disk; `final-pass`, touched before one is served; and what passes have displaced, in `replaced` and `diverged`.
+struct ReplicaTree: Sendable {
+    let path: String
+    /// A name, or a number if the user has none.
+    let owner: String
+    /// The mount points below it.
+    let mounts: Set<String>
+    private let asOwner: [String]
+
+    /// It blocks for as long as the disk does.
+    init(_ path: String) throws(PortError) {
+        var status: stat = stat()
+        guard stat(path + "/.", &status) == 0 else {
+            throw PortError(.rejected, "\(path): \(errorText(errno)); mount or create the directory")
+        }
+        let account: Account? = Account(id: status.st_uid)
+        let byNumber: [String] = [
+            "setpriv", "--reuid=\(status.st_uid)", "--regid=\(status.st_gid)", "--clear-groups", "--",
+        ]
+        self.path = path
+        owner = account?.name ?? "\(status.st_uid)"
+        asOwner = status.st_uid == geteuid() ? [] : account?.setpriv ?? byNumber
+        mounts = Directory(resolving: path).mountsBelow
+    }
+
+    // MARK: Its state
+
+    /// It blocks for as long as the disk does.
+    func isMarked(_ lineage: UInt64) -> Bool { access("\(path)/\(Self.marker(lineage))", F_OK) == 0 }
+
+    func mark(_ lineage: UInt64) async throws(PortError) {
+        try await run(#"umask 077; mkdir -p "$1"; sync . .holdfast"#, [Self.marker(lineage)])
+    }
+
+    /// Where diverged files await an operator; `nil` if there are none. It blocks for as long as the disk does.
+    var divergedFiles: String? {
+        let kept: Directory = Directory(path: "\(path)/\(Self.diverged)")
+        return kept.hasContent ? kept.path : nil
+    }
+
+    func hasFiles() async throws(PortError) -> Bool { try await run("\(Self.find) -print -quit") }
+
+    func isUnchangedSinceFinalPass() async -> Bool {
+        (try? await run("\(Self.find) -cnewer .holdfast/final-pass -print -quit")) == false
+    }
+
+    // MARK: rsync
+
+    /// Sends it to the rsync at the other end of the socket, which chooses neither the path nor the options.
+    func send(_ lineage: UInt64, isFinal: Bool, over socket: Int32) async throws(PortError) {
+        if isFinal { try await run("touch .holdfast/final-pass") }
+        // What the receiver's options would ask of a remote shell. The letters after `e.` are protocol features.
+        let options: [String] = ["--server", "--sender", "-logtpre.LsfxCIvu", Self.timeout, ".", "./"]
+        try await rsync(#"exec rsync "$@" <&3 >&3"#, options, lineage, socket)
+    }
+
+    /// Makes it equal to the source. Changes take effect together at the end, so a source that dies meanwhile leaves
+    /// the files of the previous pass.
+    func receive(
+        _ lineage: UInt64,
+        excluding patterns: [String],
+        mayHaveDiverged: Bool,
+        isFinal: Bool,
+        over socket: Int32
+    )
+        async throws(PortError)
+    {
+        let now: Timestamp = SystemTime().wall
+        let days: [String] = [now, now + .seconds(-86_400)].map { String($0.description.prefix(10)) }
+        let kept: String =
+            mayHaveDiverged ? "\(Self.diverged)/\(days[0])-\(now.milliseconds)" : "\(Self.replaced)/\(days[0])"
+        let filters: [String] = (["/.holdfast", "lost+found/"] + patterns).map { "--filter=- \($0)" }
+        let options: [String] = [
+            "-logtpr", "--sparse", "--fsync", "--no-inc-recursive", "--delay-updates", "--delete-after", "--backup",
+            "--backup-dir=\(kept)", "--info=nonreg0", Self.timeout,
+            // Nanoseconds count: a file may be rewritten with the same size within a second.
+            "--modify-window=-1",
+            "--blocking-io", "--rsh=sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3'",
+        ]
+        // 24: files vanished during the pass, as they do while an application runs.
+        let script: String = isFinal ? #"rsync "$@""# : #"rsync "$@" || { s=$?; [ $s = 24 ] || exit $s; }"#
+        try await rsync(script, options + filters + ["source:./", "./"], lineage, socket)
+        try await run(Self.cleanUp, days)
+    }
+
+    /// The marker is tested from within the directory, which cannot be unmounted from then on.
+    private func rsync(_ script: String, _ options: [String], _ lineage: UInt64, _ socket: Int32)
+        async throws(PortError)
+    {
+        try await run("ls -d \(Self.marker(lineage)) >/dev/null; \(script)", options, socket: socket)
+    }
+
+    /// - Returns: whether the script printed anything.
+    @discardableResult
+    private func run(_ script: String, _ arguments: [String] = [], socket: Int32? = nil) async throws(PortError) -> Bool
+    {
+        // The agent's priority for processor time and memory is for leases only.
+        let ordinary: [String] = ["nice", "-n", "5", "choom", "-n", "500", "--"]
+        var command: Command = Command(
+            ordinary + asOwner + ["sh", "-ec", #"cd "$1"; shift; "# + script, "sh", path] + arguments
+        )
+        command.socket = socket
+        return try await !BackupTool(command, named: "\(path), as user \(owner)").output(atMost: 1).isEmpty
+    }
+
+    private static func marker(_ lineage: UInt64) -> String { ".holdfast/lineage-\(lineage)" }
+    private static let diverged: String = ".holdfast/diverged"
+    private static let replaced: String = ".holdfast/replaced"
+    private static let timeout: String = "--timeout=60"
+    private static let find: String =
+        #"find . \( -path ./.holdfast -o -name .~tmp~ -o -type d ! -readable \) -prune -o ! -type d"#
+    private static let cleanUp: String = #"""
+        [ ! -d \#(diverged) ] || find \#(diverged) -type d -empty -delete || true
+        [ ! -d \#(replaced) ] || find \#(replaced) -mindepth 1 -maxdepth 1 ! -name "$1" ! -name "$2" \
+            -exec chmod -R u+rwX {} \; -exec rm -rf --one-file-system {} \;
+        """#
+}

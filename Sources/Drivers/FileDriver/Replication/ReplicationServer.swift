@@ -1,0 +1,99 @@
+import AgentFile
+import Domain
+import Glibc
+import NIOCore
+import NIOPosix
+import Ports
+import Synchronization
+
+/// Lets the agents of other regions read this host's directories. Nothing can be written through it.
+package final class ReplicationServer: Sendable {
+    private typealias Listener = NIOAsyncChannel<ReplicationConnection.Prepared, Never>
+
+    private let replicas: [Replica]
+    private let identity: ReplicationIdentity
+    private let role: @Sendable (ApplicationID) -> HostRole?
+    private let connections: Atomic<Int> = Atomic(0)
+
+    /// - Parameters:
+    ///   - replicas: what it serves.
+    ///   - identity: this agent.
+    ///   - role: this host's current role, which must be `standby` only once its jobs have stopped.
+    package init(
+        _ replicas: [Replica],
+        as identity: ReplicationIdentity,
+        role: @escaping @Sendable (ApplicationID) -> HostRole?
+    ) {
+        (self.replicas, self.identity, self.role) = (replicas, identity, role)
+    }
+
+    /// Serves until the task is cancelled.
+    ///
+    /// - Throws: why it cannot listen.
+    package func run(at address: DirectoryDefinition.Address, started: @Sendable () -> Void) async throws {
+        try await listen(at: address).executeThenClose { accepted in
+            started()
+            try await withThrowingDiscardingTaskGroup { group in
+                for try await connection in accepted {
+                    // The standby reports a pass that fails.
+                    group.addTask { try? await connection.use { try await self.serve(&$0) } }
+                }
+            }
+        }
+    }
+
+    /// A host that is known by a name, or by a translated address, listens on all of its addresses.
+    private func listen(at address: DirectoryDefinition.Address) async throws -> Listener {
+        for host in [address.host, "::"] where InternetAddress(host) != nil {
+            do {
+                return try await bind(host, address.port)
+            } catch let error as IOError where [EADDRNOTAVAIL, EAFNOSUPPORT].contains(error.errnoCode) {
+                continue
+            }
+        }
+        return try await bind("0.0.0.0", address.port)
+    }
+
+    private func bind(_ host: String, _ port: UInt16) async throws -> Listener {
+        try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .bind(to: SocketAddress(ipAddress: host, port: Int(port))) { [self] channel in
+                channel.eventLoop.makeCompletedFuture {
+                    let count: Int = connections.add(1, ordering: .relaxed).newValue
+                    channel.closeFuture.whenComplete { _ in self.connections.subtract(1, ordering: .relaxed) }
+                    guard count <= Self.maxConnections else { throw ChannelError.operationUnsupported }
+                    return try ReplicationConnection.Prepared(channel, identity, as: .server)
+                }
+            }
+    }
+
+    private func serve(_ connection: inout ReplicationConnection) async throws {
+        let request: PassRequest = try await connection.receive(PassRequest.self)
+        let source: (tree: ReplicaTree, offer: SourceOffer)
+        do throws(PortError) { source = try await answer(request, from: connection.peerRegion) } catch {
+            return try await connection.send(PassResponse.refusal(error.message))
+        }
+        try await connection.send(PassResponse.offer(source.offer))
+        // A standby that declines the offer closes the connection.
+        guard let greeting = try await connection.next() else { return }
+        try await connection.relay(startingWith: greeting) { socket in
+            try await source.tree.send(source.offer.lineage, isFinal: request.takesOverIn != nil, over: socket)
+        }
+    }
+
+    private func answer(_ request: PassRequest, from region: RegionID?) async throws(PortError) -> (
+        ReplicaTree, SourceOffer
+    ) {
+        guard let region, let replica = replicas.first(where: { $0.name == request.directory }),
+            replica.definition.application == request.application, replica.definition.hosts[region] != nil
+        else {
+            let missing: String = "directory \(request.directory) of \(request.application)"
+            throw PortError(.rejected, "its agent.yaml has no \(missing) with this region among its hosts")
+        }
+        guard let role = role(request.application) else { throw PortError(.unavailable, "its agent is starting") }
+        return try await replica.offer(for: request, as: role)
+    }
+
+    /// Each standby needs one for each directory. Many more would take the file descriptors that leases need.
+    private static let maxConnections: Int = 256
+}

@@ -1,0 +1,137 @@
+import AgentState
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+
+/// The services, timers and cron jobs of one application, which run only where it is active (safety contract, 3.10).
+///
+/// They depend on a marker file and not on the agent: it outlives every process, and a reboot removes it.
+package struct Jobs: Hashable, Sendable {
+    package let application: ApplicationID
+    package let units: [String]
+    private let directories: AgentDirectories
+
+    /// - Throws: ``PortError/Code/rejected`` for a name that is not a unit's.
+    package init(of application: ApplicationID, units: [String], in directories: AgentDirectories) throws(PortError) {
+        for unit in units
+        where unit.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9@:_.\\-]*\.(service|timer|socket|path)/) == nil {
+            let example: String = "worker.service or cleanup.timer"
+            throw PortError(
+                .rejected,
+                "jobs.\(application): \"\(unit)\" is invalid; write a unit's full name, such as \(example)"
+            )
+        }
+        (self.application, self.units, self.directories) = (application, units, directories)
+    }
+
+    private var marker: String { "\(directories.activeMarkers)/\(application)" }
+
+    /// Starts each unit once after a boot or a move, so a restart of the agent leaves alone what an operator has stopped.
+    package func start() async throws(PortError) {
+        try await DedicatedThread.run { () throws(PortError) in
+            try Self.createPublicDirectory(directories.activeMarkers)
+            try Self.touch(marker)
+        }
+        try await forEachUnit { unit throws(PortError) in
+            guard access(startRecord(of: unit), F_OK) != 0 else { return }
+            _ = try? await Self.systemctl("reset-failed", unit)
+            try await Self.systemctl("start", "--no-block", unit)
+            try Self.touch(startRecord(of: unit))
+        }
+    }
+
+    /// Returns when the units, and the services that they have triggered, have stopped.
+    package func stop() async throws(PortError) {
+        for file in [marker] + units.map(startRecord) where unlink(file) != 0 && errno != ENOENT {
+            throw PortError(.unavailable, "\(file) cannot be removed: \(errorText(errno))")
+        }
+        try await forEachUnit { unit throws(PortError) in
+            let triggered: String = try await Self.systemctl("show", "--value", "--property=Triggers", unit)
+            for name in [unit] + triggered.split(separator: " ").map(String.init) {
+                try await Self.systemctl("stop", name)
+            }
+        }
+    }
+
+    /// Why a unit could not be started on this host; `nil` if all are installed.
+    package func defect() async -> String? {
+        for unit in units {
+            let state: String? = try? await Self.systemctl("show", "--value", "--property=LoadState", unit)
+            if let state, state != "loaded" {
+                return "jobs.\(application): \(unit) is \(state); install it, or correct its name"
+            }
+        }
+        return nil
+    }
+
+    /// Removes the condition from units that this agent no longer manages.
+    package static func release(allBut jobs: [Jobs], in directories: AgentDirectories) async throws(PortError) {
+        let hasChanged: Bool = await DedicatedThread.run {
+            let managed: [String] = jobs.flatMap(\.units).map { "\($0).d" }
+            let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: unitDirectory)) ?? []
+            return names.filter { !managed.contains($0) }.map { "\(unitDirectory)/\($0)/\(dropIn)" }.count { file in
+                TextFile.read(file)?.contains("=\(directories.activeMarkers)/") == true && unlink(file) == 0
+            } > 0
+        }
+        if hasChanged { try await systemctl("daemon-reload") }
+    }
+
+    /// Neither a full disk nor a faulty unit keeps the work from the others.
+    private func forEachUnit(_ work: (String) async throws(PortError) -> Void) async throws(PortError) {
+        var failure: PortError?
+        do throws(PortError) { try await installConditions() } catch { failure = error }
+        for unit in units {
+            do throws(PortError) { try await work(unit) } catch { failure = error }
+        }
+        if let failure { throw failure }
+    }
+
+    /// With them, neither a boot nor a deployment starts a unit in a standby.
+    private func installConditions() async throws(PortError) {
+        let text: String =
+            "# Written by holdfast-agent for jobs in agent.yaml.\n[Unit]\nConditionPathExists=\(marker)\n"
+        let hasChanged: Bool = try await DedicatedThread.run { () throws(PortError) in
+            let folders: [String] = units.map { "\(Self.unitDirectory)/\($0).d" }
+                .filter { TextFile.read("\($0)/\(Self.dropIn)") != text }
+            for folder in folders {
+                try Self.createPublicDirectory(folder)
+                try DurableFile.replace("\(folder)/\(Self.dropIn)", with: Array(text.utf8))
+                chmod("\(folder)/\(Self.dropIn)", 0o644)
+            }
+            return !folders.isEmpty
+        }
+        if hasChanged { try await Self.systemctl("daemon-reload") }
+    }
+
+    private func startRecord(of unit: String) -> String { "\(directories.runtime)/\(unit).started" }
+
+    /// An empty file needs no free space.
+    private static func touch(_ path: String) throws(PortError) {
+        let file: Int32 = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o644)
+        guard file >= 0 else { throw PortError(.unavailable, "\(path) cannot be created: \(errorText(errno))") }
+        close(file)
+    }
+
+    private static func createPublicDirectory(_ path: String) throws(PortError) {
+        guard mkdir(path, 0o755) == 0 ? chmod(path, 0o755) == 0 : errno == EEXIST else {
+            throw PortError(.unavailable, "\(path) cannot be created: \(errorText(errno))")
+        }
+    }
+
+    @discardableResult
+    private static func systemctl(_ arguments: String...) async throws(PortError) -> String {
+        let limits: CommandLimits = CommandLimits(timeout: .seconds(300), starting: CommandLimits.slowStartTimeout)
+        let (end, output): (CommandEnd, String) = await CommandRun(Command(["systemctl"] + arguments), limits: limits)
+            .runQuietly()
+        // 5: there is no such unit, so it does not run.
+        guard end == .exited(0) || arguments.first == "stop" && end == .exited(5) else {
+            throw PortError(.unavailable, "systemctl \(arguments.joined(separator: " ")): \(end.summary(with: output))")
+        }
+        return output
+    }
+
+    private static let unitDirectory: String = "/etc/systemd/system"
+    private static let dropIn: String = "holdfast-jobs.conf"
+}

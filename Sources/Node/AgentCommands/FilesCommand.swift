@@ -1,0 +1,127 @@
+import AgentState
+import ArgumentParser
+import ConfigurationFile
+import Domain
+import FileDriver
+import FoundationEssentials
+import Ports
+import TLS
+
+/// holdfast-agent files: the built-in hook for replicated directories, and their repair.
+struct FilesCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "files",
+        abstract: "Promotes and repairs this host's copies of replicated directories.",
+        subcommands: [FilesPromoteCommand.self, FilesAcceptCommand.self]
+    )
+}
+
+struct DirectoryOptions: ParsableArguments {
+    @Argument(help: "The name of the directory in the configuration file.")
+    var directory: DirectoryName
+
+    @Option(help: "The configuration file.")
+    var config: String = AgentConfiguration.defaultPath
+
+    func read() throws(PortError) -> (file: AgentConfiguration, replica: Replica) {
+        let (file, replicas): (AgentConfiguration, [Replica]) = try AgentConfiguration.read(config) {
+            file throws(PortError) in
+            (file, try RoleResources(file).replicas)
+        }
+        guard let replica = replicas.first(where: { $0.name == directory }) else {
+            throw PortError(
+                .rejected,
+                "\(config) defines no directory \(directory); write a name from its section directories"
+            )
+        }
+        return (file, replica)
+    }
+}
+
+struct FilesPromoteCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "promote",
+        abstract: "Makes this host's copy the source, as a runbook does in the target of a move.",
+        discussion: "Run manually, it makes no final pass. In a standby, the agent resumes replication."
+    )
+
+    @OptionGroup var options: DirectoryOptions
+    @OptionGroup var question: InspectOption
+
+    func run() async throws {
+        let (file, replica): (AgentConfiguration, Replica) = try options.read()
+        let (application, directories): (ApplicationID, AgentDirectories) = (
+            replica.definition.application, file.fencing.directories
+        )
+        let environment: [String: String] = ProcessInfo.processInfo.environment
+        let origin: HookOrigin? = HookOrigin(environment)
+        guard origin?.application ?? application == application else {
+            throw PortError(.rejected, "the directory \(replica.name) belongs to \(application); correct the step")
+        }
+        let epoch: Epoch = try origin?.epoch ?? directories.highestEpoch(of: application)
+        let isFinal: Bool = environment["HOLDFAST_FINAL_PASS"] == "true" && origin?.isRollback == false
+        if question.inspect {
+            try await question.end { try await replica.isPromoted(in: epoch, afterFinalPass: isFinal) }
+        }
+        try origin?.requireCurrentEpoch(in: directories)
+        if isFinal, let source = environment["HOLDFAST_SOURCE"] {
+            try await promote(replica, in: epoch, afterPassFrom: RegionID(source), by: file)
+        } else {
+            try await replica.promote(in: epoch)
+        }
+        StepOutput.say("\(replica.definition.path) is the source in epoch \(epoch)")
+    }
+
+    /// The source refuses until its jobs have stopped, which systemd allows 90 s by default.
+    private func promote(
+        _ replica: Replica,
+        in epoch: Epoch,
+        afterPassFrom source: RegionID,
+        by file: AgentConfiguration
+    ) async throws {
+        let certificates: CertificateFiles = file.certificates(beside: options.config)
+        let agent: CertifiedAgent = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
+        let tls: ReloadableTLS = ReloadableTLS(try TLSContext(certificates.mutualTLS))
+        let identity: ReplicationIdentity = ReplicationIdentity(cluster: agent.cluster, region: agent.region, tls: tls)
+        let deadline: ContinuousClock.Instant = .now + .seconds(100)
+        var shown: String?
+        while true {
+            do {
+                return try await replica.promote(in: epoch, afterPassFrom: (source, identity))
+            } catch {
+                let failure: PortError = error as? PortError ?? PortError(.unavailable, "\(error)")
+                guard failure.code == .unavailable, .now < deadline else {
+                    throw PortError(failure.code, "no final pass from \(source): \(failure.message)")
+                }
+                if failure.message != shown { StepOutput.say("waiting for \(source): \(failure.message)") }
+                shown = failure.message
+            }
+            try await Task.sleep(for: .milliseconds(300))
+        }
+    }
+}
+
+struct FilesAcceptCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "accept",
+        abstract: "Resumes replication after a directory was emptied, replaced or unmounted on purpose.",
+        discussion: """
+            In the active region, the directory's present contents are replicated from now on. A standby starts over \
+            from the active region, and keeps its files that differ in .holdfast/diverged.
+            """
+    )
+
+    @OptionGroup var options: DirectoryOptions
+
+    func run() async throws {
+        let replica: Replica = try options.read().replica
+        let path: ConfiguredPath = replica.definition.path
+        StepOutput.say(
+            try await replica.accept()
+                ? "\(path) is the source again, as it is now"
+                : "\(path) follows the active region from the next pass; files that differ are kept in \(path)/.holdfast/diverged"
+        )
+    }
+}
+
+extension DirectoryName: ExpressibleByArgument {}

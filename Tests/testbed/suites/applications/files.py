@@ -1,0 +1,154 @@
+"""Files and background jobs (safety contract, 3.10), at two sites whose fences fail open. It takes the arguments of claims.py."""
+
+import sys
+import time
+from pathlib import Path
+
+from testbed.clusters.systemd import EAST, WEST
+from testbed.hosts.systemd import Machine
+from testbed.suites.applications.claims import Trial, main
+from testbed.suites.applications.cluster import ApplicationCluster
+from testbed.support.answer import DONE, FAILED, REFUSED, expect
+from testbed.support.claims import wait_for
+from testbed.support.programs import run
+
+FILES = "/var/lib/shop"
+#: Writes without a database, so no fence stops it, and once more while it shuts down. Its log is not replicated.
+WORKER = f"""upload() {{ name=$(date +%s%N); echo "$name" >{FILES}/$name; echo "$name" >>{FILES}/log; }}
+trap 'sleep 2; upload; exit' TERM
+while :; do upload; sleep 0.5; done
+"""
+UNITS = {
+    "shop.service": "[Service]\nUser=www-data\nKillMode=mixed\nExecStart=sh /opt/worker\n",
+    "mail.timer": "[Timer]\nOnActiveSec=1\nAccuracySec=1\n",
+    "mail.service": "[Service]\nExecStart=sleep infinity\n",
+    "web.service": "[Service]\nExecStart=python3 -m http.server 8080 --directory /opt\nStandardError=null\n",
+}
+JOBS = ["shop.service", "mail.timer", "mail.service"]
+CRON_JOB = "runuser -u www-data -- test -e /run/holdfast/active/shop"
+
+
+def uploads(host: Machine) -> set[str]:
+    return set(host.read(f"{FILES}/log").split())
+
+
+def stored(host: Machine, pattern: str = "[0-9]*") -> set[str]:
+    return {file.name for file in host.file(FILES).glob(pattern)}
+
+
+def runs_jobs(host: Machine) -> set[bool]:
+    return {host.state(unit) == "active" for unit in JOBS} | {host.type(CRON_JOB, is_noted=False).code == DONE}
+
+
+class FilesTrial(Trial):
+    def __init__(self, work: Path) -> None:
+        super().__init__(ApplicationCluster(work, "django", "tcp"))
+        self.cluster.hosts = [self.home, self.away, self.desk]
+
+    def init_alone_sets_up_replication(self) -> None:
+        self.cluster.power_on([])
+        for host in self.home, self.away:
+            host.write("/opt/worker", WORKER)
+            for unit, text in UNITS.items():
+                host.write(f"/etc/systemd/system/{unit}", f"{text}[Install]\nWantedBy=multi-user.target\n")
+            host.do(f"install -d -o www-data {FILES}; systemctl enable shop mail.timer web; systemctl start mail.timer web")
+        self.home.do("systemctl start shop")
+        worker = self.home.main_process("shop")
+        self.desk.do(f"holdfast init acme --application shop --active us-east-1={EAST[0]} --standby us-west-2={WEST[0]} --fencing confirmed "
+                     f"--web 8080 --files {FILES} --exclude /log --unit shop.service --unit mail.timer --alerts {self.cluster.pager_url}/")
+        plan = self.desk.read("/root/acme/shop.yaml")
+        expect("rpo: 2m" in plan, "the plan has an RPO")
+        self.desk.write("/root/acme/shop.yaml", plan.replace("rpo: 2m", "rpo: 30s"))
+        self.cluster.follow_check()
+        self.settle(self.home, self.away)
+        expect(self.home.main_process("shop") == worker, "the set-up has not restarted the application")
+
+    def only_the_active_region_runs_jobs(self) -> None:
+        self.away.do("systemctl restart shop mail.timer")
+        expect(runs_jobs(self.away) == {False}, "a deployment starts nothing in the standby")
+
+    def planned_moves_lose_no_file_and_page_no_one(self) -> None:
+        pages = len(self.pager.pages)
+        for move, source, target in ("switchover", self.home, self.away), ("failback", self.away, self.home):
+            self.desk.do(f"holdfast {move} shop --reason trial")
+            self.settle(target, source)
+            expect(uploads(source) <= stored(target), "the target has every upload, also that of the shutdown")
+            expect(not stored(source, ".holdfast/diverged/*"), "nothing has diverged")
+        expect(not self.pager.pages[pages:], f"no one is paged: {self.pager.pages[pages:]}")
+
+    def jobs_outlive_holdfast(self) -> None:
+        worker = self.home.main_process("shop")
+        self.away.do("systemctl kill -s KILL holdfast-controller; systemctl stop holdfast-controller")
+        self.home.do("systemctl kill -s KILL holdfast-agent")
+        wait_for("a new agent without a lease", lambda: '"lease_remaining_ms":null' in self.home.type("curl -s 127.0.0.1:7422/lease").text)
+        self.wait_for_a_pass(self.home, self.away)
+        self.home.do("systemctl stop holdfast-agent")
+        expect(self.home.main_process("shop") == worker, "the application was not interrupted")
+        self.home.do("systemctl restart shop")
+        expect((runs_jobs(self.home), runs_jobs(self.away)) == ({True}, {False}), "jobs run in the active region alone")
+        self.away.do("systemctl start holdfast-controller")
+        self.home.do("systemctl start holdfast-agent")
+        self.settle(self.home, self.away)
+
+    def stale_files_hold_a_move(self) -> None:
+        before = stored(self.away)
+        self.home.do(f"systemctl stop shop; mount -t tmpfs -o uid=www-data,mode=755 none {FILES}; touch {FILES}/fresh")
+        wait_for("the RPO is exceeded", lambda: "RPO" in self.desk.type("holdfast ready").text)
+        self.desk.type("holdfast ready").must_be(FAILED)
+        self.desk.type("holdfast switchover shop --reason trial").must_be(REFUSED, "--accept-loss")
+        expect("is not mounted" in self.desk.type("holdfast status").text, "the status has the cause")
+        expect(before <= stored(self.away), "the standby keeps its files")
+        self.home.do(f"umount {FILES}; systemctl start shop")
+        self.settle(self.home, self.away)
+
+    def an_old_primary_that_stays_open_overwrites_nothing(self) -> None:
+        """It loses only the controller, and the operator wrongly states that it is stopped."""
+        run("nft", "-f", "-", input="""table inet partition { chain forward { type filter hook forward priority 0;
+            iifname region1 tcp dport 7420 drop; }; }\n""")
+        self.desk.do("holdfast failover shop --source-stopped us-east-1 --accept-loss 5m --reason trial")
+        wait_for("jobs in the new region", lambda: runs_jobs(self.away) == {True})
+        began = time.time_ns()
+        self.away.do("systemctl restart holdfast-agent")
+        wait_for("uploads for two passes", lambda: len([name for name in uploads(self.home) if int(name) > began]) > 25)
+        late = {name for name in uploads(self.home) if int(name) > began}
+        expect(not late & stored(self.away) and uploads(self.away) <= stored(self.away), "the new primary has only its own uploads")
+
+    def a_rebooted_old_primary_follows_and_keeps_its_own_files(self) -> None:
+        self.home.power_off()
+        written = uploads(self.home)
+        self.home.boot()
+        wait_for("its agent", lambda: self.home.state("holdfast-agent") == "active")
+        expect(runs_jobs(self.home) == {False}, "a boot starts no jobs")
+        self.cluster.heal()
+        self.settle(self.away, self.home)
+        expect(uploads(self.home) == written and uploads(self.away) <= stored(self.away), "it has changed nothing")
+        expect(written - stored(self.away) <= stored(self.home, ".holdfast/diverged/*/*"), "its own uploads are kept")
+        wait_for("the status names them", lambda: ".holdfast/diverged" in self.desk.type("holdfast status").text)
+
+    def a_unit_that_is_taken_off_the_list_is_released(self) -> None:
+        self.home.do("""sed -i 's/, *"mail.timer"//' /etc/holdfast/agent.yaml; systemctl reload holdfast-agent""")
+        wait_for("it can start", lambda: self.home.type("systemctl start mail.timer; systemctl is-active mail.timer").code == DONE)
+        self.home.type("holdfast-agent --check").must_be(DONE, "directories.shop", "jobs.shop")
+        self.home.type("holdfast-agent files accept shop").must_be(DONE, "follows the active region")
+        self.wait_for_a_pass(self.away, self.home)
+
+    def settle(self, active: Machine, standby: Machine) -> None:
+        wait_for("jobs in the active region alone", lambda: (runs_jobs(active), runs_jobs(standby)) == ({True}, {False}))
+        self.wait_for_a_pass(active, standby)
+        wait_for("holdfast ready", lambda: self.desk.type("holdfast ready").code == DONE, pause=1)
+
+    @staticmethod
+    def wait_for_a_pass(active: Machine, standby: Machine) -> None:
+        before = stored(active)
+        wait_for("a new upload reaches the standby", lambda: (stored(active) - before) & stored(standby))
+
+
+CLAIMS = [
+    FilesTrial.init_alone_sets_up_replication, FilesTrial.only_the_active_region_runs_jobs,
+    FilesTrial.planned_moves_lose_no_file_and_page_no_one, FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
+    FilesTrial.an_old_primary_that_stays_open_overwrites_nothing, FilesTrial.a_rebooted_old_primary_follows_and_keeps_its_own_files,
+    FilesTrial.a_unit_that_is_taken_off_the_list_is_released,
+]
+
+if __name__ == "__main__":
+    sys.exit(main(FilesTrial, CLAIMS))
