@@ -184,7 +184,7 @@ extension Recovery {
             steps: scenario?.runbook.map(\.id) ?? [],
             stepsBeforeFence: early.isEmpty ? nil : early,
             loss: target.flatMap { loss(in: $0, state, by: scenario) },
-            waitsForLastWrite: scenario?.waitsForLastWrite,
+            waitsForLastWrite: scenario.map { $0.waitsForLastWrite && state.plan.copiesLastFiles(in: $0) },
             longestWait: wait > .zero ? wait : nil,
             proposal: nil
         )

@@ -55,7 +55,7 @@ class FilesTrial(Trial):
         self.home.do("systemctl start shop")
         worker = self.home.main_process("shop")
         self.desk.do(f"holdfast init acme --application shop --active us-east-1={EAST[0]} --standby us-west-2={WEST[0]} --fencing confirmed "
-                     f"--web 8080 --files {FILES} --exclude /log --unit shop.service --unit mail.timer --alerts {self.cluster.pager_url}/")
+                     f"--web 8080 --files {FILES} --files-exclude /log --job shop.service --job mail.timer --alerts {self.cluster.pager_url}/")
         plan = self.desk.read("/root/acme/shop.yaml")
         expect("rpo: 2m" in plan, "the plan has an RPO")
         self.desk.write("/root/acme/shop.yaml", plan.replace("rpo: 2m", "rpo: 30s"))
