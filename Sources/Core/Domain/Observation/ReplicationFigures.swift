@@ -4,6 +4,8 @@ package enum ReplicationFigure: String, Sendable {
     case lag = "replication_lag_seconds"
     /// The least that a standby had not received, by its own knowledge, in bytes.
     case gap = "replication_gap_bytes"
+    /// 1 if a standby's last attempt to copy a directory failed.
+    case passFailed = "replication_pass_failed"
     /// The WAL end position of a primary: the number of bytes ever written to it.
     case end = "log_end_bytes"
     /// 1 if that server is fenced: another server may have replaced it and continued the WAL.

@@ -192,6 +192,7 @@ package struct Replica: Hashable, Sendable {
                 took: .zero
             )
             var warning: String? = state.problem
+            observation.figures[ReplicationFigure.passFailed.rawValue] = state.problem == nil ? nil : 1
             if let pass = state.lastPass, pass.boot == (try BootID.current().description) {
                 let lag: Duration = SystemTime().instant - pass.instant
                 observation.summary = "at most \(lag.roundedText) behind"

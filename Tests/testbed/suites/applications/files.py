@@ -96,6 +96,7 @@ class FilesTrial(Trial):
         wait_for("the RPO is exceeded", lambda: "RPO" in self.desk.type("holdfast ready").text)
         self.desk.type("holdfast ready").must_be(FAILED)
         self.desk.type("holdfast switchover shop --reason trial").must_be(REFUSED, "--accept-loss")
+        self.desk.type("holdfast switchover shop --accept-loss 1h --reason trial").must_be(REFUSED, "the final pass would fail")
         expect("is not mounted" in self.desk.type("holdfast status").text, "the status has the cause")
         expect(before <= stored(self.away), "the standby keeps its files")
         self.home.do(f"umount {FILES}; systemctl start shop")

@@ -59,6 +59,7 @@ extension Recovery {
             let scenario = state.plan.movingScenario(for: cause)
         else { return [] }
         return obstacles(inRunbookOf: scenario, state, to: target).map { Denial(.readiness, $0.view.summary) }
+            + finalPassDenials(of: scenario, state, to: target)
     }
 
     private func inputs(_ intent: Intent, _ state: ApplicationState, to target: RegionID) -> GateInputs {
