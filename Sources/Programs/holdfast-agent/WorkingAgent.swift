@@ -122,6 +122,8 @@ struct WorkingAgent {
                     group.addTask { try await reload.serveOpenRequests() }
                     group.addTask {
                         try await AgentCertificates(of: client, tls: tls, clock: SystemTime(), logger: logger).run()
+                    }
+                    group.addTask {
                         await RoleFollower(identity, tls, logger, leaseHolder: status.leaseHolder)
                             .run { await reload.capabilities.roleResources }
                     }
