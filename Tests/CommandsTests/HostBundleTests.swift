@@ -110,19 +110,19 @@ struct HostBundleTests {
         let set = try setUp("10.1.0.6")
         #expect(set.status == 0, "\(set.output)")
         let names = Set(try FileManager.default.contentsOfDirectory(atPath: root.file("etc/holdfast")))
-        let keys: Set = ["agent.key", "controller.key", "dns.key", "database.dsn", "etcd.key"]
+        let controllers: Set = ["controller.key", "dns.key", "etcd.key", "issuer.key", "etcd-issuer.key"]
+        let keys = controllers.union(["agent.key", "database.dsn"])
         let others: Set = [
             "agent.crt", "agent.yaml", "ca.crl", "ca.crt", "controller.crt", "controller.yaml", "host", "etcd.env",
-            "etcd.crt",
-            "etcd-ca.crt", "etcd-ca.crl",
+            "etcd-ca.crt", "etcd-ca.crl", "issuer.crt", "etcd-issuer.crt",
         ]
-        #expect(names == keys.union(others))
-        for name in names {
+        #expect(names == keys.union(others).union(["etcd.crt", "renewed"]))
+        for name in keys.union(others).union(["renewed/etcd.crt"]) {
             let attributes = try attributes(name)
             #expect(attributes[.posixPermissions] as? Int == (keys.contains(name) ? 0o600 : 0o644), "\(name)")
             // Only root can give files away.
             guard geteuid() == 0 else { continue }
-            let isControllers = ["controller.key", "dns.key", "etcd.key"].contains(name)
+            let isControllers = controllers.contains(name)
             #expect(attributes[.ownerAccountID] as? Int == (isControllers ? 4711 : 0), "\(name)")
         }
         let key = try Program("openssl", "pkey", "-noout", "-in", root.file("etc/holdfast/agent.key"))

@@ -109,7 +109,7 @@ private struct ApplicationRemoval {
     private mutating func findWhatOnlyItUses(among applications: [ApplicationID]) async throws(CommandFailure) {
         let own: Plan = try await cluster.ask(.plan(of: application)).plan
         (footprint.databases, footprint.hooks) = (own.values(of: "database"), own.values(of: "hook"))
-        needsPause = own.fencing != .none && !own.isWatchOnly
+        needsPause = own.fencing != .none
         for other in applications where other != application {
             let view: PlanView = try await cluster.ask(.plan(of: other))
             footprint.databases.subtract(view.plan.values(of: "database"))
