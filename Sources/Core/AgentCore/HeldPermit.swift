@@ -3,6 +3,8 @@ import Domain
 /// The permit that keeps one lease holder's fence open without a lease, and its release (safety contract, 3.9).
 struct HeldPermit: Hashable, Sendable {
     private(set) var current: Permit?
+    /// No controller has confirmed it, and an older one never will.
+    private(set) var isEmergency: Bool = false
     /// The latest permit that is gone from both the disk and the fence.
     private(set) var released: Permit?
     /// The latest permit that this process has given up, or heard revoked.
@@ -10,9 +12,9 @@ struct HeldPermit: Hashable, Sendable {
     /// When the fence may next be asked to confirm a release; never while it is being asked.
     private var releaseDue: Instant = .boot
 
-    mutating func take(_ permit: Permit) {
+    mutating func take(_ permit: Permit, isEmergency: Bool = false) {
         guard revoked.map({ $0 < permit }) ?? true || isPlanted(.releasedPermitsAreTaken) else { return }
-        current = max(current ?? permit, permit)
+        if current.map({ $0 <= permit }) ?? true { (current, self.isEmergency) = (permit, isEmergency) }
     }
 
     mutating func obey(_ order: PermitOrder, hasLease: Bool) {
@@ -27,7 +29,7 @@ struct HeldPermit: Hashable, Sendable {
 
     private mutating func revoke(through permit: Permit) {
         revoked = max(revoked ?? permit, permit)
-        if let held = current, held <= permit { current = nil }
+        if let held = current, held <= permit { (current, isEmergency) = (nil, false) }
     }
 
     /// - Returns: the permit whose release the fence is to confirm now, if any.

@@ -41,6 +41,8 @@ package struct LeaseHolder: Sendable {
         case hostPaused
         /// An operator on the host has accepted the risk of opening the fence without the controllers.
         case forcedOpen(Permit)
+        /// Whether the fence has yet to deliver a permission without a deadline. It keeps trying, and stays open meanwhile.
+        case failOpenPending(Bool)
         /// The result of `release`.
         case releaseEnded(Permit, isConfirmed: Bool)
         /// The time given by `wake` has come.
@@ -87,6 +89,7 @@ package struct LeaseHolder: Sendable {
     private var permit: HeldPermit = HeldPermit()
     /// The open fence is changing between a deadline and none. No renewal may overtake that.
     private var isChangingMode: Bool = false
+    private var isFailOpenPending: Bool = false
     /// When a fence under a permit is next opened or restored.
     private var permitDue: Instant = .boot
 
@@ -112,7 +115,7 @@ package struct LeaseHolder: Sendable {
             HeldGrant(epoch: inherited.epoch, deadline: $0, report: 0, proposalsOver: 0)
         }
         if let held = inherited.permit {
-            permit.take(held)
+            permit.take(held, isEmergency: inherited.isEmergency == true)
         } else if let awaited = inherited.awaitedPromotions {
             promotions.take(awaited, in: inherited.epoch)
         } else {
@@ -154,8 +157,11 @@ package struct LeaseHolder: Sendable {
         case .hostPaused:
             return distrustClock(at: now)
         case .forcedOpen(let own):
-            permit.take(own)
+            if permit.current == nil { permit.take(own, isEmergency: true) }
             return review(at: now)
+        case .failOpenPending(let isPending):
+            isFailOpenPending = isPending
+            return []
         case .releaseEnded(let ended, let isConfirmed):
             permit.endRelease(of: ended, isConfirmed: isConfirmed, at: now)
             return []
@@ -203,6 +209,7 @@ package struct LeaseHolder: Sendable {
             permit.obey(order, hasLease: leaseEnd(at: now) != nil)
         }
         if let assignment, assignment.region != region { permit.giveUp() }
+        if permit.isEmergency, leaseEnd(at: now) != nil || answer.openProposal != nil { permit.giveUp() }
         // Fencing because of a new proposal, a later epoch or a revoked permit is planned, so it is not recorded as an unplanned closing.
         if hadPermit || before != (highestEpoch, proposalHeard), isLifted, permittedUntil(at: now) == nil {
             return effects + fence()
@@ -393,7 +400,7 @@ extension LeaseHolder {
     package var failOpen: FailOpenReport {
         FailOpenReport(
             held: permit.current,
-            isInEffect: permit.current != nil && confirmedUntil == .never && !isChangingMode,
+            isInEffect: permit.current != nil && confirmedUntil == .never && !isChangingMode && !isFailOpenPending,
             released: permit.released
         )
     }
@@ -446,7 +453,8 @@ extension LeaseHolder {
             controllerSet: controllerSet,
             deadlines: held.mapValues { min($0.deadline, now + LeaseTerms.maxPromise) },
             awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil,
-            permit: permit.current
+            permit: permit.current,
+            isEmergency: permit.isEmergency
         )
     }
 
@@ -476,7 +484,7 @@ extension LeaseHolder {
     /// Whether `/active` answers 200: this region is active, the runbook has activated it, and the fence is open.
     package func isActive(at now: Instant) -> Bool {
         // Only an activated region gets permits, and no controller may be left to say so.
-        if failOpen.isInEffect { return true }
+        if openUntil(at: now) == .never { return true }
         guard let assignment, assignment.region == region, assignment.epoch == highestEpoch, assignment.isActivated
         else { return false }
         return fenceState == .open && openUntil(at: now) != nil

@@ -20,6 +20,9 @@ package protocol Fence: Sendable {
     /// Moves the deadline of an open fence.
     func extend(until deadline: Instant) async -> Renewal
 
+    /// Whether it has accepted `Instant.never`, but what it guards may still have a deadline. Each renewal tries again.
+    var isFailOpenPending: Bool { get async }
+
     /// Ends any permission without a deadline that closing or reopening has left, also one of an earlier process.
     ///
     /// - Returns: whether it is certain that none remains.
@@ -37,6 +40,7 @@ package protocol Fence: Sendable {
 
 extension Fence {
     package var closesByDeadline: Bool { false }
+    package var isFailOpenPending: Bool { false }
 
     /// Most fences have one permission, which closing and reopening replace.
     package func endFailOpen() async -> Bool { true }

@@ -295,12 +295,14 @@ package actor Agent {
             // An open that was queued before the fence had to close is obsolete.
             guard closingSince[application] == nil else { break }
             let isOpen = await fence.open(until: end)
+            if end == .never { handle(.leaseHolderEvent(application, .failOpenPending(await fence.isFailOpenPending))) }
             logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
             handle(.leaseHolderEvent(application, .fenceOpened(until: isOpen ? end : nil)))
         case .extend:
             guard let end = guarded[application]?.renewal, closingSince[application] == nil else { break }
             guarded[application]?.renewal = nil
             let renewal = await fence.extend(until: end)
+            if end == .never { handle(.leaseHolderEvent(application, .failOpenPending(await fence.isFailOpenPending))) }
             if renewal == .afterLapse { handle(.leaseHolderEvent(application, .fenceLapsed)) }
             handle(.leaseHolderEvent(application, .fenceOpened(until: renewal == .failed ? nil : end)))
         case .sendAfterFence(_, let message, let controller): ports.link.send(message, to: controller)

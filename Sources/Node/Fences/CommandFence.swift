@@ -24,6 +24,7 @@ package actor CommandFence: Fence {
     private var closings = 0
     private var closesAtWork = 0
     private var isOpen = false
+    package private(set) var isFailOpenPending: Bool = true
     /// The running command that opens or extends.
     private var openingCommand: CommandRun?
     /// Commands to open or extend that were killed but still exist.
@@ -90,8 +91,12 @@ package actor CommandFence: Fence {
     /// Runs the extending command, if there is one. A deadline that comes while a command runs is skipped; the next one
     /// is passed on.
     package func extend(until deadline: Instant) async -> Renewal {
-        // Without a deadline there is nothing to extend. A successor does not know whether its predecessor got to open it.
-        if deadline == .never { return isOpen ? .inTime : await open(until: deadline) ? .inTime : .failed }
+        if deadline == .never {
+            // A successor inherits an open fence, but does not know whether its predecessor got to lift the deadline.
+            isOpen = true
+            if isFailOpenPending { _ = await open(until: deadline) }
+            return .inTime
+        }
         guard isOpen, clock.instant < deadline else { return .failed }
         guard let extend = definition.extend, openingCommand == nil else { return .inTime }
         return await runOpeningCommand(extend.words, "extend", until: deadline) ? .inTime : .failed
@@ -126,10 +131,14 @@ package actor CommandFence: Fence {
         if !run.isGone { stragglers.append(run) }
         guard closings == closingsBefore else { return false }
         if end == .exited(0), clock.instant < deadline {
-            isOpen = true
+            (isOpen, isFailOpenPending) = (true, deadline != .never)
             return true
         }
         let reason = end == .exited(0) ? "the lease ended meanwhile" : end.summary(with: lastOutput)
+        if deadline == .never, isOpen {
+            report("The command to keep the fence open failed; it is tried again", reason)
+            return true
+        }
         report("The command to \(purpose) the fence failed; the fence is closed again", reason)
         await close()
         return false

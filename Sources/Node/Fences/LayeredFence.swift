@@ -70,8 +70,15 @@ package final class LayeredFence: Fence {
         _ = await ofTables { await $0.close() }
     }
 
+    package var isFailOpenPending: Bool { get async { await ofTables { await $0.isFailOpenPending }.contains(true) } }
+
     package func endFailOpen() async -> Bool {
-        guard knowsTables.load(ordering: .acquiring) else { return false }
+        guard knowsTables.load(ordering: .acquiring) else {
+            log.warning(
+                "the end of fail-open is not confirmed until the agent can query this host's databases: see holdfast-agent --check"
+            )
+            return false
+        }
         let isOpen: Bool = openUntil.withLock { $0 != nil }
         return await !ofTables { await $0.endFailOpen(arePortsOpen: isOpen) }.contains(false)
     }

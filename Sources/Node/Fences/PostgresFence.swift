@@ -39,6 +39,7 @@ package actor PostgresFence: Fence {
     private var failOpenHolder: Int64 = PostgresFence.newHolder
     /// The database has confirmed that no such permission remains, and none was requested since.
     private var hasEndedFailOpen: Bool = false
+    package private(set) var isFailOpenPending: Bool = true
     private var reading: ClockReading?
     /// When every permission that may have been issued since the last close has expired; `nil` if there was none.
     private var lastDeadline: Instant?
@@ -197,6 +198,10 @@ package actor PostgresFence: Fence {
                 (tables, limit) throws(PostgresFailure) in
                 try tables.permit(requester, until: TableFence.never, within: limit)
             }
+            switch answer {
+            case .success(let answer): isFailOpenPending = answer.result == .refused
+            case .failure(let failure): if lead != nil, failure.missesFence { isFailOpenPending = false }
+            }
             guard (try? answer.get())?.result == .refused else { break }
             // This agent or another one has ended that holder's permission.
             failOpenHolder = Self.newHolder
@@ -209,6 +214,7 @@ package actor PostgresFence: Fence {
     /// A server of this host that refuses connections is down, unless the fence of its ports is what refuses them.
     func endFailOpen(arePortsOpen: Bool) async -> Bool {
         guard !hasEndedFailOpen else { return true }
+        isFailOpenPending = true
         // A delivered lease has replaced all earlier permissions. Later ones are for other agents to end.
         let (own, isOnLease): (Int64, Bool) = (failOpenHolder, deliveredTo != nil)
         let answer: Result<TableFence.Answer, PostgresFailure> = await request {
@@ -246,6 +252,7 @@ package actor PostgresFence: Fence {
     ///   may at any moment, under this lease.
     private func permit(until leaseEnd: Instant) async -> Renewal {
         guard leaseEnd != .never else { return await permitWithoutDeadline() }
+        isFailOpenPending = true
         let (requester, deadline) = (holder, leaseEnd - (lead ?? .zero))
         if reading.map({ clock.instant - $0.at > Self.maximumReadingAge }) ?? false { reading = nil }
         if reading == nil { await inspect() }
@@ -301,7 +308,7 @@ package actor PostgresFence: Fence {
         isFailing = failure != nil
         if let failure {
             log.error(
-                "The database does not accept the commands of its fence; what is permitted ends with the lease",
+                "The database does not accept the commands of its fence; its last permission stands",
                 metadata: ["application": "\(application)", "reason": "\(failure.message)"]
             )
         } else {

@@ -131,7 +131,8 @@ private struct AgentsConfirmStoppedCommand: MutatingCommand {
         commandName: "confirm-stopped",
         abstract: "States that a silent host with a fail-open fence is stopped.",
         discussion: """
-            Moves and holdfast resume then no longer wait for its agent. Use it only for a host that is powered off or gone: one that is \
+            Moves and holdfast resume then no longer wait for its agent. Use it only for a host that is powered off or gone, after restarting any \
+            managed database that it fenced. One that is \
             merely unreachable would keep taking writes after a move.
             """
     )

@@ -122,7 +122,7 @@ struct MoveOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "With fail-open fences: states that the hosts of this region are stopped. If they are not, two regions take writes.",
+            "With fail-open fences: states that the hosts and databases of this region are stopped. If they are not, two regions take writes.",
             valueName: "region"
         )
     )
@@ -245,7 +245,7 @@ struct DeclareCommand: MutatingCommand {
         discussion: """
             Find out first where customers' writes went last and where the newest data is. The command moves \
             nothing. As soon as all older leases have ended, the region that you name gets leases, so that customers \
-            can write there, and DNS is pointed at it. Fail-open fences do not expire: first stop every host whose agent does not report.
+            can write there, and DNS is pointed at it. Fail-open fences do not expire: first stop every host and database whose agent does not report.
             For a watch-only application without fences, it only says which region to watch.
 
             To undo: holdfast switchover.

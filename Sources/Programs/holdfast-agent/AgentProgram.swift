@@ -35,7 +35,9 @@ struct GuardCommand: AsyncParsableCommand {
     @Flag(help: "Close the fences that a dead agent left open, each when its lease ends; for ExecStopPost.")
     var fenceExpired = false
 
-    @Flag(help: "With --fence-expired: close at once, without waiting for the leases to end.")
+    @Flag(
+        help: "With --fence-expired: close at once, without waiting for the leases to end. Fail-open fences stay open."
+    )
     var atOnce = false
 
     @Flag(help: "Close what is not under a lease; for the host's start.")

@@ -17,7 +17,7 @@ struct OpenFenceCommand: AsyncParsableCommand {
         abstract: "Opens this host's fence without the controllers, in an emergency.",
         discussion: """
             It works whether or not the agent runs. When the agent reaches the controllers again, the fence goes back on a lease, or \
-            closes if another region is active. A reboot closes it too.
+            closes if another region is active. A reboot closes it too; for kind postgres, a restart of the database server does.
             """
     )
 
@@ -50,7 +50,7 @@ struct OpenFenceCommand: AsyncParsableCommand {
         } else {
             try await open(definition, of: file)
         }
-        print("the fence of \(application) stays open until this host reboots, or its agent reaches the controllers")
+        print("the fence of \(application) stays open until its agent reaches the controllers")
     }
 
     private func askAgent(in directories: AgentDirectories) async throws {
@@ -86,7 +86,8 @@ struct OpenFenceCommand: AsyncParsableCommand {
             epoch: state.seen.first { $0.application == application }?.epoch ?? 0,
             controllerSet: nil,
             deadlines: [:],
-            permit: Permit(process: state.process, report: 0)
+            permit: Permit(process: state.process, report: 0),
+            isEmergency: true
         )
         try await files.saveLeaseForSuccessor(lease, of: application)
         guard await fence.open(until: .never) else {
@@ -102,5 +103,11 @@ struct OpenFenceCommand: AsyncParsableCommand {
         ).run()
         _ = await fence.extend(until: .never)
         withExtendedLifetime(files) {}
+        guard await !fence.isFailOpenPending else {
+            throw PortError(
+                .unavailable,
+                "the fence inside the database has not opened: fix what the log above says, and run this again"
+            )
+        }
     }
 }

@@ -75,7 +75,7 @@ extension AdminRequests {
             return answer(
                 request,
                 .refused,
-                "agent \(agent) is reporting, so its host runs; holdfast agents drain closes its fences"
+                "agent \(agent) is reporting, so its host runs: if it does not confirm its fence, its log says why"
             )
         }
         for id in silent {

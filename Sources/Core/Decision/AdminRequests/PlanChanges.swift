@@ -57,6 +57,7 @@ extension Plan {
         let kinds: [[String]] = [
             failovers.isEmpty ? [] : ["fails over when a region is lost"],
             fencing == .lease ? ["fences by leases"] : [],
+            fencing != .none ? ["fences the old region"] : [],
             measuresLoss ? ["measures the loss"] : [],
             regions.filter { $0.role != .witness }.map { "can move to \($0.id)" },
             steps,

@@ -52,7 +52,13 @@ extension AdminRequests {
 
     /// Its fence closes, which turns customers away from its host; `nil` where no customers are.
     private func consequence(ofDraining agent: AgentID) -> String? {
-        guard let view = monitoring.agents[agent], view.isConnected else { return nil }
+        guard let view = monitoring.agents[agent], view.isConnected else {
+            guard cluster.applications.values.contains(where: { $0.failOpen.outstanding.contains(agent) }) else {
+                return nil
+            }
+            return
+                "its fail-open fence stays open until it reports; if its host and database are stopped: holdfast agents confirm-stopped \(agent) --reason …"
+        }
         let served = cluster.applications.filter { application, state in
             state.assignment.region == view.region && view.isOpen(for: application, at: now.instant)
         }.map(\.key)

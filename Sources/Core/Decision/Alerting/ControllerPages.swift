@@ -209,15 +209,12 @@ extension Alerting {
         controllers.blindSince = since
         guard now.instant - since >= maxDetection, cluster.openIncident(about: .verdicts) == nil
         else { return }
-        let others: [RegionID] = cluster.applications.values.flatMap { $0.plan.regions.map(\.id) }.unique.filter {
-            $0 != settings.region
-        }
-        if others.count == 1, let other = others.first, set.everyone == [settings.id] {
+        if let other = otherSite {
             return raise(
                 .verdicts,
                 "\(other) is down or cut off",
                 details: [
-                    "none of its agents reports; with two sites nothing moves automatically, and holdfast status shows your choices"
+                    "none of its agents reports; with two sites nothing moves automatically: see holdfast status"
                 ]
             )
         }
@@ -232,6 +229,14 @@ extension Alerting {
                 "no automatic failover until then",
             ]
         )
+    }
+
+    /// With two sites and one controller, the site without it. Its loss reaches no verdict.
+    var otherSite: RegionID? {
+        let others: [RegionID] = cluster.applications.values.flatMap { $0.plan.regions.map(\.id) }.unique.filter {
+            $0 != settings.region
+        }
+        return others.count == 1 && snapshot.controllerSet.everyone == [settings.id] ? others.first : nil
     }
 
     /// In this time every plan's verdicts take effect.

@@ -223,7 +223,7 @@ extension Alerting {
                 state: problem.hasExpired ? "has expired" : "is refused",
                 region: region,
                 displayText:
-                    "the certificate of \(peer.displayText) \(problem.displayText(of: peer)); its fences are closed when its leases have ended"
+                    "the certificate of \(peer.displayText) \(problem.displayText(of: peer)); its fences are closed when its leases have ended, unless they fail open"
             )
         }
     }

@@ -70,9 +70,15 @@ extension Alerting {
     }
 
     var escalations: [DueEscalation] {
-        cluster.openIncidents.filter { $0.subject.isLossOfService && $0.acknowledgedBy == nil }.flatMap { incident in
-            cluster.unavailableApplications(in: incident).flatMap { escalations(of: incident, for: $0) }
+        cluster.openIncidents.filter { $0.acknowledgedBy == nil && !isMuted($0) }.flatMap { incident in
+            applicationsAtRisk(in: incident).flatMap { escalations(of: incident, for: $0) }
         }
+    }
+
+    private func applicationsAtRisk(in incident: Incident) -> [ApplicationState] {
+        if incident.subject.isLossOfService { return cluster.unavailableApplications(in: incident) }
+        guard incident.subject == .verdicts, let otherSite else { return [] }
+        return cluster.applications.values.filter { $0.assignment.region == otherSite }
     }
 
     private func escalations(of incident: Incident, for state: ApplicationState) -> [DueEscalation] {

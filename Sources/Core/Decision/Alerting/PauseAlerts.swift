@@ -2,10 +2,11 @@ import Domain
 
 // A pause mutes the alerts that maintenance causes, and reminds operators when it is overdue (safety contract, 3.9).
 extension Alerting {
-    /// An incident that operators were paged about before the pause keeps its updates.
+    /// An incident that operators were paged about before the pause keeps its updates. A store that has rolled back is never expected.
     func isMuted(_ incident: Incident) -> Bool {
         incident.subject.isExpectedInMaintenance && incident.pagedChannels.isEmpty
             && cluster.areMuted(incident.applications, at: now.wall)
+            && incident.applications.allSatisfy { monitoring.leases.grantors[$0]?.leaseHoldersAhead.isEmpty ?? true }
     }
 
     var pauseDues: [Timestamp] {
@@ -51,7 +52,7 @@ extension Alerting {
 extension IncidentSubject {
     fileprivate var isExpectedInMaintenance: Bool {
         switch self {
-        case .region, .verdict, .leases, .guardians, .check, .exposure, .obstacles, .verdicts, .controller, .store,
+        case .region, .verdict, .leases, .guardians, .check, .exposure, .obstacles, .verdicts, .controller,
             .quorum:
             true
         case _: false

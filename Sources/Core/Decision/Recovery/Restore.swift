@@ -27,7 +27,10 @@ extension Recovery {
             subject,
             "\(application): the control plane was restored; say which region is active",
             details: knownFacts(of: state)
-                + (state.failsOpen ? ["its fences fail open: first stop every host whose agent does not report"] : [])
+                + (state.plan.fencing != .none
+                    ? [
+                        "if it was paused or had fencing: confirmed, first stop every host and database whose agent does not report"
+                    ] : [])
                 + [
                     "no leases and no moves until you run: holdfast declare \(application) --active REGION --reason …"
                 ]

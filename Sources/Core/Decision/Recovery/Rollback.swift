@@ -16,6 +16,8 @@ struct Rollback: Hashable, Sendable {
     /// Clients can bypass the source's fence. The command does not override that: it is refused, and says what to
     /// verify.
     var hasFenceGap: Bool
+    /// Its fences fail open. The command does not state that it is stopped either.
+    var needsStatement: Bool = false
 
     /// With all options that its loss needs.
     var command: String {
@@ -28,6 +30,7 @@ struct Rollback: Hashable, Sendable {
     /// One clause for operators.
     var risk: String {
         lostWrites + (hasFenceGap ? "; the fence of \(source) has a gap, so it may still take writes" : "")
+            + (needsStatement ? "; first make sure that \(source) is stopped, then add --source-stopped \(source)" : "")
     }
 
     private var lostWrites: String {
@@ -60,7 +63,8 @@ extension Recovery {
             source: source,
             target: target,
             loss: losses.min { $0.loss < $1.loss },
-            hasFenceGap: fenceGaps(of: state).contains { $0.region == source }
+            hasFenceGap: fenceGaps(of: state).contains { $0.region == source },
+            needsStatement: needsStatement(state)
         )
     }
 

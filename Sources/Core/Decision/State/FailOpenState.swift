@@ -16,6 +16,8 @@ package struct FailOpenState: Hashable, Sendable {
         var status: Status
         /// The record that last changed it.
         var position: JournalPosition
+        /// A proposal has ended without its release.
+        var hasMissedProposal: Bool = false
     }
 
     /// The progress of stopping the open proposal's source without its agents.
@@ -35,6 +37,8 @@ package struct FailOpenState: Hashable, Sendable {
 
     /// The agents whose hosts may take writes without a lease.
     var outstanding: [AgentID] { permits.filter { $0.value.status != .stopped }.keys.sorted() }
+
+    var hasFailedProof: Bool { permits.values.contains { $0.hasMissedProposal && $0.status != .stopped } }
 
     func isMuted(at time: Timestamp) -> Bool { mutedUntil.map { time < $0 } ?? false }
 
@@ -97,7 +101,12 @@ extension ClusterState {
 
     mutating func followPermits(_ event: FailoverEvent) {
         switch event {
-        case .proposalOpened, .proposalClosed: applications[event.application]?.failOpen.stopping = nil
+        case .proposalOpened: applications[event.application]?.failOpen.stopping = nil
+        case .proposalClosed:
+            applications[event.application]?.failOpen.stopping = nil
+            for agent in applications[event.application]?.failOpen.outstanding ?? [] {
+                applications[event.application]?.failOpen.permits[agent]?.hasMissedProposal = true
+            }
         case .epochCommitted(let proposal, _, _):
             applications[event.application]?.failOpen.stopping = nil
             let position: JournalPosition = position

@@ -22,6 +22,8 @@ package struct InheritedLease: Hashable, Codable, Sendable {
     package var awaitedPromotions: [HookName]?
     /// With a permit, the fence stays open after the deadlines.
     package var permit: Permit?
+    /// An operator on the host has issued the permit, and no controller has confirmed it.
+    package var isEmergency: Bool?
 
     package init(
         application: ApplicationID,
@@ -29,7 +31,8 @@ package struct InheritedLease: Hashable, Codable, Sendable {
         controllerSet: ControllerSetDescription?,
         deadlines: [ControllerID: Instant],
         awaitedPromotions: [HookName]? = nil,
-        permit: Permit? = nil
+        permit: Permit? = nil,
+        isEmergency: Bool = false
     ) {
         self.application = application
         self.epoch = epoch
@@ -38,6 +41,7 @@ package struct InheritedLease: Hashable, Codable, Sendable {
         self.deadlines = deadlines
         self.awaitedPromotions = awaitedPromotions
         self.permit = permit
+        self.isEmergency = isEmergency ? true : nil
     }
 }
 

@@ -48,7 +48,13 @@ package struct OrphanedFences: Sendable {
     /// Closes all fences without a permit at once, regardless of their leases, because the host is shutting down.
     package func closeNow() async {
         _ = await closeAll { fence in
-            guard await record(of: fence.description.application)?.end != .never else { return .leftOpen }
+            guard await record(of: fence.description.application)?.end != .never else {
+                log.warning(
+                    "the fence fails open, and stays open",
+                    metadata: ["application": "\(fence.description.application)"]
+                )
+                return .leftOpen
+            }
             await fence.close()
             return .closed
         }

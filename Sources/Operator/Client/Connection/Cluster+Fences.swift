@@ -28,8 +28,8 @@ extension Cluster {
         }
         let problem: String =
             isPaused
-            ? "paused, but do not stop Holdfast yet: no fail-open fence is confirmed by \(pending.names); start or drain those agents"
-            : "fences are not back on a lease on \(pending.names), so a move needs --source-stopped; start those agents, or for a host that is powered off, run holdfast agents confirm-stopped"
+            ? "paused, but do not stop Holdfast yet: no fail-open fence is confirmed by \(pending.names); start those agents or read their logs, and drain one that is gone"
+            : "fences are not back on a lease on \(pending.names), so a move needs --source-stopped; start those agents or read their logs; for a host whose database is stopped for good, run holdfast agents confirm-stopped"
         throw CommandFailure(.failed, "\(problem), then repeat this command")
     }
 }

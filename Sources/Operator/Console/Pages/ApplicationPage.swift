@@ -120,12 +120,13 @@ struct ApplicationPage {
             let link = view.link(incident.id, to: view.places.place(of: incident.id))
             return "<li>\(link) \(text: incident.title) · \(HTML(IncidentText.state(of: incident)))</li>"
         }
+        let pause: (String, String) = application.failOpen?.pause == nil ? ("Pause", "pause") : ("Resume", "resume")
         let freeze = application.freeze == nil ? ("Freeze", "freeze") : ("End the freeze", "unfreeze")
         return """
             <section class="side" id="side"><h2>On-call and operator actions</h2><ul class="plain">\
             \(maybe: application.onCall.map { "<li>On call: \(text: $0)</li>" })\(each: rows)\(maybe: last)\
             <li>\(view.link("Plan and runbooks", to: view.places.place(of: .plans, id))) · \
-            \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.confirmationLink(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
+            \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.confirmationLink(freeze.0, "\(freeze.1) \(id)", isButton: false)) · \(view.confirmationLink(pause.0, "\(pause.1) \(id)", isButton: false))</li></ul></section>
             """
     }
 

@@ -117,7 +117,7 @@ struct Procedures {
             .code("systemctl disable --now holdfast-controller"), ".",
         ]
         let certain: Document.Prose = [
-            "Two regions that write destroy data. Move only if the old region takes no writes: its database is off",
+            "Two regions that write destroy data. Move only if the old region takes no writes: its database is off and cannot restart",
             isLeased
                 ? ", or most controllers have been off for ten minutes, which closes its fences unless it is paused. Controllers that you cannot reach may still run."
                 : ".",

@@ -13,8 +13,10 @@ from testbed.support.programs import NEEDS_PROGRAMS
 
 RUNS = [*((name, mode) for name in ("gitea", "django") for mode in MODES), ("both", "tcp"), ("gitea", "restores")]
 RUNS += [("both", "lifecycle"), ("gitea", "two-sites"), ("shop", "files")]
+RUNS += [("gitea", "fail-open")]
 #: The runs that have a script of their own.
 SCRIPTS = {"restores": "restores.py", "lifecycle": "lifecycle.py", "two-sites": "lifecycle.py", "files": "files.py"}
+SCRIPTS["fail-open"] = "fail_open.py"
 APART = ["unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child"]
 
 

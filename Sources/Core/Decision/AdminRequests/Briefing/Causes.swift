@@ -173,7 +173,7 @@ extension Verdict {
         case .failed: "\(region) has failed"
         case .degraded: "\(region) is degraded"
         case .unreachable: "\(region) runs, but no other region reaches it"
-        case .isolated: "the agents of \(region) are silent, so its leases end"
+        case .isolated: "the agents of \(region) are silent"
         case .unknown: "too little is known about \(region)"
         }
     }

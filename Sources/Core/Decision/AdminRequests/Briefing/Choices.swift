@@ -9,9 +9,7 @@ extension BriefingBuilder {
     func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
         let targets = state.plan.targets(from: active)
         var request: Attribution = Attribution(by: "", reason: "")
-        let needsStatement: Bool =
-            recovery.fencingDenial(of: .failover(request), state) != nil
-            || state.plan.fencing == .confirmed && recovery.isSoleSurvivor(recovery.settings.region, state)
+        let needsStatement: Bool = recovery.needsStatement(state)
         if needsStatement { request.stoppedRegion = active }
         let cause = FailoverCause.failover(request)
         let judged = targets.map { target in

@@ -191,9 +191,8 @@ extension Recovery {
             in: target,
             of: state,
             by: scenario,
-            // A hook that has begun must not count twice, or the move could be denied after its source was stopped.
-            mayWriteFor: isHealthy
-                ? .zero : state.plan.maxHold - (state.openProposal == nil ? .zero : state.plan.maxFencingHookTime),
+            // Once a fencing hook runs, that time is being spent. If it counted twice, the move could be denied after its source was stopped.
+            mayWriteFor: isHealthy || state.failOpen.stopping != nil ? .zero : state.plan.maxHold,
             at: now.instant
         )
     }

@@ -38,6 +38,12 @@ extension Recovery {
         return "\(source) may still take writes: \(missing); \(state.adviceToStop)"
     }
 
+    /// Whether an operator's failover would need `--source-stopped`, as far as that can be foreseen.
+    func needsStatement(_ state: ApplicationState) -> Bool {
+        fencingDenial(of: .failover(Attribution(by: "", reason: "")), state) != nil || state.failOpen.hasFailedProof
+            || state.plan.fencing == .confirmed && isSoleSurvivor(settings.region, state)
+    }
+
     /// Advances the proof for a proposal that has its votes.
     mutating func proof(for proposal: Proposal, _ state: ApplicationState) -> Proof {
         if case .declaration = proposal.cause {
@@ -97,6 +103,6 @@ extension Recovery {
 
 extension ApplicationState {
     fileprivate var adviceToStop: String {
-        "power off the hosts in \(assignment.region) or make sure that they are down, then fail over with --source-stopped \(assignment.region)"
+        "make sure that the hosts and any managed database in \(assignment.region) are stopped, then fail over with --source-stopped \(assignment.region)"
     }
 }

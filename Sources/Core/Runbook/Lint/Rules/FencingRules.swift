@@ -144,6 +144,11 @@ struct FencingRule: LintRule {
             return [Finding(.error, .badFence, at: path, message)]
         }
         let gap = fence.gap.map { Finding(.warning, .fenceCoverage, at: path, "agent \(agent): \($0)") }
+        if fence.kind == "postgres", context.plan.fencing == .confirmed {
+            let message: String =
+                "the fence of agent \(agent) stays open when its host is off: to stop \(region.id), also stop or restart the database server"
+            return [gap, Finding(.warning, .fencingCost, at: path, message)].compactMap { $0 }
+        }
         guard fence.kind == "nftables", fence.tableFences ?? 0 == 0 else { return [gap].compactMap { $0 } }
         let message = "the nftables fence of agent \(agent) does not cover Unix sockets and jobs on the host itself"
         return [gap, Finding(.note, .fenceCoverage, at: path, message)].compactMap { $0 }
