@@ -6,5 +6,6 @@ package enum SetupCommands {
     package static let all: [any ParsableCommand.Type] = [
         InitCommand.self, CheckCommand.self, AddApplicationCommand.self, RemoveApplicationCommand.self,
         AddHostCommand.self, AddControllersCommand.self, PKICommand.self,
+        ChangeAddressCommand.self, RotateSecretCommand.self, UninstallCommand.self,
     ]
 }

@@ -6,11 +6,7 @@ package enum HostSockets {
     /// Whether the process that has a socket at an address and port also listens on one of some ports; `nil` if no
     /// process has one.
     package static func ownerListens(on ports: [UInt16], whoHas address: InternetAddress, port: UInt16) -> Bool? {
-        let sockets = ["tcp", "tcp6"].flatMap { table in
-            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: maxTableSize) ?? [], as: UTF8.self).split(
-                separator: "\n"
-            )
-        }.compactMap(Socket.init)
+        let sockets: [Socket] = all()
         guard
             let own = sockets.first(where: {
                 $0.port == port && $0.octets.suffix(address.octets.count) == address.octets[...]
@@ -25,6 +21,18 @@ package enum HostSockets {
             if links.contains(own.link) { return !listeners.isDisjoint(with: links) }
         }
         return nil
+    }
+
+    package static func hasListener(on ports: [UInt16]) -> Bool {
+        all().contains { $0.isListening && ports.contains($0.port) }
+    }
+
+    private static func all() -> [Socket] {
+        ["tcp", "tcp6"].flatMap { table in
+            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: maxTableSize) ?? [], as: UTF8.self).split(
+                separator: "\n"
+            )
+        }.compactMap(Socket.init)
     }
 
     /// 200,000 sockets.

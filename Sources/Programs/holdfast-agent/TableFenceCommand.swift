@@ -16,6 +16,7 @@ struct TableFenceCommand: AsyncParsableCommand {
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
+            UninstallFenceCommand.self,
         ]
     )
 }

@@ -1,0 +1,126 @@
+import Client
+import Domain
+
+/// The new contents of a file in /etc/holdfast that is the same on all hosts that have it.
+struct SecretFile {
+    private let name: String
+    private let text: String
+
+    init(_ name: String, from path: String) throws(CommandFailure) {
+        guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_.-]*/) != nil else {
+            throw CommandFailure(
+                .usage,
+                "\"\(name)\" is not the name of a file in /etc/holdfast: write one such as dns.key"
+            )
+        }
+        guard name.wholeMatch(of: /(agent|controller|etcd|.*issuer)\.key|.*\.(crt|crl|yaml|env)|host/) == nil else {
+            throw CommandFailure(
+                .usage,
+                "\(name) is not a shared secret; for certificates and their keys, see holdfast pki --help"
+            )
+        }
+        guard !name.contains(/(^|\.)database(-source)?\.dsn$/) else {
+            throw CommandFailure(.usage, "\(name) differs between hosts: use holdfast rotate-secret postgres")
+        }
+        // Bundles are edited line by line.
+        let read: String = try TextFile.read(path).replacing("\r\n", with: "\n")
+        guard read.contains(where: { !$0.isWhitespace }) else {
+            throw CommandFailure(.usage, "\(path) is empty: put the new secret into it")
+        }
+        guard read.utf8.count <= Self.maxSize, !read.utf8.contains(0), !read.contains("end of ") else {
+            throw CommandFailure(
+                .usage,
+                "a bundle cannot carry \(path): it must be text of at most 16 KiB, without the words \"end of\""
+            )
+        }
+        (self.name, text) = (name, read.hasSuffix("\n") ? read : read + "\n")
+    }
+
+    /// It has to fit into a script.
+    private static let maxSize: Int = HostAnswer.maxScriptSize / 4
+
+    /// A host that has the file.
+    private struct Holder {
+        /// The options of install(1) for its mode, owner and group.
+        let access: String
+        /// Of its contents; `nil` if it has the new secret already.
+        let digest: String?
+        let needsRestart: Bool
+    }
+
+    func rotate(_ job: Maintenance) async throws(CommandFailure) {
+        job.report("checking the hosts")
+        let holders: [String: Holder] = try await holders(job)
+        guard !holders.isEmpty else {
+            throw CommandFailure(.usage, "no host has /etc/holdfast/\(name): check the name")
+        }
+        guard Set(holders.values.compactMap(\.digest)).count <= 1 else {
+            let hosts: String = holders.keys.sorted().joined(separator: ", ")
+            throw CommandFailure(
+                .refused,
+                "/etc/holdfast/\(name) differs among \(hosts), so it is not one secret: replace it on each host yourself"
+            )
+        }
+        for (host, holder) in holders.sorted(by: { $0.key < $1.key }) {
+            job.report("replacing \(name) on \(host)")
+            try await job.run(holder.needsRestart ? checkedReplacement : replacement, on: host)
+            if holder.needsRestart { try await job.restartController(on: host) }
+        }
+        for var bundle in try job.directory.bundles() {
+            store(in: &bundle, access: holders[bundle.host]?.access)
+            try bundle.save()
+        }
+    }
+
+    private func holders(_ job: Maintenance) async throws(CommandFailure) -> [String: Holder] {
+        let script: String = """
+            if [ -f \(name) ]; then
+            stat -L -c 'access -m %a -o %U -g %G' \(name)
+            if grep -qsF \(name) controller.yaml; then echo 'restart yes'; fi
+            if ! cmp -s \(name) - <<'end of \(name)'
+            \(text)end of \(name)
+            then
+                echo "digest $(sha256sum <\(name))"
+                for other in *.\(name); do if cmp -s \(name) "$other"; then echo "copy $other"; fi; done
+            fi
+            fi
+            """
+        var (holders, copies): ([String: Holder], Set<String>) = ([:], [])
+        for host in try job.hosts().map(\.host) {
+            let lines: [String] = try await job.run(script, on: host)
+            func values(_ key: String) -> [String] {
+                lines.filter { $0.hasPrefix("\(key) ") }.map { String($0.dropFirst(key.count + 1)) }
+            }
+            holders[host] = values("access").first.map {
+                Holder(access: $0, digest: values("digest").first, needsRestart: !values("restart").isEmpty)
+            }
+            copies.formUnion(values("copy"))
+        }
+        for copy in copies.sorted() { job.environment.warn("\(copy) has the same secret: rotate it too") }
+        return holders
+    }
+
+    private var replacement: String { MaintenanceScript.replacing(name, with: text) }
+
+    /// A secret with which the controller would not start is taken back.
+    private var checkedReplacement: String {
+        """
+        before=$(base64 \(name))
+        \(replacement)
+        if ! (\(RemoteHosts.checking("holdfast-controller", "/etc/holdfast/controller.yaml"))); then
+            echo "$before" | rewrite \(name) base64 -d
+            fail 'this host keeps its old \(name)'
+        fi
+        """
+    }
+
+    /// A file that was put on the host by other means joins its bundle.
+    private func store(in bundle: inout StoredBundle, access: String?) {
+        guard bundle.file(name) == nil, let access else { return bundle.replace(name, with: text) }
+        let start: String = bundle.hasController ? "start holdfast-controller" : ClusterDirectory.startAgent
+        let options: String = access.split(separator: " ").map { ShellText.word(String($0)) }.joined(separator: " ")
+        let command: String =
+            "install \(options) /dev/stdin \"$folder/\(name)\" <<'end of \(name)'\n\(text)end of \(name)"
+        bundle.text.replace("  \(start)\n", with: "  \(command)\n        \(start)\n", maxReplacements: 1)
+    }
+}

@@ -1,0 +1,158 @@
+import ArgumentParser
+import Client
+import Domain
+import Foundation
+import OperatorAPI
+
+/// `holdfast uninstall`. The pause keeps the active fences open, stopping the controllers rules out a move, and each
+/// host checks for itself that removing its fences makes nothing writable.
+struct UninstallCommand: RunnableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "uninstall",
+        abstract: "Stops Holdfast on all hosts and removes its fences, without interrupting writes.",
+        discussion: """
+            It works by ssh as root. It changes nothing if a standby would become writable. Packages, the journal, DNS \
+            records and PostgreSQL's replication stay. First stop load balancers from polling the agents' /active.
+
+            If it stops, repair what it names and run it again.
+            """
+    )
+
+    @Argument(help: "The cluster's name, as confirmation.") var cluster: String
+    @Option(
+        help: ArgumentHelp(
+            "For a fence of kind postgres: the file on the hosts with the connection string of the role that installed it.",
+            valueName: "application=file"
+        )
+    )
+    var ownerDsnFile: [String] = []
+    @Flag(help: "Check every host, and change nothing.") var dryRun: Bool = false
+    @OptionGroup var options: MaintenanceOptions
+    @OptionGroup var output: OutputOptions
+
+    func validate() throws {
+        guard let wrong = ownerDsnFile.first(where: { !$0.contains("=/") }) else { return }
+        throw ValidationError("--owner-dsn-file \(wrong): write APPLICATION=FILE, such as shop=/root/owner.dsn")
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let job: Maintenance = try Maintenance("uninstall", options, output, environment)
+        let name: String = try job.directory.pki.index().cluster
+        guard name == cluster else {
+            throw CommandFailure(
+                .usage,
+                "\(job.directory.path) is the directory of the cluster \(name), not \(cluster)"
+            )
+        }
+        // Written once the pause is in effect. It lets a second run continue without controllers.
+        let progress: String = "\(job.directory.path)/uninstalling"
+        let isStopped: Bool = TextFile.exists(progress) ? (try? await job.cluster.ask(.status)) == nil : false
+        let applications: [String] =
+            isStopped ? try TextFile.read(progress).split(separator: "\n").map(String.init) : try await fences(job)
+        let hosts: [StoredBundle] = try job.hosts()
+
+        job.report("checking the hosts")
+        for bundle in hosts {
+            try await job.run(bundle.hasAgent ? removal(of: applications, isDry: true) : ":", on: bundle.host)
+        }
+        guard !dryRun else {
+            let message: String = "Holdfast can be uninstalled from \(hosts.count) hosts; nothing was changed"
+            return try output.confirm(OperatorAnswer(.done, message), in: environment)
+        }
+        if !isStopped {
+            try await job.pause()
+            try TextFile.replace(progress, with: applications.map { "\($0)\n" }.joined(), .everyone)
+        }
+        do throws(CommandFailure) { try await remove(applications, from: hosts, job) } catch {
+            throw CommandFailure(
+                .failed,
+                "\(error.message)\nuntil then, restart no active host or database: its fence would close"
+            )
+        }
+        try retireBundles(in: job.directory, progress: progress)
+        try output.confirm(OperatorAnswer(.done, Self.farewell), in: environment)
+    }
+
+    /// The applications that may have a fence on some host.
+    private func fences(_ job: Maintenance) async throws(CommandFailure) -> [String] {
+        let status: StatusView = try await job.cluster.ask(.status)
+        if let moving = status.applications.first(where: { $0.openProposal != nil || !$0.isActivated }) {
+            throw CommandFailure(.refused, "the move of \(moving.application) is not finished: see holdfast status")
+        }
+        try await job.requireEveryHost()
+        let fenced: [ApplicationID] = try await job.cluster.ask(.agents).flatMap(\.fences).map(\.application)
+        return Set(fenced + status.applications.map(\.application)).map(\.rawValue).sorted()
+    }
+
+    private func remove(_ applications: [String], from hosts: [StoredBundle], _ job: Maintenance)
+        async throws(CommandFailure)
+    {
+        job.report("stopping the controllers")
+        // All at once, or those that remain would page about the others.
+        let steps: [String] = [
+            "systemctl stop --no-block holdfast-controller",
+            "systemctl disable --quiet --now holdfast-controller", "systemctl disable --quiet --now holdfast-etcd",
+        ]
+        for step in steps {
+            for bundle in hosts where bundle.hasController { try await job.run(step, on: bundle.host) }
+        }
+        for bundle in hosts where bundle.hasAgent {
+            job.report("stopping the agent and removing the fences on \(bundle.host)")
+            let script: String = """
+                systemctl disable --quiet --now holdfast-agent holdfast-boot-fence
+                systemctl stop 'holdfast-fence-*'
+                [ ! -e agent.yaml ] || mv agent.yaml agent.yaml.uninstalled
+                rm -f /var/lib/holdfast/agent/last-good.yaml
+                \(removal(of: applications, isDry: false))
+                \(Self.releasingJobs)
+                """
+            try await job.run(script, on: bundle.host)
+        }
+    }
+
+    /// Only where they are active: in a standby, their condition keeps them from starting.
+    private static let releasingJobs: String = """
+        for file in /etc/systemd/system/*.d/holdfast-jobs.conf; do
+            if [ -f "$file" ] && [ -e "$(sed -n 's/^ConditionPathExists=//p' "$file")" ]; then
+                unit=$(basename "${file%.d/*}")
+                systemctl add-wants --quiet multi-user.target "$unit"
+                rm "$file"
+            fi
+        done
+        systemctl daemon-reload
+        """
+
+    private func removal(of applications: [String], isDry: Bool) -> String {
+        let commands: [String] = applications.map { application in
+            let owner: String? = ownerDsnFile.last { $0.hasPrefix("\(application)=") }
+                .map { " --owner-dsn-file \(ShellText.word(String($0.dropFirst(application.count + 1))))" }
+            return "holdfast-agent fence uninstall \(ShellText.word(application)) --previous $file"
+                + "\(owner ?? "")\(isDry ? " --dry-run" : "") >/dev/null"
+        }
+        return (["file=/etc/holdfast/agent.yaml; [ -e $file ] || file=$file.uninstalled"] + commands).joined(
+            separator: "\n"
+        )
+    }
+
+    /// A bundle would fence its host again, and no controller would open that fence.
+    private func retireBundles(in directory: ClusterDirectory, progress: String) throws(CommandFailure) {
+        do {
+            try FileManager.default.moveItem(
+                atPath: "\(directory.path)/hosts",
+                toPath: "\(directory.path)/hosts.uninstalled"
+            )
+            try FileManager.default.removeItem(atPath: progress)
+        } catch {
+            throw CommandFailure(
+                .failed,
+                "Holdfast is uninstalled, but \(directory.path)/hosts cannot be renamed: \(error.systemReason)"
+            )
+        }
+    }
+
+    private static let farewell: String = """
+        Holdfast is stopped and disabled, and its fences are removed. Nothing fails over or replicates files any more.
+        In the active region, enable the services that only hooks or command fences started, so that they start at boot.
+        Discard your copies of the bundles. You can now remove the packages, the _holdfast TXT records and the DNS key.
+        """
+}

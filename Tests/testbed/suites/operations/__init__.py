@@ -1,0 +1,1 @@
+"""The procedures of deploy/guide/operations.md, under write load."""
