@@ -136,7 +136,7 @@ extension Alerting {
     /// Sends one note a month ahead for all certificates that were issued together.
     private mutating func notifyOfExpiries() {
         let published: [(holder: String, end: Timestamp, advice: String)] = publishedExpiries.map {
-            ($0.holder, $0.end, Self.controllerAdvice)
+            ($0.holder, $0.end, $0.advice)
         }
         .filter { !cluster.hasEverReported(.certificateExpires(holder: $0.0, at: $0.1), about: .certificates) }
         guard !hostWatch.expiries.isEmpty || !published.isEmpty else { return hostWatch.expiriesDueAt = nil }
@@ -180,29 +180,32 @@ extension Alerting {
     }
 
     /// Each controller publishes its own: the leader never sees a follower's certificate, or the one for etcd.
-    private var publishedExpiries: [(holder: String, end: Timestamp, region: RegionID)] {
+    private var publishedExpiries: [(holder: String, end: Timestamp, region: RegionID, advice: String)] {
         snapshot.controllerSet.everyone.flatMap { id in
             (monitoring.health(of: id)?.expiring ?? []).map {
-                ("controller \(id) in \($0.file)", $0.end, snapshot.places[id]?.region ?? settings.region)
+                (
+                    "controller \(id) in \($0.file)", $0.end, snapshot.places[id]?.region ?? settings.region,
+                    Self.advice(for: id)
+                )
             }
         }
     }
 
     private var expiringOnControllers: [HostFault] {
-        publishedExpiries.filter { $0.end - now.wall < HostWatch.lastWarning }.map { holder, end, region in
+        publishedExpiries.filter { $0.end - now.wall < HostWatch.lastWarning }.map { holder, end, region, advice in
             let name: String = "the expiring certificate of \(holder)"
             return HostFault(
                 name: name,
                 state: "ends at \(end.text)",
                 region: region,
-                displayText: "\(name) ends at \(end): \(Self.controllerAdvice)"
+                displayText: "\(name) ends at \(end): \(advice)"
             )
         }
     }
 
-    private static var controllerAdvice: String {
-        "install a new one (holdfast add-host --renew, or holdfast pki issue controller --renew), and check the expiry of its CA; "
-            + "if automatic renewal is on, journalctl -u holdfast-controller on its host says why it failed"
+    private static func advice(for controller: ControllerID) -> String {
+        "if automatic renewal is on, the controller's log says why it failed; otherwise replace that file, or its CA if that expires too; "
+            + "for a new controller.crt: \(PeerIdentity.controller(controller).renewingCommand)"
     }
 
     /// When the leader checks the hosts again without any event.

@@ -143,6 +143,11 @@ private struct IssueOptions: ParsableArguments {
             ? "write there ~/.config/holdfast/config.yaml, as yours is"
             : "if the program runs there already: systemctl reload holdfast-\(holder.kind.rawValue)"
         try output.show(report, in: environment, as: lines + [StyledText(next)])
+        if entry.expiresAt == (try pki.directory.certificate().notAfter) {
+            environment.warn(
+                "this certificate expires together with its authority: create another with holdfast pki init, and rotate to it"
+            )
+        }
     }
 }
 

@@ -89,7 +89,7 @@ def start_with_etcd(incident: Incident) -> None:
     cluster: NamespaceCluster = incident.cluster
     cluster.controller_count = 3
     incident.draft()
-    # Eighteen programs share this machine.
+    # The default lease, and no failover merely because this machine is busy.
     cluster.plan["detection"] = {"confirm": "10s"}
     for host in (one.host for one in holders(cluster) if one.program == "etcd"):
         host.write("/srv/holdfast-etcd", (DEPLOY / "package.d/holdfast-controller/holdfast-etcd").read_text(), 0o755)
@@ -127,10 +127,29 @@ def run_with_short_lifetimes(incident: Incident) -> None:
     incident.lose(cluster.east)
     incident.expect_served(incident.away)
 
+    # etcd refuses a renewed certificate once the member is revoked.
+    member: NamespaceHost = cluster.west.hosts[1]
+    ask: str = ("cd /etc/holdfast && etcdctl --cacert etcd-ca.crt --cert etcd.crt --key etcd.key "
+                f"--endpoints https://{cluster.controller.known}:7424 get x")
+    member.do(ask)
+    cluster.desk.do("holdfast pki revoke acme/pki/etcd/issued/controller-c3.crt --all --dir acme/pki/etcd")
+    cluster.controller.do("openssl crl -outform DER -out /etc/holdfast/etcd-ca.crl", cluster.desk.read("/srv/acme/pki/etcd/ca.crl"))
+    hold(2, member.type(ask).code != DONE and Holder(cluster.controller, "etcd").logged("revoked"), "etcd admits a revoked member")
+
+
+def use_earlier_root(cluster: NamespaceCluster) -> None:
+    """The root of an earlier release allows no intermediate CA."""
+    cluster.desk.write("/srv/root.cnf", "basicConstraints=critical,CA:TRUE,pathlen:0\nkeyUsage=critical,keyCertSign,cRLSign\n")
+    root: str = cluster.desk.do("openssl x509 -in acme/pki/ca.crt -key acme/pki/ca.key -preserve_dates -clrext -extfile root.cnf")
+    cluster.desk.write("/srv/acme/operator/ca.crt", root)
+    for host in cluster.agents:
+        host.write("/etc/holdfast/ca.crt", root)
+
 
 def run_with_moved_clocks(incident: Incident) -> None:
     cluster: NamespaceCluster = incident.cluster
     incident.draft()
+    use_earlier_root(cluster)
     # A jump of the wall clock closes fences that depend on leases.
     cluster.plan["fencing"] = "confirmed"
     cluster.plan["scenarios"]["region-failure"]["mode"] = "approval"
