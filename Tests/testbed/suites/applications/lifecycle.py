@@ -4,6 +4,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from itertools import pairwise
 from pathlib import Path
 
 from testbed.clients import dns
@@ -50,7 +51,7 @@ class LifecycleTrial(Trial):
             self.cluster.add(django, "--job django.service")
             self.wait_until_ready()
         times = [began, *(one.answered for one in load.confirmed(self.home, began))]
-        print(f"   its own writes paused for {max(later - one for one, later in zip(times, times[1:])):.1f} s", flush=True)
+        print(f"   its own writes paused for {max(later - one for one, later in pairwise(times)):.1f} s", flush=True)
         expect("# edited on the host" in self.home.read("/etc/holdfast/agent.yaml"), "edits on the host are kept")
 
     def a_replaced_host_comes_back_with_both(self) -> None:
