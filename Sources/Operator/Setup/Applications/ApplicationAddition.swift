@@ -113,7 +113,7 @@ struct ApplicationAddition {
             "\(host.document.place) would get "
                 + host.settings.entries.map { "\($0.section).\($0.key)" }.joined(separator: ", ")
         }
-        let copies: [String] = (outline.isWatchOnly ? [] : outline.directories).map {
+        let copies: [String] = outline.directories.map {
             "\($0.path) on \(outline.standby.first) would be replaced by a copy from \(outline.active.first)"
         }
         return ([plan.text] + serverChanges + additions + copies + ["nothing was changed"]).joined(separator: "\n")

@@ -136,7 +136,7 @@ extension ApplicationOptions {
             takeOver: takeOver,
             dns: try await dnsOutline(interview),
             alerts: try await interview.answer(Questions.alerts, given: alerts, as: Self.url),
-            directories: try await directories(of: application, interview),
+            directories: watchOnly ? [] : try await directories(of: application, interview),
             jobs: try await interview.answers(Questions.jobs, given: job, as: Self.unit)
         )
     }

@@ -24,25 +24,15 @@ struct RemoveApplicationCommand: RunnableCommand {
     static let suffix: String = ".removed"
 
     @Argument(help: "The application, as in its plan.") var application: ApplicationID
-    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir: String?
     @Flag(help: "Show what would happen, and change nothing.") var dryRun: Bool = false
-    @OptionGroup var reason: ReasonOptions
-    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var options: MaintenanceOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let directory: ClusterDirectory = ClusterDirectory(named: dir)
-        try directory.requireTrust(connection, environment)
-        let cluster: Cluster = try connection.cluster(in: environment)
-        var removal: ApplicationRemoval = try await ApplicationRemoval(
-            of: application,
-            try DirectoryEdit(directory),
-            cluster,
-            environment
-        )
+        let maintenance: Maintenance = try Maintenance("remove-application", options, output, environment)
+        var removal: ApplicationRemoval = try await ApplicationRemoval(of: application, maintenance)
         guard !dryRun else { return try output.confirm(OperatorAnswer(.done, removal.preview), in: environment) }
-        let isText: Bool = output.output == .text
-        try await removal.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
+        try await removal.run()
         let message: String = """
             \(application) is removed. The bundles have changed: replace your copies of them
             nothing keeps its units from starting in the standby any more: disable them there
@@ -61,8 +51,7 @@ private struct ApplicationRemoval {
     }
 
     private let application: ApplicationID
-    private let cluster: Cluster
-    private let environment: CommandEnvironment
+    private let maintenance: Maintenance
     private let hasPlan: Bool
     private var edit: DirectoryEdit
     private var footprint: ApplicationFootprint
@@ -71,19 +60,16 @@ private struct ApplicationRemoval {
     /// The active region's last.
     private var hosts: [Host] = []
 
-    private var remote: RemoteHosts { RemoteHosts(environment) }
+    private var remote: RemoteHosts { maintenance.remote }
+    private var cluster: Cluster { maintenance.cluster }
     /// The old agent.yaml, which a host keeps until its fence is uninstalled.
     private var previous: String { "\(AgentDocument.path).with-\(application)" }
 
     /// Reads the hosts, and changes nothing.
-    init(
-        of application: ApplicationID,
-        _ edit: DirectoryEdit,
-        _ cluster: Cluster,
-        _ environment: CommandEnvironment
-    ) async throws(CommandFailure) {
-        (self.application, self.edit, self.cluster, self.environment) = (application, edit, cluster, environment)
-        let status: StatusView = try await cluster.ask(.status)
+    init(of application: ApplicationID, _ maintenance: Maintenance) async throws(CommandFailure) {
+        (self.application, self.maintenance) = (application, maintenance)
+        edit = try DirectoryEdit(maintenance.directory)
+        let status: StatusView = try await maintenance.cluster.ask(.status)
         let view: ApplicationView? = status.applications.first { $0.application == application }
         let isAdded: Bool = edit.setUp.added?.contains(application) == true
         guard view != nil || isAdded else {
@@ -121,20 +107,19 @@ private struct ApplicationRemoval {
     }
 
     private mutating func inspectHosts(active: RegionID?) async throws(CommandFailure) {
-        let views: [AgentStateView] = try await cluster.ask(.agents)
-        let retired: Set<AgentID> = Set(views.filter { $0.isDrained && !$0.isConnected }.map(\.agent))
-        let fenced: [AgentStateView] = views.filter {
-            !retired.contains($0.agent) && $0.fences.map(\.application).contains(application)
+        let reached: [String] = try maintenance.hosts().map(\.host)
+        let agents: [BundledAgent] = edit.agents.filter { reached.contains($0.host) }
+        let fenced: [AgentStateView] = try await cluster.ask(.agents).filter {
+            ($0.isConnected || !$0.isDrained) && $0.fences.map(\.application).contains(application)
         }
-        if let stranger = fenced.first(where: { !edit.agents.map(\.id).contains($0.agent) }) {
+        if let missing = fenced.first(where: { !agents.map(\.id).contains($0.agent) }) {
             throw CommandFailure(
                 .refused,
-                "agent \(stranger.agent) fences \(application), but has no bundle in \(edit.directory.path): "
-                    + "follow \"Without bundles\" in applications.md of the guide"
+                "agent \(missing.agent) fences \(application), but is skipped or has no bundle in \(edit.directory.path): "
+                    + "drain it if its host is lost, or follow \"Without bundles\" in applications.md of the guide"
             )
         }
         var hasActiveFence: Bool = fenced.contains { $0.region == active }
-        let agents: [BundledAgent] = edit.agents.filter { !retired.contains($0.id) }
         for agent in agents.filter({ $0.region != active }) + agents.filter({ $0.region == active }).reversed() {
             let old: AgentDocument = try await AgentDocument(on: agent.host, remote)
             var document: AgentDocument = old
@@ -159,19 +144,15 @@ private struct ApplicationRemoval {
             .joined(separator: "\n")
     }
 
-    mutating func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
+    mutating func run() async throws(CommandFailure) {
         for host in hosts where !host.removed.isEmpty {
             let check: String = RemoteHosts.checking("holdfast-agent", AgentDocument.stagedPath)
             try await remote.run("set -e\n\(host.document.staging)\n\(check)", on: host.agent.host)
         }
-        if needsPause {
-            report("pausing \(application)")
-            _ = try await cluster.send(.pause(application: application, reason: reason, duration: nil))
-            try await cluster.awaitFences(of: application, paused: true, in: environment)
-        }
+        if needsPause { try await maintenance.pause(application) }
         for host in hosts {
             if !host.removed.isEmpty {
-                report("removing \(host.removed.joined(separator: ", ")) on \(host.agent.host)")
+                maintenance.report("removing \(host.removed.joined(separator: ", ")) on \(host.agent.host)")
             }
             try await clear(host)
         }
@@ -184,11 +165,12 @@ private struct ApplicationRemoval {
             throw CommandFailure(.failed, "cannot rename \(file): move it away, and run this command again")
         }
         if hasPlan {
-            report("removing the plan")
-            _ = try await cluster.send(.removePlan(application, reason: reason))
+            maintenance.report("removing the plan")
+            _ = try await cluster.send(.removePlan(application, reason: maintenance.reason))
         }
-        for host in edit.controllerHosts where await !environment.onHost(host, Self.deleting(secrets)).hasSucceeded {
-            environment.warn("\(host) may still have its secrets; run there: \(Self.deleting(secrets))")
+        for host in edit.controllerHosts
+        where await !maintenance.environment.onHost(host, Self.deleting(secrets)).hasSucceeded {
+            maintenance.environment.warn("\(host) may still have its secrets; run there: \(Self.deleting(secrets))")
         }
     }
 
