@@ -61,7 +61,9 @@ struct ReplicaTree: Sendable {
     func send(_ lineage: UInt64, isFinal: Bool, over socket: Int32) async throws(PortError) {
         if isFinal { try await run("touch .holdfast/final-pass") }
         // What the receiver's options would ask of a remote shell. The letters after `e.` are protocol features.
-        let options: [String] = ["--server", "--sender", "-logtpre.LsfxCIvu", Self.timeout, ".", "./"]
+        let options: [String] = [
+            "--server", "--sender", "--stderr=client", "-logtpre.LsfxCIvu", Self.timeout, ".", "./",
+        ]
         try await rsync(#"exec rsync "$@" <&3 >&3"#, options, lineage, socket)
     }
 
