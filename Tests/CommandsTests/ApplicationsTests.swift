@@ -13,6 +13,7 @@ import Testing
 struct ApplicationsTests {
     private final class Testbed: Sendable {
         let scripts = Mutex<[String]>([])
+        /// Those that were applied before any agent had the fence.
         let plans = Mutex<[String]>([])
         let refusesScenarios = Atomic(false)
         let hasFence = Atomic(false)
@@ -28,11 +29,11 @@ struct ApplicationsTests {
                     return agent
                 }
                 return OperatorAnswer(.done, "", body: .agents(agents))
-            case .applyPlan(let source, _, _, _, _):
+            case .applyPlan(let source, _, _, let dryRun, _):
                 if refusesScenarios.load(ordering: .relaxed), source.contains("scenarios:") {
                     return OperatorAnswer(.refused, "a check cannot run")
                 }
-                plans.withLock { $0.append(source) }
+                if !dryRun, !hasFence.load(ordering: .relaxed) { plans.withLock { $0.append(source) } }
                 return OperatorAnswer(.done, "")
             default: return OperatorAnswer(.done, "", body: .status(Samples.status([Samples.application()])))
             }
@@ -90,7 +91,7 @@ struct ApplicationsTests {
     @Test func aRefusedPlanDoesNotLeaveThePortClosed() async throws {
         testbed.refusesScenarios.store(true, ordering: .relaxed)
         let added = await run(Self.wiki)
-        #expect(added.code == 3 && added.error.contains("so that writes go on"), "\(added.error)")
+        #expect(added.code == 3 && added.error.contains("writes go on"), "\(added.error)")
         try bench.write(try #require(testbed.plans.withLock { $0.first }), to: "minimal.yaml")
         #expect(await bench.run(["plan", "lint", bench.path("minimal.yaml")]).code == 0)
     }

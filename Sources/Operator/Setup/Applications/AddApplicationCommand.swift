@@ -51,7 +51,7 @@ struct AddApplicationCommand: RunnableCommand {
         let edit: DirectoryEdit = try DirectoryEdit(directory)
         let cluster: Cluster = try connection.cluster(in: environment)
         let status: StatusView = try await cluster.ask(.status)
-        try requireNew(status, edit)
+        try await requireNew(status, edit, cluster)
         let outline: ApplicationOutline = try await outline(edit, status, try await cluster.ask(.agents), environment)
         let places: [ControllerID: RegionID] = status.controllers.reduce(into: [:]) { $0[$1.id] = $1.place?.region }
         let facts: LintFacts = LintFacts(controllers: places.count == status.controllers.count ? places : nil)
@@ -67,17 +67,23 @@ struct AddApplicationCommand: RunnableCommand {
         try output.confirm(OperatorAnswer(.done, message), in: environment)
     }
 
-    private func requireNew(_ status: StatusView, _ edit: DirectoryEdit) throws(CommandFailure) {
-        guard !status.applications.contains(where: { $0.application == application }) else {
+    private func requireNew(_ status: StatusView, _ edit: DirectoryEdit, _ cluster: Cluster)
+        async throws(CommandFailure)
+    {
+        let isKnown: Bool = status.applications.contains { $0.application == application }
+        // An interrupted run leaves its provisional plan.
+        if let plan = isKnown ? try await cluster.ask(.plan(of: application)).plan : nil,
+            !plan.isWatchOnly || !plan.checks.isEmpty
+        {
             throw CommandFailure(
                 .refused,
                 "\(application) already has a plan: change it with holdfast plan apply, or start over with holdfast remove-application"
             )
         }
-        guard application != edit.setUp.application || edit.setUp.removed?[application] != nil else {
+        guard application != edit.setUp.application || edit.setUp.isRemoved == true else {
             throw CommandFailure(
                 .refused,
-                "\(application) is the application of holdfast init: continue with holdfast check"
+                "\(application) is the application of holdfast init: continue with holdfast check, or run holdfast remove-application first"
             )
         }
     }
@@ -92,13 +98,6 @@ struct AddApplicationCommand: RunnableCommand {
         let agents: [BundledAgent] = edit.agents.filter { !retired.contains($0.id) }
         let first: Plan? = Self.firstPlan(edit)
         let active: RegionHosts = try Self.hosts("--active", active, among: agents, besides: [])
-        if let last = edit.setUp.removed?[application], last != active.region {
-            throw CommandFailure(
-                .refused,
-                "\(application) was active in \(last) when it was removed, and the controllers would continue there: "
-                    + "if it has moved since, add it under another name"
-            )
-        }
         let others: [RegionID] = Set(agents.map(\.region)).subtracting([active.region]).sorted()
         let serving: [RegionID] = others.filter { first?.region($0)?.role != .witness }
         guard let named = standby ?? (serving.count == 1 ? serving[0].rawValue : nil) else {

@@ -59,6 +59,8 @@ struct ApplicationAddition {
                 hosts.append(try await inspect(agent, in: region, replacing: leftovers))
             }
         }
+        try await apply(plan.provisional, "preflight", dryRun: true)
+        try await requireRunningInActive()
         guard let primary = hosts.first(where: { $0.settings.server != nil }) else { return }
         let script: String = """
             find_server
@@ -66,6 +68,27 @@ struct ApplicationAddition {
             show_changes
             """
         serverChanges = try await run(script, on: primary)
+    }
+
+    /// With the regions swapped, the live application would be stopped and its files replaced.
+    private func requireRunningInActive() async throws(CommandFailure) {
+        guard !outline.isWatchOnly else { return }
+        let tests: [(command: String, fact: String)] =
+            outline.jobs.map { ("systemctl is-active --quiet \($0)", "\($0) runs") }
+            + outline.directories.map {
+                ("ls -A \(ShellText.word($0.path)) 2>/dev/null | grep -q .", "\($0.path) has files")
+            }
+        for test in tests {
+            let script: String = "if \(test.command); then echo yes; fi"
+            guard try await remote.read(script, on: outline.standby.first.description).contains("yes"),
+                try await !remote.read(script, on: outline.active.first.description).contains("yes")
+            else { continue }
+            throw CommandFailure(
+                .refused,
+                "\(test.fact) on \(outline.standby.first), but not on \(outline.active.first): "
+                    + "--active must name the region where \(outline.application) runs now"
+            )
+        }
     }
 
     private func inspect(
@@ -131,16 +154,18 @@ struct ApplicationAddition {
             report("checking the new agent.yaml on \(host.agent.host)")
             try await stage(host)
         }
+        try await reserveLease(reason)
         try edit.save()
         try TextFile.replace(planFile, with: plan.text, .everyone)
         report("reloading the agents, and applying the plan")
         try await activate(hosts.filter { !$0.isServing })
-        do throws(CommandFailure) { try await activate(hosts.filter(\.isServing)) } catch {
-            throw await keepWriting(after: error, reason, retry: "remove-application \(outline.application)")
-        }
+        try await activate(hosts.filter(\.isServing))
         do throws(CommandFailure) { try await apply(plan.text, reason) } catch {
-            guard !outline.isWatchOnly else { throw error }
-            throw await keepWriting(after: error, reason, retry: "plan apply \(ShellText.word(planFile))")
+            let command: String = "holdfast plan apply \(ShellText.word(planFile)) --reason \(ShellText.word(reason))"
+            throw CommandFailure(
+                error.outcome,
+                "\(error.message)\nwrites go on, but \(outline.application) is not guarded. When that is repaired: \(command)"
+            )
         }
         guard outline.dns != nil, !outline.isWatchOnly else { return }
         report("adopting the DNS record")
@@ -191,20 +216,22 @@ struct ApplicationAddition {
         }
     }
 
-    private func apply(_ text: String, _ reason: String) async throws(CommandFailure) {
-        _ = try await cluster.send(.applyPlan(source: text, fileName: planFile, reason: reason, dryRun: false))
+    private func apply(_ text: String, _ reason: String, dryRun: Bool = false) async throws(CommandFailure) {
+        _ = try await cluster.send(.applyPlan(source: text, fileName: planFile, reason: reason, dryRun: dryRun))
     }
 
-    /// The fences are in place by now, and stay closed without any plan.
-    private func keepWriting(after failure: CommandFailure, _ reason: String, retry command: String) async
-        -> CommandFailure
-    {
-        let retry: String = "holdfast \(command) --reason \(ShellText.word(reason))"
-        let state: String =
-            (try? await apply(plan.leaseOnly, reason)) != nil
-            ? "\(outline.application) has a plan without checks or failovers for now, so that writes go on"
-            : "THE PORTS OF \(outline.application) MAY BE CLOSED until it has a plan: see \"Open a fence manually\" in paged.md of the guide"
-        return CommandFailure(failure.outcome, "\(failure.message)\n\(state). Repair that, then: \(retry)")
+    /// A fence stays closed without a plan. With this one it opens, whatever happens to the rest of the command.
+    private func reserveLease(_ reason: String) async throws(CommandFailure) {
+        try await apply(plan.provisional, reason)
+        let view: ApplicationView? = try await cluster.ask(.status).applications.first {
+            $0.application == outline.application
+        }
+        guard let region = view?.activeRegion, region != outline.active.region else { return }
+        throw CommandFailure(
+            .refused,
+            "the controllers still have \(outline.application) as active in \(region). If it has moved, run holdfast declare "
+                + "\(outline.application) --active \(outline.active.region) --reason moved, and then this command again"
+        )
     }
 
     @discardableResult

@@ -235,7 +235,10 @@ extension ApplicationOptions {
         guard text.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9_.:@-]{0,200}/) != nil else {
             throw CommandFailure(.usage, "write the name of a systemd unit, such as gitea.service")
         }
-        return text.contains(/\.(service|timer|socket|path|target|mount)$/) ? text : "\(text).service"
+        guard !text.contains(/\.(target|mount|automount|slice|scope|swap|device)$/) else {
+            throw CommandFailure(.usage, "name a service, timer, socket or path unit")
+        }
+        return text.contains(/\.(service|timer|socket|path)$/) ? text : "\(text).service"
     }
 
     private static func hostName(_ text: String) throws(CommandFailure) -> String {

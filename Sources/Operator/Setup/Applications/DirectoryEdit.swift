@@ -87,7 +87,7 @@ struct DirectoryEdit {
         }
     }
 
-    var controllerHosts: [String] { bundles.filter { $0.file("controller.yaml") != nil }.map(\.host) }
+    var controllerHosts: [String] { bundles.filter(\.hasController).map(\.host) }
 
     mutating func add(_ outline: ApplicationOutline) throws(CommandFailure) {
         for region in [outline.active, outline.standby] {
@@ -98,7 +98,7 @@ struct DirectoryEdit {
                 try bundles[index].add(outline, in: region)
             }
         }
-        for index in bundles.indices where bundles[index].file("controller.yaml") != nil {
+        for index in bundles.indices where bundles[index].hasController {
             try bundles[index].insert(outline.controllerFiles, before: "controller.yaml")
         }
         setUp.added = (setUp.added ?? []) + [outline.application]

@@ -5,6 +5,7 @@ import Foundation
 import OperatorAPI
 import PlanFile
 import Runbook
+import YAML
 
 /// `holdfast remove-application`.
 struct RemoveApplicationCommand: RunnableCommand {
@@ -24,18 +25,29 @@ struct RemoveApplicationCommand: RunnableCommand {
     static let suffix: String = ".removed"
 
     @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Option(
+        help: ArgumentHelp(
+            "For a fence of kind postgres: the file on the hosts with the connection string of the role that installed it.",
+            valueName: "file"
+        )
+    )
+    var ownerDsnFile: String?
     @Flag(help: "Show what would happen, and change nothing.") var dryRun: Bool = false
     @OptionGroup var options: MaintenanceOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let maintenance: Maintenance = try Maintenance("remove-application", options, output, environment)
-        var removal: ApplicationRemoval = try await ApplicationRemoval(of: application, maintenance)
+        var removal: ApplicationRemoval = try await ApplicationRemoval(
+            of: application,
+            owner: ownerDsnFile,
+            maintenance
+        )
         guard !dryRun else { return try output.confirm(OperatorAnswer(.done, removal.preview), in: environment) }
         try await removal.run()
         let message: String = """
             \(application) is removed. The bundles have changed: replace your copies of them
-            nothing keeps its units from starting in the standby any more: disable them there
+            if cron jobs test for /run/holdfast/active/\(application), remove that test in the active region: a reboot deletes the file
             """
         try output.confirm(OperatorAnswer(.done, message), in: environment)
     }
@@ -48,10 +60,14 @@ private struct ApplicationRemoval {
         let document: AgentDocument
         /// The keys that leave its agent.yaml.
         let removed: [String]
+        /// The commands that make systemd start its jobs at boot only where they are active now.
+        let jobs: [String]
     }
 
     private let application: ApplicationID
     private let maintenance: Maintenance
+    /// The command that takes its fence off a host.
+    private let uninstall: String
     private let hasPlan: Bool
     private var edit: DirectoryEdit
     private var footprint: ApplicationFootprint
@@ -66,13 +82,17 @@ private struct ApplicationRemoval {
     private var previous: String { "\(AgentDocument.path).with-\(application)" }
 
     /// Reads the hosts, and changes nothing.
-    init(of application: ApplicationID, _ maintenance: Maintenance) async throws(CommandFailure) {
+    init(of application: ApplicationID, owner: String?, _ maintenance: Maintenance) async throws(CommandFailure) {
         (self.application, self.maintenance) = (application, maintenance)
+        uninstall =
+            "holdfast-agent fence uninstall \(application)"
+            + (owner.map { " --owner-dsn-file \(ShellText.word($0))" } ?? "")
         edit = try DirectoryEdit(maintenance.directory)
         let status: StatusView = try await maintenance.cluster.ask(.status)
         let view: ApplicationView? = status.applications.first { $0.application == application }
         let isAdded: Bool = edit.setUp.added?.contains(application) == true
-        guard view != nil || isAdded else {
+        let isFirst: Bool = application == edit.setUp.application && edit.setUp.isRemoved != true
+        guard view != nil || isAdded || isFirst else {
             let remedy: String = application.rawValue.remedy(among: status.applications.map(\.application.rawValue))
             throw CommandFailure(.usage, "there is no application \(application); \(remedy)")
         }
@@ -84,9 +104,17 @@ private struct ApplicationRemoval {
             )
         }
         hasPlan = view != nil
-        let isFirst: Bool = application == edit.setUp.application && !isAdded
         footprint = ApplicationFootprint(application: application, prefix: isFirst ? "" : application.filePrefix)
         secrets = footprint.secrets
+        // Without a plan, only the server's own host says whose database it is.
+        for bundle in isFirst && !hasPlan ? try maintenance.hosts() : [] {
+            let entries: [Tree.Entry] = try AgentDocument(bundle.file("agent.yaml") ?? "", at: bundle.path).entries(
+                "databases"
+            )
+            footprint.databases.formUnion(
+                entries.filter { $0.value["server"]?["application"]?.text == application.rawValue }.map(\.key)
+            )
+        }
         if hasPlan { try await findWhatOnlyItUses(among: status.applications.map(\.application)) }
         try self.edit.remove(footprint, secrets: secrets)
         try await inspectHosts(active: view?.activeRegion)
@@ -127,10 +155,19 @@ private struct ApplicationRemoval {
             let removed: [String] = (old.tree.entries ?? []).map(\.key).flatMap { section in
                 old.entries(section).filter { document.tree[section]?[$0.key] == nil }.map { "\(section).\($0.key)" }
             }
-            hosts.append(Host(agent: agent, document: document, removed: removed))
+            let units: [String] =
+                old.tree["jobs"]?[application.rawValue].map { ($0.items ?? [$0]).compactMap(\.text) } ?? []
+            let verb: String = agent.region == active ? "add-wants multi-user.target" : "disable"
+            let jobs: [String] =
+                active == nil
+                ? []
+                : units.map(ShellText.word).map {
+                    "! systemctl cat \($0) >/dev/null 2>&1 || systemctl --quiet \(verb) \($0)"
+                }
+            hosts.append(Host(agent: agent, document: document, removed: removed, jobs: jobs))
             guard removed.contains("fences.\(application)") else { continue }
             hasActiveFence = hasActiveFence || agent.region == active
-            try await remote.run("holdfast-agent fence uninstall \(application) --dry-run", on: agent.host)
+            try await remote.run("\(uninstall) --dry-run", on: agent.host)
         }
         needsPause = needsPause && hasActiveFence
     }
@@ -156,9 +193,6 @@ private struct ApplicationRemoval {
             }
             try await clear(host)
         }
-        if let view = try await cluster.ask(.status).applications.first(where: { $0.application == application }) {
-            edit.setUp.removed = (edit.setUp.removed ?? [:]).merging([application: view.activeRegion]) { $1 }
-        }
         try edit.save()
         let file: String = edit.directory.planFile(application)
         guard !TextFile.exists(file) || rename(file, file + RemoveApplicationCommand.suffix) == 0 else {
@@ -167,6 +201,10 @@ private struct ApplicationRemoval {
         if hasPlan {
             maintenance.report("removing the plan")
             _ = try await cluster.send(.removePlan(application, reason: maintenance.reason))
+        }
+        if footprint.prefix.isEmpty {
+            edit.setUp.isRemoved = true
+            try edit.directory.save(edit.setUp)
         }
         for host in edit.controllerHosts
         where await !maintenance.environment.onHost(host, Self.deleting(secrets)).hasSucceeded {
@@ -179,9 +217,10 @@ private struct ApplicationRemoval {
             "cp -p \(AgentDocument.path) \(previous)\nmv \(AgentDocument.stagedPath) \(AgentDocument.path)"
         let script: String = """
             set -e
+            \(host.jobs.joined(separator: "\n"))
             \(host.removed.isEmpty ? "[ -e \(previous) ] || exit 0" : replacing)
             systemctl restart holdfast-agent
-            holdfast-agent fence uninstall \(application) --previous \(previous) </dev/null
+            \(uninstall) --previous \(previous) </dev/null
             rm \(previous)
             \(Self.deleting(footprint.files(unusedBy: host.document)))
             """

@@ -31,7 +31,7 @@ struct CheckCommand: RunnableCommand {
             let advice = "name the directory of holdfast init with --dir. Of an older cluster, ask holdfast ready"
             throw CommandFailure(.usage, "there is no \(directory.setUpFile): \(advice)")
         }
-        guard setUp.removed?[setUp.application] == nil else {
+        guard setUp.isRemoved != true else {
             throw CommandFailure(
                 .usage,
                 "the first application, \(setUp.application), was removed: run holdfast ready instead"

@@ -8,8 +8,8 @@ import Runbook
 struct FirstPlan {
     let text: String
     let warnings: [Finding]
-    /// A plan that only gives the active region its lease.
-    let leaseOnly: String
+    /// A plan that only gives the active region its lease. It is watch-only, so it needs no fences yet.
+    let provisional: String
     private let startsApplication: Bool
 
     /// - Throws: a lint error, if answers that are valid individually conflict with each other.
@@ -19,7 +19,7 @@ struct FirstPlan {
             try Self.scenario(outline), try Self.channels(outline),
         ]
         text = parts.joined(separator: "\n")
-        leaseOnly = Self.identity(outline) + Self.lease(outline) + (try Self.regions(outline))
+        provisional = Self.identity(outline, isWatchOnly: true) + Self.lease(outline) + (try Self.regions(outline))
         startsApplication = !outline.startup.needsDatabase || !outline.takeOver.isEmpty || !outline.jobs.isEmpty
         let reading = PlanFile.read(text: text, fileName: Self.fileName(outline))
         let findings =
@@ -47,17 +47,17 @@ struct FirstPlan {
         return """
             # What Holdfast does when a region of \(outline.application) fails.
             # After a change: holdfast plan apply \(fileName(outline)) --reason "..."
-            \(identity(outline))
+            \(identity(outline, isWatchOnly: outline.isWatchOnly))
             objectives: {rto: \(1 + (outline.directories.count + 2) / 3)h\(outline.isWatchOnly ? "" : rpo)}
             \(lease(outline))
             """
     }
 
-    private static func identity(_ outline: ApplicationOutline) -> String {
+    private static func identity(_ outline: ApplicationOutline, isWatchOnly: Bool) -> String {
         let fencing: String = "fencing: confirmed                       # writes go on without Holdfast\n"
         let watch: String = "watch_only: true                         # records what it would have done\n"
         return "version: 1\napplication: \(outline.application)\n"
-            + (outline.placement.fencing == .confirmed ? fencing : "") + (outline.isWatchOnly ? watch : "")
+            + (outline.placement.fencing == .confirmed ? fencing : "") + (isWatchOnly ? watch : "")
     }
 
     private static func lease(_ outline: ApplicationOutline) -> String {

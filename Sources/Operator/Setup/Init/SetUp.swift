@@ -33,8 +33,8 @@ struct SetUp: Codable, Hashable, Sendable {
     var isWatchOnly: Bool?
     /// The applications of `holdfast add-application`.
     var added: [ApplicationID]?
-    /// Where each removed application was active. Controllers continue there if its name is used again.
-    var removed: [ApplicationID: RegionID]?
+    /// Whether the first application has been removed, even if its name is in use again.
+    var isRemoved: Bool?
 
     private var hasFences: Bool { standalone == nil && isWatchOnly != true }
 

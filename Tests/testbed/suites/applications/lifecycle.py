@@ -85,6 +85,7 @@ class LifecycleTrial(Trial):
                 self.desk.do(f"holdfast remove-application {name} --reason trial")
                 for host in self.cluster.serving:
                     self.run_bundle(host)
+            expect(self.home.type(f"systemctl is-enabled {name}").code != DONE, "it does not start at boot in the standby")
             left = self.desk.do("holdfast status --output json | grep '\"application\"'; cat acme/hosts/* acme/agents/*.yaml")
             for host in *self.cluster.east.hosts, *self.cluster.west.hosts:
                 left += host.do("nft list tables; cat /etc/holdfast/agent.yaml; ls /etc/holdfast")
