@@ -4,7 +4,7 @@ import sys
 import time
 from pathlib import Path
 
-from testbed.clusters.systemd import EAST, WEST
+from testbed.clusters.systemd import DESK, EAST, WEST
 from testbed.hosts.systemd import Machine
 from testbed.suites.applications.claims import Trial, main
 from testbed.suites.applications.cluster import ApplicationCluster
@@ -54,8 +54,9 @@ class FilesTrial(Trial):
             host.do(f"install -d -o www-data {FILES}; systemctl enable shop mail.timer web; systemctl start mail.timer web")
         self.home.do("systemctl start shop")
         worker = self.home.main_process("shop")
-        self.desk.do(f"holdfast init acme --application shop --active us-east-1={EAST[0]} --standby us-west-2={WEST[0]} --fencing confirmed "
-                     f"--web 8080 --files {FILES} --files-exclude /log --job shop.service --job mail.timer --alerts {self.cluster.pager_url}/")
+        self.desk.do(f"holdfast init acme --application shop --active us-east-1={EAST[0]} --standby us-west-2={WEST[0]} "
+                     f"--fencing confirmed --controller office={DESK} --alerts {self.cluster.pager_url}/ "
+                     f"--web 8080 --files {FILES} --files-exclude /log --job shop.service --job mail.timer")
         plan = self.desk.read("/root/acme/shop.yaml")
         expect("rpo: 2m" in plan, "the plan has an RPO")
         self.desk.write("/root/acme/shop.yaml", plan.replace("rpo: 2m", "rpo: 30s"))
@@ -78,15 +79,15 @@ class FilesTrial(Trial):
 
     def jobs_outlive_holdfast(self) -> None:
         worker = self.home.main_process("shop")
-        self.away.do("systemctl kill -s KILL holdfast-controller; systemctl stop holdfast-controller")
+        self.desk.do("systemctl kill -s KILL holdfast-controller; systemctl stop holdfast-controller")
         self.home.do("systemctl kill -s KILL holdfast-agent")
-        wait_for("a new agent without a lease", lambda: '"lease_remaining_ms":null' in self.home.type("curl -s 127.0.0.1:7422/lease").text)
+        wait_for("an agent without a lease", lambda: 'remaining_ms":null' in self.home.type("curl -s 127.0.0.1:7422/lease").text)
         self.wait_for_a_pass(self.home, self.away)
         self.home.do("systemctl stop holdfast-agent")
         expect(self.home.main_process("shop") == worker, "the application was not interrupted")
         self.home.do("systemctl restart shop")
         expect((runs_jobs(self.home), runs_jobs(self.away)) == ({True}, {False}), "jobs run in the active region alone")
-        self.away.do("systemctl start holdfast-controller")
+        self.desk.do("systemctl start holdfast-controller")
         self.home.do("systemctl start holdfast-agent")
         self.settle(self.home, self.away)
 
