@@ -61,7 +61,10 @@ import Testing
     @Test(arguments: ["emptied", "unmounted", "reinstalled"])
     func lostSourceNeverWipesTheStandby(how: String) async throws {
         try await ReplicatingHost.pair { east, west in
-            try east.shell(how == "emptied" ? "rm a; mkdir skeleton" : "rm -r a .holdfast; echo fresh >b")
+            try east.shell(
+                how == "emptied"
+                    ? "rm a; mkdir skeleton queue; touch queue/excluded" : "rm -r a .holdfast; echo fresh >b"
+            )
             if how == "reinstalled" { try east.scratch.remove("directory-uploads.json") }
             try? await east.activate(in: 1)
             #expect(await west.refusal().contains("holdfast-agent files accept uploads"))
@@ -71,6 +74,18 @@ import Testing
             #expect(try await [east.replica.accept(), west.replica.accept()] == [true, false])
             try await west.pull()
             #expect(try [west.files(), west.files(in: ".holdfast/diverged/*")] == ["b:fresh", "a:one"])
+        }
+    }
+
+    @Test func massDeletionIsKeptUntilAnOperatorRemovesIt() async throws {
+        try await ReplicatingHost.pair { east, west in
+            for change in ["touch 1 2 3 4 5", "rm 5", "rm 1 2 3 4"] {
+                #expect(await west.replica.observe().warningText == nil)
+                try east.shell(change)
+                try await west.pull()
+            }
+            #expect(await west.replica.observe().warningText != nil)
+            #expect(try west.shell("find .holdfast/diverged -type f | wc -l") == "5")
         }
     }
 

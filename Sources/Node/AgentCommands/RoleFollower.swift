@@ -37,6 +37,11 @@ package final class RoleFollower: Sendable {
                         try await Jobs.release(allBut: resources.jobs, in: resources.directories)
                     }
                 }
+                group.addTask {
+                    await self.retry("directories") {
+                        try await Replica.forget(allBut: resources.replicas, in: resources.directories)
+                    }
+                }
                 for jobs in resources.jobs { group.addTask { await self.manage(jobs, after: resources.replicas) } }
                 for replica in resources.replicas { group.addTask { await self.replicate(replica) } }
                 let listeners: [DirectoryDefinition.Address?: [Replica]] = Dictionary(grouping: resources.replicas) {

@@ -2,6 +2,7 @@ import AgentFile
 import AgentState
 import Domain
 import Driver
+import FoundationEssentials
 import Host
 import Ports
 
@@ -66,11 +67,12 @@ package struct Replica: Hashable, Sendable {
             case .offer(let offer):
                 if let reason = state.refusal(of: offer, knowing: epoch) { throw PortError(.rejected, reason) }
                 let tree: ReplicaTree = try await follow(offer, &state)
-                try await connection.relay { [state] socket in
+                state.fileCount = try await connection.relay { [state] socket in
                     try await tree.receive(
                         offer.lineage,
                         excluding: definition.exclude ?? [],
                         mayHaveDiverged: state.mayHaveDiverged,
+                        previousCount: state.fileCount ?? 0,
                         isFinal: next != nil,
                         over: socket
                     )
@@ -96,7 +98,9 @@ package struct Replica: Hashable, Sendable {
                 "\(path) belongs to \(offer.owner) there and to \(tree.owner) here; give both one owner"
             )
         }
-        let wouldWipe: Bool = offer.hasFiles || state.emptySource == .accepted ? false : try await tree.hasFiles()
+        let wouldWipe: Bool =
+            offer.hasFiles || state.emptySource == .accepted
+            ? false : try await tree.hasFiles(excluding: definition.exclude ?? [])
         if wouldWipe, state.lineage != nil { state.emptySource = .halted }
         guard !wouldWipe, state.emptySource != .halted else {
             throw PortError(.rejected, "its directory was found empty; \(remedy)")
@@ -151,7 +155,7 @@ package struct Replica: Hashable, Sendable {
         if let reason = state.refusal(of: request, as: role) { throw PortError(.unavailable, reason) }
         guard let lineage = state.lineage else { throw PortError(.damaged, "\(stateFile) is damaged") }
         let tree: ReplicaTree = try await tree(of: state)
-        let hasFiles: Bool = try await tree.hasFiles()
+        let hasFiles: Bool = try await tree.hasFiles(excluding: definition.exclude ?? [])
         return (
             tree,
             SourceOffer(
@@ -211,6 +215,19 @@ package struct Replica: Hashable, Sendable {
     }
 
     // MARK: Its state
+
+    /// Deletes the state of directories that agent.yaml no longer has. Anything may happen to their files, so one that
+    /// is added again starts over.
+    package static func forget(allBut replicas: [Replica], in directories: AgentDirectories) async throws {
+        try await DedicatedThread.run {
+            for name in try FileManager.default.contentsOfDirectory(atPath: directories.state)
+            where name.hasPrefix("directory-") {
+                let file: String = "\(directories.state)/\(name)"
+                guard !replicas.contains(where: { file.hasPrefix($0.stateFile) }) else { continue }
+                try FileManager.default.removeItem(atPath: file)
+            }
+        }
+    }
 
     /// - Throws: ``PortError/Code/rejected`` if the directory is no longer the one that the state describes.
     private func tree(of state: ReplicaState) async throws(PortError) -> ReplicaTree {

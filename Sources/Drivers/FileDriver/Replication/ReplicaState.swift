@@ -76,6 +76,8 @@ struct ReplicaState: Hashable, Sendable, Codable {
     var mounts: Set<String> = []
     /// Of the last complete pass.
     var lastPass: PassStart?
+    /// The regular files that it left.
+    var fileCount: Int?
     /// Why the last attempt failed.
     var problem: String?
 
@@ -120,6 +122,6 @@ struct ReplicaState: Hashable, Sendable, Codable {
 
     mutating func promote(in next: Epoch, afterFinalPass: Bool) {
         predecessor = afterFinalPass ? epoch : nil
-        (isPrimary, epoch, emptySource, lastPass, problem) = (true, next, .refused, nil, nil)
+        (isPrimary, epoch, emptySource, lastPass, fileCount, problem) = (true, next, .refused, nil, nil, nil)
     }
 }

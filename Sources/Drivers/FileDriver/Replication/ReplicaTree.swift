@@ -49,7 +49,12 @@ struct ReplicaTree: Sendable {
         return kept.hasContent ? kept.path : nil
     }
 
-    func hasFiles() async throws(PortError) -> Bool { try await run("\(Self.find) -print -quit") }
+    /// What cannot be listed may have files.
+    func hasFiles(excluding patterns: [String]) async throws(PortError) -> Bool {
+        let script: String =
+            #"{ rsync -r --list-only "$@" . || echo unknown; } 2>/dev/null | grep -a -m 1 -v ^d || true"#
+        return try await run(script, Self.filters(patterns))
+    }
 
     func isUnchangedSinceFinalPass() async -> Bool {
         (try? await run("\(Self.find) -cnewer .holdfast/final-pass -print -quit")) == false
@@ -69,51 +74,79 @@ struct ReplicaTree: Sendable {
 
     /// Makes it equal to the source. Changes take effect together at the end, so a source that dies meanwhile leaves
     /// the files of the previous pass.
+    ///
+    /// - Returns: the number of regular files, which the next pass takes as `previousCount`.
     func receive(
         _ lineage: UInt64,
         excluding patterns: [String],
         mayHaveDiverged: Bool,
+        previousCount: Int,
         isFinal: Bool,
         over socket: Int32
-    )
-        async throws(PortError)
-    {
+    ) async throws(PortError) -> Int {
         let now: Timestamp = SystemTime().wall
         let days: [String] = [now, now + .seconds(-86_400)].map { String($0.description.prefix(10)) }
-        let kept: String =
-            mayHaveDiverged ? "\(Self.diverged)/\(days[0])-\(now.milliseconds)" : "\(Self.replaced)/\(days[0])"
-        let filters: [String] = (["/.holdfast", "lost+found/"] + patterns).map { "--filter=- \($0)" }
+        let lasting: String = "\(Self.diverged)/\(days[0])-\(now.milliseconds)"
+        let kept: String = mayHaveDiverged ? lasting : "\(Self.replaced)/\(days[0])"
         let options: [String] = [
             "-logtpr", "--sparse", "--fsync", "--no-inc-recursive", "--delay-updates", "--delete-after", "--backup",
-            "--backup-dir=\(kept)", "--info=nonreg0", Self.timeout,
+            "--backup-dir=\(kept)", "--info=nonreg0,stats2", "--no-human-readable", Self.timeout,
             // Nanoseconds count: a file may be rewritten with the same size within a second.
             "--modify-window=-1",
             "--blocking-io", "--rsh=sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3'",
         ]
         // 24: files vanished during the pass, as they do while an application runs.
         let script: String = isFinal ? #"rsync "$@""# : #"rsync "$@" || { s=$?; [ $s = 24 ] || exit $s; }"#
-        try await rsync(script, options + filters + ["source:./", "./"], lineage, socket)
+        let count: Int = try await rsync(
+            script,
+            options + Self.filters(patterns) + ["source:./", "./"],
+            lineage,
+            socket
+        )
+        // Losing most files at once is more likely an accident than a clean-up, so they do not expire.
+        if count * 4 < previousCount {
+            try await run(#"[ ! -d "$1" ] || { mkdir -p "$2"; mv "$1" "$2"; }"#, [Self.replaced, lasting])
+        }
         try await run(Self.cleanUp, days)
+        return count
     }
 
     /// The marker is tested from within the directory, which cannot be unmounted from then on.
+    ///
+    /// - Returns: the number of regular files in its statistics, which rsync does not translate.
+    @discardableResult
     private func rsync(_ script: String, _ options: [String], _ lineage: UInt64, _ socket: Int32)
-        async throws(PortError)
+        async throws(PortError) -> Int
     {
-        try await run("ls -d \(Self.marker(lineage)) >/dev/null; \(script)", options, socket: socket)
+        let tool: BackupTool = tool("ls -d \(Self.marker(lineage)) >/dev/null; \(script)", options, socket: socket)
+        return try await tool.reduce(into: 0) { count, line in
+            if line.hasPrefix("Number of files:") {
+                count = line.firstMatch(of: /reg: (\d{1,12})/).flatMap { Int($0.1) } ?? 0
+            }
+            return ["Number of", "Total", "Literal", "Matched", "File list", "sent ", "total "].contains {
+                line.hasPrefix($0)
+            }
+        }
     }
 
     /// - Returns: whether the script printed anything.
     @discardableResult
-    private func run(_ script: String, _ arguments: [String] = [], socket: Int32? = nil) async throws(PortError) -> Bool
-    {
+    private func run(_ script: String, _ arguments: [String] = []) async throws(PortError) -> Bool {
+        try await !tool(script, arguments).output(atMost: 1).isEmpty
+    }
+
+    private func tool(_ script: String, _ arguments: [String], socket: Int32? = nil) -> BackupTool {
         // The agent's priority for processor time and memory is for leases only.
         let ordinary: [String] = ["nice", "-n", "5", "choom", "-n", "500", "--"]
         var command: Command = Command(
             ordinary + asOwner + ["sh", "-ec", #"cd "$1"; shift; "# + script, "sh", path] + arguments
         )
         command.socket = socket
-        return try await !BackupTool(command, named: "\(path), as user \(owner)").output(atMost: 1).isEmpty
+        return BackupTool(command, named: "\(path), as user \(owner)")
+    }
+
+    private static func filters(_ patterns: [String]) -> [String] {
+        (["/.holdfast", "lost+found/"] + patterns).map { "--filter=- \($0)" }
     }
 
     private static func marker(_ lineage: UInt64) -> String { ".holdfast/lineage-\(lineage)" }

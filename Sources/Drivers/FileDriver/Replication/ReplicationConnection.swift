@@ -100,12 +100,10 @@ struct ReplicationConnection {
     mutating func next() async throws -> ByteBuffer? { try await inbound.next() }
 
     /// Connects the peer to a program, which gets a socket, until either ends. The program's result decides.
-    mutating func relay(
+    mutating func relay<Value: Sendable>(
         startingWith first: ByteBuffer? = nil,
-        to program: @escaping @Sendable (Int32) async throws -> Void
-    )
-        async throws
-    {
+        to program: @escaping @Sendable (Int32) async throws -> Value
+    ) async throws -> Value {
         var ends: [Int32] = [-1, -1]
         guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
             throw IOError(errnoCode: errno, reason: "socketpair")
@@ -115,9 +113,9 @@ struct ReplicationConnection {
         let local: Stream = try await ClientBootstrap(group: remote.eventLoop).withConnectedSocket(ends[0]) { channel in
             channel.eventLoop.makeCompletedFuture { try Stream(wrappingChannelSynchronously: channel) }
         }
-        async let result: Void = {
+        async let result: Value = {
             defer { shutdown(socket, Int32(SHUT_RDWR)) }
-            try await program(socket)
+            return try await program(socket)
         }()
         async let _: Void = local.executeThenClose { output, _ in
             defer { remote.close(promise: nil) }
@@ -126,7 +124,7 @@ struct ReplicationConnection {
         if let first { local.channel.writeAndFlush(first, promise: nil) }
         while let bytes = try? await next() { try? await local.channel.writeAndFlush(bytes).get() }
         local.channel.close(promise: nil)
-        try await result
+        return try await result
     }
 
     private static let newline: UInt8 = 10

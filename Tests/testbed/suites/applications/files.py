@@ -94,11 +94,10 @@ class FilesTrial(Trial):
     def stale_files_hold_a_move(self) -> None:
         before = stored(self.away)
         self.home.do(f"systemctl stop shop; mount -t tmpfs -o uid=www-data,mode=755 none {FILES}; touch {FILES}/fresh")
-        wait_for("the RPO is exceeded", lambda: "RPO" in self.desk.type("holdfast ready").text)
-        self.desk.type("holdfast ready").must_be(FAILED)
+        wait_for("the RPO is exceeded", lambda: self.desk.type("holdfast ready").code == FAILED, pause=1)
         self.desk.type("holdfast switchover shop --reason trial").must_be(REFUSED, "--accept-loss")
-        self.desk.type("holdfast switchover shop --accept-loss 1h --reason trial").must_be(REFUSED, "the final pass would fail")
-        expect("is not mounted" in self.desk.type("holdfast status").text, "the status has the cause")
+        self.desk.type("holdfast switchover shop --accept-loss 1h --reason trial").must_be(REFUSED, "final pass", "not mounted")
+        self.desk.type("holdfast status")
         expect(before <= stored(self.away), "the standby keeps its files")
         self.home.do(f"umount {FILES}; systemctl start shop")
         self.settle(self.home, self.away)
@@ -125,7 +124,8 @@ class FilesTrial(Trial):
         self.settle(self.away, self.home)
         expect(uploads(self.home) == written and uploads(self.away) <= stored(self.away), "it has changed nothing")
         expect(written - stored(self.away) <= stored(self.home, ".holdfast/diverged/*/*"), "its own uploads are kept")
-        wait_for("the status names them", lambda: ".holdfast/diverged" in self.desk.type("holdfast status").text)
+        self.desk.type("holdfast status")
+        self.home.type("holdfast-agent --check").must_be(DONE, ".holdfast/diverged")
 
     def a_unit_that_is_taken_off_the_list_is_released(self) -> None:
         self.home.do("""sed -i 's/, *"mail.timer"//' /etc/holdfast/agent.yaml; systemctl reload holdfast-agent""")
@@ -133,6 +133,17 @@ class FilesTrial(Trial):
         self.home.type("holdfast-agent --check").must_be(DONE, "directories.shop", "jobs.shop")
         self.home.type("holdfast-agent files accept shop").must_be(DONE, "follows the active region")
         self.wait_for_a_pass(self.away, self.home)
+
+    def a_wiped_source_destroys_nothing(self) -> None:
+        self.away.do("systemctl stop shop")
+        wait_for("the last upload is copied", lambda: stored(self.away) == stored(self.home))
+        before = stored(self.home)
+        self.away.do(f"cd {FILES}; touch 0; rm 1*")
+        wait_for("the standby keeps them", lambda: before <= stored(self.home, ".holdfast/diverged/**/*"))
+        wait_for("holdfast ready names them", lambda: ".holdfast/diverged" in self.desk.type("holdfast ready").text, pause=1)
+        self.away.do(f"rm {FILES}/0")
+        wait_for("replication halts", lambda: "was found empty" in self.desk.type("holdfast ready").text, pause=1)
+        expect(stored(self.home) == {"0"}, "the excluded log does not hide that the source is empty")
 
     def settle(self, active: Machine, standby: Machine) -> None:
         wait_for("jobs in the active region alone", lambda: (runs_jobs(active), runs_jobs(standby)) == ({True}, {False}))
@@ -149,7 +160,7 @@ CLAIMS = [
     FilesTrial.init_alone_sets_up_replication, FilesTrial.only_the_active_region_runs_jobs,
     FilesTrial.planned_moves_lose_no_file_and_page_no_one, FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
     FilesTrial.an_old_primary_that_stays_open_overwrites_nothing, FilesTrial.a_rebooted_old_primary_follows_and_keeps_its_own_files,
-    FilesTrial.a_unit_that_is_taken_off_the_list_is_released,
+    FilesTrial.a_unit_that_is_taken_off_the_list_is_released, FilesTrial.a_wiped_source_destroys_nothing,
 ]
 
 if __name__ == "__main__":

@@ -122,7 +122,7 @@ extension Recovery {
         }
         return [older].compactMap { $0 } + delays(of: state) + fencingNotes(state)
             + alerting.hostProblems(of: state) + alerting.configurationProblems(of: state)
-            + monitoring.recordsThatStay(of: state) + state.rehearsalNotes
+            + monitoring.recordsThatStay(of: state) + state.rehearsalNotes + fileWarnings(of: state)
     }
 
     /// What would stop a planned move by another scenario, but not a failover.

@@ -2,6 +2,17 @@ import Domain
 import Runbook
 
 extension Recovery {
+    /// For `holdfast ready`: why passes fail, and where diverged files are kept.
+    func fileWarnings(of state: ApplicationState) -> [String] {
+        let checks: [CheckID] = state.plan.checks.filter { $0.uses.kind == .filesReplication }.map(\.id)
+        guard !checks.isEmpty else { return [] }
+        return monitoring.agents(of: state.plan).filter(\.isConnected).flatMap { agent in
+            agent.reports(on: state.plan.application, subject: agent.region).filter { checks.contains($0.check) }
+                .compactMap { report in report.latest.warningText.map { "\(report.check) on agent \(agent.id): \($0)" }
+                }
+        }
+    }
+
     /// A final pass that fails would leave the application fenced in both regions (safety contract, 3.10).
     func finalPassDenials(of scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [Denial] {
         guard let target, state.plan.copiesLastFiles(in: scenario) else { return [] }
