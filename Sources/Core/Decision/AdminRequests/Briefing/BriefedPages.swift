@@ -54,7 +54,7 @@ extension AdminRequests {
         let (body, ending) = (
             Array(lines.dropLast(Briefing.Next.lineCount)), Array(lines.suffix(Briefing.Next.lineCount))
         )
-        let isOutage = subject?.isLossOfService == true
+        let isOutage = subject?.isLossOfService == true || subject == .verdicts && alerting.otherSite != nil
         let concerned = builders.filter { isOutage || $0.service == .notServed }
         guard builders.count == 1, let builder = builders.first else {
             return concerned.isEmpty
