@@ -96,8 +96,12 @@ class FailOpenTrial(Trial):
         authority = next(self.desk.file("/root/acme").rglob("ca.key"))
         files = [host.file(f"/etc/holdfast/{name}.crt") for host in self.hosts for name in ("agent", "controller")]
         valid = {file: file.read_text() for file in files if file.exists()}
+        # Controllers would renew their own.
+        self.everywhere("cd /etc/holdfast && mv issuer.crt issuer.off")
         for file in valid:
-            file.write_text(run("openssl", "x509", "-in", file, "-CA", authority.with_suffix(".crt"), "-CAkey", authority, "-days", "-1"))
+            request = run("openssl", "x509", "-x509toreq", "-in", file, "-key", file.with_suffix(".key"), "-copy_extensions", "copy")
+            file.write_text(run("openssl", "x509", "-req", "-copy_extensions", "copy", "-days", "-1", "-CAkey", authority,
+                                "-CA", authority.with_suffix(".crt"), input=request))
         self.restart()
         expect(self.desk.type("holdfast status").code != DONE, "no controller works with an expired certificate")
         for file, text in valid.items():
