@@ -104,7 +104,7 @@ private struct Readdressing {
         try updateDirectory(operatorFile)
         let script: String = """
             \(change.shellFunction)
-            for file in host agent.yaml controller.yaml etcd.env *.dsn; do readdress "$file"; done
+            for file in host agent.yaml controller.yaml etcd.env *.dsn *.url; do readdress "$file"; done
             for login in *.dsn; do
                 use_server "$login" || continue
                 files=$(sql "SELECT current_setting('hba_file') UNION SELECT sourcefile FROM pg_file_settings

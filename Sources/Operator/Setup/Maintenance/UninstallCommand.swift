@@ -79,6 +79,14 @@ struct UninstallCommand: RunnableCommand {
         if let moving = status.applications.first(where: { $0.openProposal != nil || !$0.isActivated }) {
             throw CommandFailure(.refused, "the move of \(moving.application) is not finished: see holdfast status")
         }
+        for view in status.applications {
+            guard let other = view.regions.first(where: { $0.region != view.activeRegion && $0.guardiansOpen > 0 })
+            else { continue }
+            throw CommandFailure(
+                .refused,
+                "a fence of \(view.application) is open in \(other.region), which is not active: see holdfast agents"
+            )
+        }
         try await job.requireEveryHost()
         let fenced: [ApplicationID] = try await job.cluster.ask(.agents).flatMap(\.fences).map(\.application)
         return Set(fenced + status.applications.map(\.application)).map(\.rawValue).sorted()
@@ -88,10 +96,10 @@ struct UninstallCommand: RunnableCommand {
         async throws(CommandFailure)
     {
         job.report("stopping the controllers")
-        // All at once, or those that remain would page about the others.
+        // A graceful stop would wait a minute for the others to take over, and those that remain would page.
         let steps: [String] = [
-            "systemctl stop --no-block holdfast-controller",
-            "systemctl disable --quiet --now holdfast-controller", "systemctl disable --quiet --now holdfast-etcd",
+            "systemctl stop --no-block holdfast-controller; systemctl kill --signal KILL holdfast-controller 2>/dev/null || true",
+            "systemctl disable --quiet --now holdfast-controller holdfast-etcd; systemctl reset-failed 'holdfast-*'",
         ]
         for step in steps {
             for bundle in hosts where bundle.hasController { try await job.run(step, on: bundle.host) }
@@ -153,6 +161,7 @@ struct UninstallCommand: RunnableCommand {
     private static let farewell: String = """
         Holdfast is stopped and disabled, and its fences are removed. Nothing fails over or replicates files any more.
         In the active region, enable the services that only hooks or command fences started, so that they start at boot.
+        Cron jobs that test /run/holdfast/active would stop at the next reboot: remove that test there.
         Discard your copies of the bundles. You can now remove the packages, the _holdfast TXT records and the DNS key.
         """
 }

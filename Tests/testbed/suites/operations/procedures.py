@@ -13,7 +13,8 @@ from pathlib import Path
 from testbed.clients.writes import writes
 from testbed.hosts.systemd import Machine
 from testbed.paths import DEPLOY
-from testbed.suites.applications.cluster import make_image, wait_for
+from testbed.services.postgres import DebianServer
+from testbed.suites.applications.cluster import DETECTION, SERVICES, make_image, wait_for
 from testbed.suites.operations.cluster import NEXT_VERSION, ShopCluster, guide
 from testbed.suites.packages.cluster import pauses, unnoticed, wait_until_serving
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
@@ -27,6 +28,31 @@ def three_controllers_guard_the_shop(cluster: ShopCluster) -> None:
 
 def one_controller_guards_the_shop(cluster: ShopCluster) -> None:
     cluster.set_up("--controllers 1")
+
+
+def a_second_application_is_added(cluster: ShopCluster) -> None:
+    server = DebianServer(cluster.home, "second", 5433)
+    server.create()
+    server.start()
+    cluster.desk.do("holdfast add-application blog --active us-east-1 --postgres 15/second --writes 5433 --dns blog.example.com "
+                    f"{SERVICES} --reason trial")
+    cluster.desk.write("/root/acme/blog.yaml", re.sub(r"detection:\n.*\n", "", cluster.desk.read("/root/acme/blog.yaml")) + DETECTION)
+    cluster.desk.do("holdfast plan apply acme/blog.yaml --reason 'a slow machine'")
+
+
+def both_applications_are_ready(cluster: ShopCluster) -> None:
+    wait_for("holdfast ready", lambda: cluster.desk.type("holdfast ready").code == DONE)
+
+
+def all_passwords_are_rotated(cluster: ShopCluster) -> None:
+    def passwords() -> set[str]:
+        texts = (host.type("cat acme/hosts/* acme/agents/* /etc/holdfast/*.dsn", is_noted=False).text for host in cluster.hosts)
+        return set(re.findall("password=([0-9a-f]{32})", "".join(texts)))
+
+    before = passwords()
+    with cluster.uninterrupted():
+        cluster.desk.do(guide("Rotate a secret")[0])
+    expect(len(passwords()) == 4 and not passwords() & before, "each application has two new passwords, and no old one is left")
 
 
 def the_shop_switches_over(cluster: ShopCluster) -> None:
@@ -260,6 +286,9 @@ SCENARIOS: dict[str, list[Callable[[ShopCluster], None]]] = {
         three_controllers_guard_the_shop, the_standby_changes_its_address, one_of_three_controllers_changes_its_address,
         passwords_and_the_dns_key_are_rotated, a_secret_that_needs_restarts_is_rotated, bundles_bring_back_replaced_hosts,
         the_shop_switches_over],
+    "two-applications": [
+        one_controller_guards_the_shop, a_second_application_is_added, the_standby_changes_its_address, all_passwords_are_rotated,
+        bundles_bring_back_replaced_hosts, both_applications_are_ready, an_interrupted_uninstallation_refuses_no_write],
     "uninstall": [
         three_controllers_guard_the_shop, a_writable_standby_stops_the_uninstallation, a_job_runs_in_the_active_region,
         an_interrupted_uninstallation_refuses_no_write, nothing_comes_back_after_reboots, removing_the_packages_refuses_no_write],
