@@ -2,6 +2,7 @@
 
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from testbed.clusters.systemd import DESK, EAST, WEST
@@ -97,7 +98,6 @@ class FilesTrial(Trial):
         wait_for("the RPO is exceeded", lambda: self.desk.type("holdfast ready").code == FAILED, pause=1)
         self.desk.type("holdfast switchover shop --reason trial").must_be(REFUSED, "--accept-loss")
         self.desk.type("holdfast switchover shop --accept-loss 1h --reason trial").must_be(REFUSED, "final pass", "not mounted")
-        self.desk.type("holdfast status")
         expect(before <= stored(self.away), "the standby keeps its files")
         self.home.do(f"umount {FILES}; systemctl start shop")
         self.settle(self.home, self.away)
@@ -124,7 +124,6 @@ class FilesTrial(Trial):
         self.settle(self.away, self.home)
         expect(uploads(self.home) == written and uploads(self.away) <= stored(self.away), "it has changed nothing")
         expect(written - stored(self.away) <= stored(self.home, ".holdfast/diverged/*/*"), "its own uploads are kept")
-        self.desk.type("holdfast status")
         self.home.type("holdfast-agent --check").must_be(DONE, ".holdfast/diverged")
 
     def a_unit_that_is_taken_off_the_list_is_released(self) -> None:
@@ -156,7 +155,7 @@ class FilesTrial(Trial):
         wait_for("a new upload reaches the standby", lambda: (stored(active) - before) & stored(standby))
 
 
-CLAIMS = [
+CLAIMS: list[Callable[[FilesTrial], None]] = [
     FilesTrial.init_alone_sets_up_replication, FilesTrial.only_the_active_region_runs_jobs,
     FilesTrial.planned_moves_lose_no_file_and_page_no_one, FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
     FilesTrial.an_old_primary_that_stays_open_overwrites_nothing, FilesTrial.a_rebooted_old_primary_follows_and_keeps_its_own_files,
