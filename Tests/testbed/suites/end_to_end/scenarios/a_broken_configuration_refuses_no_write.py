@@ -33,7 +33,8 @@ def an_agent_restarts_whatever_the_mistake(world: World) -> None:
     key = world.cluster.authority.files(GUARDIAN)["key"]
     taken = next(line for line in (world.directory / f"{EAST.agents[1]}.yaml").read_text().splitlines() if "status_listen" in line)
     own = next(line for line in good.splitlines() if "status_listen" in line)
-    for text in (good + "hooks: ]\n", changed(good, key, f"{key}.lost"), changed(good, own, taken), changed(good, "fences:", "fenses:")):
+    mistakes = (good + "hooks: ]\n", changed(good, key, f"{key}.lost"), changed(good, own, taken), changed(good, "fences:", "fenses:"))
+    for text in mistakes:
         file.write_text(text)
         restart(world, GUARDIAN)
     check = subprocess.run([world.cluster.binaries / "holdfast-agent", "--check", "--config", file],

@@ -13,8 +13,7 @@ from testbed.hosts.regions import APPLICATION, EAST, GROUP, SERVING, WEST, Regio
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
 
 SECONDS = 90
-# A declaration after a restore waits out the handover grants.
-GUARDED = changed(with_promotion(postgres.looked_at(PLAN)), "lease: {ttl: 6s,", "lease: {ttl: 10s, handover: 10s,")
+GUARDED = changed(with_promotion(postgres.looked_at(PLAN)), "lease: {ttl: 6s,", "lease: {ttl: 10s,")
 WATCHED = GUARDED + "watch_only: true\n"
 
 
