@@ -13,7 +13,9 @@ from testbed.hosts.regions import APPLICATION, EAST, GROUP, SERVING, WEST, Regio
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
 
 SECONDS = 90
-GUARDED = changed(with_promotion(postgres.looked_at(PLAN)), "lease: {ttl: 6s,", "lease: {ttl: 10s,")
+# A declaration after a restore waits out the handover grants.
+GUARDED = changed(with_promotion(postgres.looked_at(PLAN)),
+                  "6s, fence_timeout: 1s, handover: 1m", "10s, fence_timeout: 1s, handover: 15s")
 WATCHED = GUARDED + "watch_only: true\n"
 
 
