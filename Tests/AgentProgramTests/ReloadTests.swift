@@ -90,6 +90,11 @@ import Testing
             )
 
             try testbed.scratch.remove("closed")
+            try testbed.scratch.write("agent.yaml", text.replacing("close: [\"true\"]", with: "close: [/nowhere/off]"))
+            await sh([program] + closing)
+            #expect(testbed.scratch.exists("closed"), "it would also reject a file whose closing command is missing")
+
+            try testbed.scratch.remove("closed")
             try testbed.scratch.write("agent.yaml", "fences: [")
             // The usual directory is where an agent by the packages has it.
             let script = """

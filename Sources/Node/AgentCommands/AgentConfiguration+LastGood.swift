@@ -1,6 +1,7 @@
 import AgentState
 import ConfigurationFile
 import Fences
+import FoundationEssentials
 import LineTransport
 import Logging
 import Ports
@@ -13,10 +14,22 @@ extension AgentConfiguration {
         LastGood(of: path, directoryKey: "state_dir", defaultDirectory: AgentDirectories().state)
     }
 
-    /// The last good configuration, if the file is broken. The state directory is read only then.
-    package static func lastGood(replacing path: String) -> LastGood.Choice? {
+    /// The last good configuration, if the file is broken. It rejects what a starting agent does, except the listen
+    /// address, which that agent holds.
+    ///
+    /// After an agent's death no disk may delay its fences: with `isUrgent`, the state directory is used only for a broken file.
+    package static func lastGood(replacing path: String, isUrgent: Bool = false) -> LastGood.Choice? {
         do throws(PortError) {
-            try lastGood(of: path).current().value.validate(in: path)
+            let file: AgentConfiguration = try lastGood(of: path).current().value
+            try file.validate(in: path)
+            try SetupFinding.directory("runtime_dir", file.fencing.directories.runtime, heldBy: nil).require()
+            if !isUrgent {
+                try SetupFinding.directory("state_dir", file.fencing.directories.state, heldBy: nil).require()
+            }
+            for (application, fence) in (file.fencing.fences ?? [:]).sorted(by: { $0.key < $1.key }) {
+                guard let defect = fence.closingDefect(in: ProcessInfo.processInfo.environment) else { continue }
+                throw PortError(.rejected, "fences.\(application).close: \(defect)")
+            }
             return nil
         } catch {
             return lastGood(of: path).fallback(after: error)

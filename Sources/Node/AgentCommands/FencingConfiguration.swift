@@ -80,7 +80,7 @@ extension FencingConfiguration {
         let file: FencingConfiguration
         do throws(PortError) {
             // With `fences` misspelt, the file has none, but the agent opens those of its last good configuration.
-            if let copy = AgentConfiguration.lastGood(replacing: path) {
+            if let copy = AgentConfiguration.lastGood(replacing: path, isUrgent: !isAtBoot) {
                 log.error(
                     "fences are closed as the last agent had them",
                     metadata: ["reason": "\(copy.rejection?.message ?? "")"]

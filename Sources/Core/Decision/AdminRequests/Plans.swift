@@ -126,6 +126,11 @@ extension AdminRequests {
             return
                 "\(plan.application) was active in \(active) when its plan was removed, and would continue there; keep that region in the plan, or give the application another name"
         }
+        // Operators may have moved it since, and then expect the plan's home region to get the lease.
+        guard plan.home == active || plan.isWatchOnly else {
+            return
+                "\(plan.application) was active in \(active) when its plan was removed; if it still is, make that the plan's active region; if you have moved it, apply the plan with watch_only: true and no fences, then say where it is with holdfast declare"
+        }
         return state.lostAddress(under: plan)
     }
 
