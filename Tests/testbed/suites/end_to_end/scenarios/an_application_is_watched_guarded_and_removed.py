@@ -113,7 +113,7 @@ def its_name_continues_after_a_restore(world: World) -> None:
     world.order("plan", "apply", world.cluster.plan_file(swapped)).must_be(DONE, "version 4", f"active in {WEST.name}")
     world.order("declare", APPLICATION, "--active", WEST.name).must_be(DONE)
     world.wait_for_orders(WEST)
-    world.wait_for("the records to be adopted again", world.adopt)
+    world.order("dns", "adopt", APPLICATION, GROUP).must_be(REFUSED, "already carries a token", "epoch=2", "--override")
 
 
 def configure_fence(world: World, region: Region, is_wanted: bool) -> None:
