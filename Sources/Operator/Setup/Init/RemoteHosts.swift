@@ -17,7 +17,7 @@ struct RemoteHosts: Sendable {
     func run(_ script: String, on host: String) async throws(CommandFailure) -> [String] {
         let answer: HostAnswer = await environment.onHost(host, script)
         guard answer.hasSucceeded else {
-            let output: String = answer.lines.suffix(5).joined(separator: "\n")
+            let output: String = answer.lines.filter { $0 != "<<<" }.suffix(5).joined(separator: "\n")
             throw CommandFailure(.failed, "on \(host): \(output)\nwhen that is repaired, run this command again")
         }
         return answer.lines
