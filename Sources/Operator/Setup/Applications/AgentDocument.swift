@@ -10,7 +10,7 @@ struct AgentEntry {
     /// With the key, and not indented.
     let lines: [String]
 
-    /// - Parameter value: the YAML after the key's colon.
+    /// `value` is the YAML after the key's colon.
     init(_ section: String, _ key: String, _ value: String) {
         (self.section, self.key) = (section, key)
         lines = "\(YAMLScalar.text(key)):\(value)".split(separator: "\n").map(String.init)

@@ -104,7 +104,7 @@ struct DirectoryEdit {
         setUp.added = (setUp.added ?? []) + [outline.application]
     }
 
-    /// - Parameter secrets: its files on the controllers' hosts.
+    /// `secrets` are its files on the controllers' hosts.
     mutating func remove(_ footprint: ApplicationFootprint, secrets: [String]) throws(CommandFailure) {
         for (region, var document) in regions.sorted(by: { $0.key < $1.key }) {
             try footprint.remove(from: &document)

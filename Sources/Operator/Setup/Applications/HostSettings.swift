@@ -13,7 +13,7 @@ struct HostSettings {
     /// The connection string of a host that only monitors the server.
     private(set) var login: String?
 
-    /// - Parameter isFirst: whether it is the region's host with the application and its database.
+    /// `isFirst` is whether it is the region's host with the application and its database.
     init(_ outline: ApplicationOutline, in region: RegionHosts, isFirst: Bool) throws(CommandFailure) {
         guard region != outline.placement.witness, !outline.isWatchOnly else { return }
         let name: String = outline.application.rawValue
