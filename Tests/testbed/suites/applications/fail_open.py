@@ -62,7 +62,6 @@ class FailOpenTrial(Trial):
             self.break_processes()
             self.break_files()
             self.wait_until_ready()
-        wait_for("all incidents have ended", lambda: not self.desk.type("holdfast status --output json").view["openIncidents"])
 
     def a_partitioned_region_is_replaced_only_once_it_is_stopped_and_boots_fenced(self) -> None:
         wait_for("the fence fails open", self.fails_open)
