@@ -135,7 +135,7 @@ let transport: [Target] = [
     // Reloads and renews the certificates of agents, controllers and etcd.
     library(
         "Transport/CertificateRenewal",
-        ["ConfigurationFile", "Cryptography", "Domain", "LineTransport", "Ports", "TLS", logging],
+        ["Cryptography", "Domain", "LineTransport", "Ports", "TLS", logging],
         small
     ),
 ]

@@ -10,7 +10,7 @@ extension TLSContext {
     /// Whether its files have changed, and can be loaded without an operator watching.
     ///
     /// - Throws: why the changed files must not be used. A copy may still be in progress.
-    func hasUsableNewerFiles() throws -> Bool {
+    package func hasUsableNewerFiles() throws -> Bool {
         guard hasNewerFiles else { return false }
         let newer: TLSContext = try TLSContext(configuration)
         // A new revocation list applies even if it revokes this side.
@@ -36,7 +36,7 @@ extension TLSContext {
     ///   - sign: turns the request into the renewed chain.
     ///   - verify: throws if the result must not be used.
     /// - Throws: why nothing has changed.
-    func renew(
+    package func renew(
         _ logger: Logger,
         sign: (String) async throws -> String,
         verify: (TLSContext) async throws -> Void = { _ in }
@@ -49,7 +49,7 @@ extension TLSContext {
 
     /// Renews the certificate in its own file, which may be a link, and keeps its key: etcd reads the two files separately for each
     /// connection.
-    func renewInPlace(_ logger: Logger, sign: (String) throws -> String) async throws {
+    package func renewInPlace(_ logger: Logger, sign: (String) throws -> String) async throws {
         guard let identity = configuration.identity else { return }
         guard let target = realpath(identity.certificateFile, nil) else {
             throw PortError(.unavailable, "\(identity.certificateFile) is missing: run this host's bundle again")
@@ -106,5 +106,5 @@ extension TLSConfiguration.Identity {
 
 extension Certificate {
     /// Leaves a dozen attempts before the renewal is overdue.
-    var maxRenewalBackoff: Duration { min(original.lifetime / 50, .seconds(3600)) }
+    package var maxRenewalBackoff: Duration { min(original.lifetime / 50, .seconds(3600)) }
 }

@@ -4,9 +4,9 @@ import Ports
 
 /// Recurring background work whose failure must not end the program. It is retried with exponential backoff, and each new reason
 /// is logged once.
-struct Chore {
+package struct Chore {
     /// How often files and expiry times are checked.
-    static let period: Duration = .seconds(2)
+    package static let period: Duration = .seconds(2)
 
     private let failure: Logger.Message
     private let logger: Logger
@@ -14,13 +14,13 @@ struct Chore {
     private var backoff: Duration = .zero
     private var failedAt: ContinuousClock.Instant = .now
 
-    init(failure: Logger.Message, _ logger: Logger) {
+    package init(failure: Logger.Message, _ logger: Logger) {
         self.failure = failure
         self.logger = logger
     }
 
     /// Does the work, unless it failed too recently.
-    mutating func attempt(maxBackoff: Duration = .zero, _ work: () async throws -> Void) async {
+    package mutating func attempt(maxBackoff: Duration = .zero, _ work: () async throws -> Void) async {
         guard .now >= failedAt + min(backoff, maxBackoff) else { return }
         do {
             try await work()

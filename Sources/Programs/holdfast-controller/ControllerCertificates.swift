@@ -1,3 +1,4 @@
+import CertificateRenewal
 import ConfigurationFile
 import Cryptography
 import Domain
@@ -8,7 +9,7 @@ import TLS
 
 /// Keeps a controller's certificates current: loads changed files, and renews its own certificate and its etcd member's. That needs
 /// neither the store nor a peer, so it also works after they have expired.
-package struct ControllerCertificates: Sendable {
+struct ControllerCertificates: Sendable {
     private let server: AgentServer
     private let tls: ReloadableTLS
     private let file: ControllerFile
@@ -22,7 +23,7 @@ package struct ControllerCertificates: Sendable {
 
     private static let maxBackoff: Duration = .seconds(10)
 
-    package init(
+    init(
         of server: AgentServer,
         tls: ReloadableTLS,
         file: ControllerFile,
@@ -45,7 +46,7 @@ package struct ControllerCertificates: Sendable {
     /// - Parameters:
     ///   - site: the certificate for browsers, which is only monitored.
     ///   - report: regularly gets the certificates that operators have to renew.
-    package func run(site: ReloadableTLS?, report: @Sendable ([ExpiringCertificate]) async -> Void) async {
+    func run(site: ReloadableTLS?, report: @Sendable ([ExpiringCertificate]) async -> Void) async {
         var certificates: ControllerCertificates = self
         repeat {
             await certificates.refresh()
@@ -54,7 +55,7 @@ package struct ControllerCertificates: Sendable {
     }
 
     /// Loads and renews whatever is due now.
-    package mutating func refresh() async {
+    mutating func refresh() async {
         await loadingIssuer.attempt { [server, file] in server.issuer.authority = try file.issuer.load() }
         await reloading.attempt { [self] in try reload() }
         await renewing.attempt(maxBackoff: Self.maxBackoff) { [self] in try await renewOwn() }
