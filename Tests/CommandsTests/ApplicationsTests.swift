@@ -35,6 +35,8 @@ struct ApplicationsTests {
                 }
                 if !dryRun, !hasFence.load(ordering: .relaxed) { plans.withLock { $0.append(source) } }
                 return OperatorAnswer(.done, "")
+            case .showPlan:
+                return OperatorAnswer(.done, "", body: .plan(PlanView(version: 1, source: "", plan: Samples.plan)))
             default: return OperatorAnswer(.done, "", body: .status(Samples.status([Samples.application()])))
             }
         }

@@ -116,7 +116,7 @@ struct EtcdMemberTests {
             until ask "$1/etc/holdfast/etcd" 2>/dev/null; do kill -0 $! && sleep 0.2 || { cat "$1/log"; exit 1; }; done
             ! ask "$2" --command-timeout 1s
             status=$?
-            kill $!
+            pkill -KILL -P $!
             wait
             exit $status
             """#

@@ -238,6 +238,11 @@ struct InitTests {
                 expected.replace("\(program).\(name)", with: issued)
             }
         }
+        for name in ["etcd.crt", "etcd.key", "etcd-issuer.crt", "etcd-issuer.key"] {
+            let issued = try #require(try StoredBundle(path).file(name))
+            #expect(expected.file(name) != issued)
+            expected.replace(name, with: issued)
+        }
         try expected.save()
         #expect(try files(bench.path("acme")) == renewed)
     }

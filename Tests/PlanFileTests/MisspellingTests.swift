@@ -13,7 +13,7 @@ struct MisspellingTests {
         ("application: shop", "aplication: shop", #"unknown key "aplication"; did you mean "application"?"#),
         ("needs: warm", "colour: red", #"unknown key "colour"; write one of id, uses, with, needs, if, "#),
         ("uses: http,", "uses: htpp,", #"unknown kind of check "htpp"; did you mean "http"?"#),
-        ("uses: hook,", "uses: promote,", #"unknown kind of step "promote"; did you mean "postgres.promote"?"#),
+        ("uses: hook,", "uses: rejoin,", #"unknown kind of step "rejoin"; did you mean "postgres.rejoin"?"#),
         ("uses: rfc2136", "uses: rfc2163", #"unknown kind of DNS provider "rfc2163"; did you mean "rfc2136"?"#),
         ("uses: webhook", "uses: pager", #"unknown kind of channel "pager"; write one of "#),
         ("hook: warm}", "hok: warm}", #"hook has no parameter "hok"; did you mean "hook"?"#),

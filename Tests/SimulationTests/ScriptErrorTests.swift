@@ -146,7 +146,7 @@ struct ScriptErrorTests {
                 "at 5s order lunch of app1",
                 """
                 "lunch" cannot be ordered: order failover, switchover, failback, freeze, unfreeze, approval, rejection, abort, retry, \
-                skip, reapplication, declaration, unreadable plan or controllers
+                skip, reapplication, pause, resumption, shutdown, declaration, unreadable plan or controllers
                 """
             ),
             cue(

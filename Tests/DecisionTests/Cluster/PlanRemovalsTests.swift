@@ -28,7 +28,7 @@ import Testing
         "no longer changes DNS": { $0.scenarios[0].runbook.remove(at: 2) },
         "no longer runs deploy": { $0.scenarios[0].runbook.removeFirst() },
         "no longer measures the loss": { $0.checks.removeLast() },
-        "no longer fences by leases": { $0.fencing = .none },
+        "no longer fences by leases": { $0.fencing = .confirmed },
         "no longer can move to b": { $0.regions[1].role = .witness },
         "no longer fails over when a region is lost": { $0.scenarios[0].when = Trigger(verdicts: []) },
         "allows more loss than the rpo of 15m": { $0.objectives.rpo = nil },
