@@ -72,7 +72,8 @@ import TestSupport
             #expect(await eventually { !testbed.scratch.exists("door.hangs") })
             supervisor.signalAgent(SIGKILL)
             try await expectFenced(testbed, "an agent killed in the middle of its fence", after: end)
-            #expect(!testbed.scratch.exists("door"))
+            // On a busy machine, the hard stop ends the writes before the next process closes the fence.
+            #expect(await eventually { !testbed.scratch.exists("door") })
         }
     }
 

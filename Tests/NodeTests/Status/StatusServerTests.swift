@@ -92,6 +92,7 @@ struct StatusServerTests {
         #expect(
             samples == [
                 #"holdfast_agent_active{application="printapp"} 1.0"#,
+                #"holdfast_agent_fails_open{application="printapp"} 0.0"#,
                 #"holdfast_agent_fenced{application="printapp"} 0.0"#,
                 #"holdfast_agent_lease_remaining_seconds{application="printapp"} 4.0"#,
                 #"holdfast_agent_lease_margin{application="printapp"} 1.0"#,
