@@ -1,5 +1,3 @@
-import Domain
-
 /// What an operator does about a problem.
 package struct Remedy: Hashable, Codable, Sendable {
     /// `nil` where no single command does it.
