@@ -19,6 +19,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case objectives
     /// The same for the last days, with the durations of recoveries.
     case objectivesHistory(ApplicationID)
+    /// What an application depends on, and the state of each part.
+    case map(ApplicationID)
     case showPlan(application: ApplicationID, version: PlanVersion?)
     /// Who has applied each version of a plan, when and why.
     case planHistory(ApplicationID)
@@ -99,7 +101,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     /// The least role that allows it.
     package var needs: OperatorRole {
         switch self {
-        case .status, .explain, .agents, .someAgents, .census, .ready, .objectives, .objectivesHistory, .showPlan,
+        case .status, .explain, .agents, .someAgents, .census, .ready, .objectives, .objectivesHistory, .map, .showPlan,
             .planHistory, .pastPlan, .incidents, .incident, .followUps, .executions, .execution, .drills, .journal,
             .backup, .controllers, .tokens, .recoveryPoints:
             .look
@@ -119,7 +121,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
             .controllers, .someAgents, .census, .tokens:
             (changes: false, names: [])
         case .explain(let region): (changes: false, names: [.region(region, of: nil)])
-        case .objectivesHistory(let application), .planHistory(let application), .pastPlan(let application, _):
+        case .objectivesHistory(let application), .map(let application), .planHistory(let application),
+            .pastPlan(let application, _):
             (changes: false, names: [.application(application)])
         case .showPlan(let application, let version):
             (changes: false, names: [.application(application), version.map { .version($0, of: application) }])
@@ -204,6 +207,7 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
         .init(.explain(region: region))
     }
 
+    package static func map(_ application: ApplicationID) -> OperatorQuestion<SystemMap> { .init(.map(application)) }
     package static func objectivesHistory(_ application: ApplicationID) -> OperatorQuestion<ObjectivesHistoryView> {
         .init(.objectivesHistory(application))
     }
@@ -252,6 +256,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
     case controllers(ControllersView)
     case objectives([ObjectivesView])
     case objectivesHistory(ObjectivesHistoryView)
+    case map(SystemMap)
     case drills([DrillView])
     case readiness([ReadinessView])
     case backup(BackupPage)
@@ -280,6 +285,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
         case .controllers(let view): view
         case .objectives(let views): views
         case .objectivesHistory(let view): view
+        case .map(let view): view
         case .drills(let views): views
         case .readiness(let views): views
         case .backup(let page): page

@@ -24,7 +24,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(30)) { !Self.failures(in: cluster).isEmpty }, "people look soon")
         cluster.run(for: .seconds(400))
         let titles = cluster.journal.compactMap { record in
-            if case .incident(.opened(_, _, let title, _)) = record.event { title } else { nil }
+            if case .incident(.opened(_, _, let title, _, _)) = record.event { title } else { nil }
         }
         #expect(titles.contains { $0.contains("no verdicts") })
         for title in titles { #expect(Self.failures(in: cluster).filter { $0 == "\(title): no answer" }.count == 1) }

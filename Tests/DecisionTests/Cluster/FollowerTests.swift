@@ -81,7 +81,7 @@ import Testing
         _ = machine.handle(.leadershipLost(machine.cluster), at: cluster.moment)
         _ = machine.handle(.electionWon(2), at: cluster.moment)
         let isPaged = tick(after: .seconds(3600)).contains {
-            if case .incident(.opened(_, .verdicts, _, _)) = $0 { true } else { false }
+            if case .incident(.opened(_, .verdicts, _, _, _)) = $0 { true } else { false }
         }
         #expect(!isPaged)
     }

@@ -45,7 +45,8 @@ struct AdminRequests: Layer {
         guard isLeader, !monitoring.isStoreSilent(at: now) else { return pointToLeader(request) }
         if let refusal = recovery.refusalWhileWatching(command) { return answer(request, .refused, refusal) }
         switch command {
-        case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .showPlan, .incidents, .incident,
+        case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .map, .showPlan, .incidents,
+            .incident,
             .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps, .someAgents,
             .census, .planHistory, .pastPlan, .tokens, .recoveryPoints:
             answer(request, .usage, "not found; run the command without a name to list what exists")
@@ -117,7 +118,8 @@ struct AdminRequests: Layer {
         case .controllers(let view): view.leader == nil
         case .explanation, .agents, .plan, .planChange, .incidents, .incident, .executions, .execution, .move, .run,
             .journal,
-            .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps, .census, .planHistory, .tokens,
+            .objectives, .objectivesHistory, .map, .drills, .readiness, .backup, .followUps, .census, .planHistory,
+            .tokens,
             .recoveryPoints:
             false
         }

@@ -47,6 +47,7 @@ extension AdminRequests {
             // Only the leader knows all that counts.
             isLeader ? .readiness(applications.map(recovery.readiness)) : nil
         case .objectives: .objectives(alerting.objectives(at: now.instant))
+        case .map(let application): cluster.applications[application].map { .map(alerting.map(of: $0)) }
         case .objectivesHistory(let application):
             alerting.objectivesHistory(of: application).map { .objectivesHistory($0) }
         }
@@ -347,7 +348,8 @@ extension Incident {
             acknowledgedBy: acknowledgedBy,
             commander: commander,
             resolvedAt: resolvedAt,
-            timeline: withTimeline ? timeline : []
+            timeline: withTimeline ? timeline : [],
+            map: withTimeline ? map : nil
         )
     }
 }

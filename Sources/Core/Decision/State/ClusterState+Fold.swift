@@ -383,10 +383,11 @@ extension ClusterState {
 
     private mutating func apply(_ event: IncidentEvent, at time: Timestamp) {
         switch event {
-        case .opened(let id, let subject, let title, let keys):
+        case .opened(let id, let subject, let title, let keys, let map):
             var incident = Incident(id: id, subject: subject, title: title, openedAt: time, timeline: [])
             incident.facts.add(keys, text: title, at: 0)
             incident.titleFacts = incident.facts
+            incident.map = map
             incidents[id] = incident
             unresolved[subject, default: []].insert(id)
             if let application = subject.application { join(application, id, at: time) }

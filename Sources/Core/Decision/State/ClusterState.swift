@@ -272,6 +272,8 @@ package struct Incident: Hashable, Sendable {
     var facts = ReportedFacts()
     /// What its title reports.
     var titleFacts = ReportedFacts()
+    /// The system of its first application when it was opened.
+    var map: SystemMap?
 
     /// The title, prefixed with the affected applications unless it already names one.
     package var headline: String {

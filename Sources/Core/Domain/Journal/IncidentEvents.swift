@@ -1,7 +1,13 @@
 /// Records about an incident.
 package enum IncidentEvent: Hashable, Codable, Sendable {
-    /// Journal formats 1 to 3 have no `keys`.
-    case opened(id: IncidentID, subject: IncidentSubject, title: String, keys: [IncidentKey]? = nil)
+    /// Journal formats 1 to 3 have no `keys` and no `map`.
+    case opened(
+        id: IncidentID,
+        subject: IncidentSubject,
+        title: String,
+        keys: [IncidentKey]? = nil,
+        map: SystemMap? = nil
+    )
     /// The incident also affects this application.
     case joined(id: IncidentID, application: ApplicationID)
     /// The incident is over for this application.
@@ -23,7 +29,7 @@ package enum IncidentEvent: Hashable, Codable, Sendable {
 extension IncidentEvent {
     var incident: IncidentID {
         switch self {
-        case .opened(let id, _, _, _), .joined(let id, _), .left(let id, _, _), .noted(let id, _, _, _),
+        case .opened(let id, _, _, _, _), .joined(let id, _), .left(let id, _, _), .noted(let id, _, _, _),
             .acknowledged(let id, _, _), .handedOver(let id, _, _), .escalated(let id, _, _),
             .announced(let id, _, _, _, _),
             .resolved(let id, _, _):
@@ -42,7 +48,7 @@ extension IncidentEvent {
 
     var summary: String {
         switch self {
-        case .opened(let id, _, let title, _): "incident \(id): \(title)"
+        case .opened(let id, _, let title, _, _): "incident \(id): \(title)"
         case .joined(let id, let application): "incident \(id) concerns \(application)"
         case .left(let id, let application, let reason): "incident \(id) is over for \(application): \(reason)"
         case .noted(let id, let text, let by?, _): "note by \(by) on \(id): \(text)"

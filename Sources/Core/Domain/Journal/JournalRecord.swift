@@ -212,8 +212,10 @@ extension JournalEvent {
     package func readable(by kinds: Int?) -> JournalEvent {
         let kinds = kinds ?? 1
         guard kinds < JournalKinds.newest else { return self }
-        if case .incident(.opened(let id, let subject, let title, let keys)) = self, !subject.isReadable(by: kinds) {
-            return .incident(.opened(id: id, subject: .quorum, title: title, keys: keys))
+        if case .incident(.opened(let id, let subject, let title, let keys, let map)) = self,
+            !subject.isReadable(by: kinds)
+        {
+            return .incident(.opened(id: id, subject: .quorum, title: title, keys: keys, map: map))
         }
         let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
         if case .agent(.fence) = self, kinds < JournalKinds.fences { return note }

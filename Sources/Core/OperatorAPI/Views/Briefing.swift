@@ -31,6 +31,22 @@ package struct Briefing: Hashable, Codable, Sendable {
         package init(at time: Timestamp, _ text: String) { (at, self.text) = (time, text) }
     }
 
+    /// A root cause in the application's ``SystemMap``.
+    package struct Cause: Hashable, Codable, Sendable {
+        package var node: SystemMap.NodeID
+        package var problem: String
+        package var evidence: [String]
+        package var consequences: [String]
+        package var remedy: Remedy?
+
+        package init(_ node: SystemMap.Node, consequences: [String]) {
+            (self.node, problem, evidence) = (node.id, node.problem ?? node.name, node.evidence)
+            (self.consequences, remedy) = (consequences, node.remedy)
+        }
+
+        package var lines: [String] { [problem] + evidence + consequences }
+    }
+
     /// One option of a decision.
     package struct Choice: Hashable, Codable, Sendable {
         /// What it does, and what that costs.
@@ -72,7 +88,10 @@ package struct Briefing: Hashable, Codable, Sendable {
     package var headline: String
     /// Since when it may have been unavailable to customers.
     package var since: Timestamp?
+    /// The lines of ``causes``, and whatever else is wrong.
     package var wrong: [String] = []
+    /// The most urgent first; `nil` from controllers that predate this field.
+    package var causes: [Cause]?
     /// The oldest first.
     package var did: [Deed] = []
     package var waitsFor: String?
@@ -89,15 +108,25 @@ package struct Briefing: Hashable, Codable, Sendable {
             + (Need.allCases.firstIndex(of: need) ?? 0)
     }
 
+    /// The lines of ``wrong`` that belong to no cause.
+    package var otherProblems: [String] {
+        let explained: Set<String> = Set((causes ?? []).flatMap(\.lines))
+        return wrong.filter { !explained.contains($0) }
+    }
+
     /// The rows between the headline and the command; `label` is empty where a row continues the previous one.
     package func rows(at now: Timestamp) -> [(label: String, text: String)] {
         let times = TimeText(now: now)
         let sides = choices.enumerated().map { index, choice in
             (index == 0 ? "either" : "or", [choice.text] + [choice.command].compactMap(\.self))
         }
-        let groups =
-            [
-                ("since", [since.map(times.both)].compactMap(\.self)), ("wrong", wrong),
+        let explanations: [(String, [String])] = (causes ?? []).flatMap { cause in
+            let fix: [String] = cause.remedy.map { $0.command == next.command ? [] : [$0.text] } ?? []
+            return [("cause", [cause.problem] + cause.evidence), ("effect", cause.consequences), ("fix", fix)]
+        }
+        let groups: [(String, [String])] =
+            explanations + [
+                ("since", [since.map(times.both)].compactMap(\.self)), ("wrong", otherProblems),
                 ("done", did.map { "\(times.clock($0.at)) \($0.text)" }), ("waits for", [waitsFor].compactMap(\.self)),
             ] + sides
         return groups.flatMap { label, texts in texts.enumerated().map { ($0 == 0 ? label : "", $1) } }

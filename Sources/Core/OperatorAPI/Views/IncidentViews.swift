@@ -27,6 +27,8 @@ package struct IncidentView: Hashable, Codable, Sendable {
     package var resolvedAt: Timestamp?
     /// Oldest first; left out where incidents are listed.
     package var timeline: [Entry]
+    /// The system when it was opened; `nil` where incidents are listed, and where none was recorded.
+    package var map: SystemMap?
 
     package init(
         id: IncidentID,
@@ -37,7 +39,8 @@ package struct IncidentView: Hashable, Codable, Sendable {
         acknowledgedBy: OperatorName?,
         commander: OperatorName? = nil,
         resolvedAt: Timestamp?,
-        timeline: [Entry]
+        timeline: [Entry],
+        map: SystemMap? = nil
     ) {
         self.id = id
         self.application = application
@@ -48,6 +51,7 @@ package struct IncidentView: Hashable, Codable, Sendable {
         self.commander = commander
         self.resolvedAt = resolvedAt
         self.timeline = timeline
+        self.map = map
     }
 }
 

@@ -118,6 +118,8 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var failOpen: FailOpenView?
     /// `nil` from controllers that predate this field.
     package var briefing: Briefing?
+    /// Only for the most urgent applications; the command `map` has that of any.
+    package var map: SystemMap?
     /// What a watch-only plan would have done lately, the oldest first; `nil` unless the plan is watch-only.
     package var watched: [WatchedDecisionView]?
 
