@@ -74,13 +74,7 @@ package struct LeaseHolder: Sendable {
     package private(set) var assignment: Assignment?
     /// How often the closed fence was found open.
     package private(set) var timesFoundOpen = 0
-    private(set) var controllerSet: ControllerSetDescription?
-    private(set) var grants: [ControllerID: HeldGrant] = [:]
-    /// The newest proposal that this lease holder has seen open. Only grants that report it as closed count.
-    private(set) var proposalHeard: ProposalNumber = 0
-    private var sentAt: [ReportNumber: Instant] = [:]
-    /// Only answers to this report and later ones count: earlier reports predate the fencing.
-    private(set) var firstCountingReport: ReportNumber = 1
+    private var grants: HeldGrants = HeldGrants()
     private var requestedUntil: Instant?
     /// The deadline that the fence has confirmed. One that was only requested may not have reached the kernel.
     private var confirmedUntil = Instant.boot
@@ -110,10 +104,7 @@ package struct LeaseHolder: Sendable {
         fenceState = .closing
         guard let inherited, inherited.epoch >= highestEpoch else { return }
         self.highestEpoch = inherited.epoch
-        controllerSet = inherited.controllerSet
-        grants = inherited.deadlines.mapValues {
-            HeldGrant(epoch: inherited.epoch, deadline: $0, report: 0, proposalsOver: 0)
-        }
+        grants.inherit(inherited)
         if let held = inherited.permit {
             permit.take(held, isEmergency: inherited.isEmergency == true)
         } else if let awaited = inherited.awaitedPromotions {
@@ -138,7 +129,8 @@ package struct LeaseHolder: Sendable {
     package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
         switch event {
         case .reportSent:
-            noteReport(at: now)
+            grants.noteSent(nextReport, at: now)
+            nextReport = nextReport.next
             return []
         case .answered(let controller, let report, let answer):
             return handle(answer, from: controller, report: report, at: now)
@@ -170,18 +162,6 @@ package struct LeaseHolder: Sendable {
         }
     }
 
-    // MARK: Reports
-
-    private mutating func noteReport(at now: Instant) {
-        sentAt[nextReport] = now
-        nextReport = nextReport.next
-        guard nextReport.rawValue > Self.reportsRemembered else { return }
-        sentAt[ReportNumber(nextReport.rawValue - Self.reportsRemembered)] = nil
-    }
-
-    /// An answer older than this many reports is too late to matter: a lease spans a handful of reports.
-    private static let reportsRemembered: UInt64 = 256
-
     // MARK: Answers
 
     private mutating func handle(
@@ -191,17 +171,19 @@ package struct LeaseHolder: Sendable {
         at now: Instant
     ) -> [Effect] {
         var effects: [Effect] = []
-        let before = (highestEpoch, proposalHeard)
+        let before = (highestEpoch, grants.proposalHeard)
         if answer.assignment.epoch > highestEpoch {
             highestEpoch = answer.assignment.epoch
             effects.append(.remember(highestEpoch))
         }
         if answer.assignment.epoch == highestEpoch { assignment = answer.assignment.merged(with: assignment) }
         if let proposal = answer.openProposal, answer.assignment.epoch == highestEpoch {
-            proposalHeard = max(proposalHeard, proposal)
+            grants.noteOpen(proposal)
         }
-        if let grant = answer.grant, answer.assignment.region == region {
-            count(grant, from: controller, report: report, at: now)
+        if let grant = answer.grant, answer.assignment.region == region, grant.epoch >= highestEpoch,
+            grant.terms.fenceTimeout >= fenceBound
+        {
+            grants.count(grant, from: controller, report: report, at: now)
         }
         promotions.take(answer.awaitedPromotions, in: answer.assignment.epoch)
         let hadPermit: Bool = permit.current != nil
@@ -211,25 +193,10 @@ package struct LeaseHolder: Sendable {
         if let assignment, assignment.region != region { permit.giveUp() }
         if permit.isEmergency, leaseEnd(at: now) != nil || answer.openProposal != nil { permit.giveUp() }
         // Fencing because of a new proposal, a later epoch or a revoked permit is planned, so it is not recorded as an unplanned closing.
-        if hadPermit || before != (highestEpoch, proposalHeard), isLifted, permittedUntil(at: now) == nil {
+        if hadPermit || before != (highestEpoch, grants.proposalHeard), isLifted, permittedUntil(at: now) == nil {
             return effects + fence()
         }
         return effects + review(at: now)
-    }
-
-    private mutating func count(_ grant: Grant, from controller: ControllerID, report: ReportNumber, at now: Instant) {
-        guard report >= firstCountingReport, let sent = sentAt[report], grant.epoch >= highestEpoch,
-            grant.terms.fenceTimeout >= fenceBound
-        else { return }
-        let held = HeldGrant(
-            epoch: grant.epoch,
-            deadline: (isPlanted(.leaseFromReceipt) ? now : sent) + grant.terms.ttl,
-            report: report,
-            proposalsOver: grant.proposalsOver
-        )
-        if grant.controllerSet.version >= controllerSet?.version ?? 0 { controllerSet = grant.controllerSet }
-        if let old = grants[controller], (old.epoch, old.report) > (held.epoch, held.report) { return }
-        grants[controller] = held
     }
 
     // MARK: The fence
@@ -333,7 +300,7 @@ package struct LeaseHolder: Sendable {
     private mutating func noteClosed() -> [Effect] {
         guard fenceState == .closing else { return [] }
         fenceState = .fenced(since: nextReport)
-        if !isPlanted(.grantsCountWhileClosing) { forgetGrants() }
+        if !isPlanted(.grantsCountWhileClosing) { grants.forget(before: nextReport) }
         return []
     }
 
@@ -342,13 +309,8 @@ package struct LeaseHolder: Sendable {
         guard case .fenced = fenceState else { return [] }
         timesFoundOpen += 1
         fenceState = .fenced(since: nextReport)
-        forgetGrants()
+        grants.forget(before: nextReport)
         return []
-    }
-
-    private mutating func forgetGrants() {
-        firstCountingReport = nextReport
-        grants = [:]
     }
 
     /// Drops all grants, because their deadlines were measured on a clock that stood still.
@@ -356,7 +318,7 @@ package struct LeaseHolder: Sendable {
     /// A fence that is already closing is not closed twice: the second completion could arrive after the fence had
     /// reopened, and be mistaken for the completion of a third close.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
-        forgetGrants()
+        grants.forget(before: nextReport)
         return isLifted && permit.current == nil ? fence(unplanned: .clockJumped, at: now) : []
     }
 
@@ -406,52 +368,19 @@ extension LeaseHolder {
     }
 
     /// When the lease that a majority of the controllers has granted for the highest epoch expires; `nil` without one.
-    ///
-    /// With grants sorted by expiry, latest first, the one that completes the majority decides. During a change of the
-    /// controller set, a majority of both sets is required.
-    package func leaseEnd(at now: Instant) -> Instant? {
-        guard let controllerSet, let end = leaseEnd(of: controllerSet.members, at: now) else { return nil }
-        guard let outgoing = controllerSet.outgoing else { return end }
-        return leaseEnd(of: outgoing, at: now).map { min(end, $0) }
-    }
-
-    private func leaseEnd(of set: [ControllerID], at now: Instant) -> Instant? {
-        let needed = ControllerSetDescription.majority(of: set)
-        let ends = liveEnds(of: set, at: now)
-        return ends.count >= needed ? ends[needed - 1] : nil
-    }
+    package func leaseEnd(at now: Instant) -> Instant? { grants.leaseEnd(in: highestEpoch, at: now) }
 
     /// The number of valid grants beyond a majority; negative without a lease.
-    package func margin(at now: Instant) -> Int {
-        controllerSet?.margin { grants[$0].map { isLive($0, at: now) } ?? false } ?? -1
-    }
-
-    /// Latest first.
-    private func liveEnds(of set: [ControllerID], at now: Instant) -> [Instant] {
-        var ends: [Instant] = []
-        for (controller, grant) in grants where isLive(grant, at: now) && set.contains(controller) {
-            ends.append(grant.deadline)
-        }
-        ends.sort(by: >)
-        return ends
-    }
-
-    private func isLive(_ grant: HeldGrant, at now: Instant) -> Bool { isCounted(grant) && grant.deadline > now }
-
-    /// Whether the grant is for the current epoch and was issued after the newest known proposal had closed.
-    private func isCounted(_ grant: HeldGrant) -> Bool {
-        grant.epoch == highestEpoch && grant.proposalsOver >= proposalHeard
-    }
+    package func margin(at now: Instant) -> Int { grants.margin(in: highestEpoch, at: now) }
 
     /// The part of the lease that a successor of this process may continue.
     func inheritableLease(at now: Instant) -> InheritedLease? {
-        guard controllerSet != nil || permit.current != nil else { return nil }
-        let held = grants.filter { $0.value.epoch == highestEpoch && $0.value.proposalsOver >= proposalHeard }
+        guard grants.controllerSet != nil || permit.current != nil else { return nil }
         return InheritedLease(
             application: application,
             epoch: highestEpoch,
-            controllerSet: controllerSet,
-            deadlines: held.mapValues { min($0.deadline, now + LeaseTerms.maxPromise) },
+            controllerSet: grants.controllerSet,
+            deadlines: grants.deadlines(in: highestEpoch, cappedAt: now + LeaseTerms.maxPromise),
             awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil,
             permit: permit.current,
             isEmergency: permit.isEmergency
@@ -466,7 +395,7 @@ extension LeaseHolder {
             fencedSince: fenceState.fencedSince,
             remaining: leaseEnd(at: now).map { $0 - now },
             margin: margin(at: now),
-            held: grants.filter { isLive($0.value, at: now) }.mapValues(\.report),
+            held: grants.answeredReports(in: highestEpoch, at: now),
             pending: permittedUntil(at: now) == nil || fenceState.fencedSince != nil || openUntil(at: now) != nil
                 ? nil : fenceState == .withheld ? .promotion : .fence,
             closings: closings.report(at: now),
@@ -499,13 +428,4 @@ extension LeaseHolder.FenceState {
         case .withheld, .opening, .open, .closing: nil
         }
     }
-}
-
-/// A grant with its expiry on the lease holder's own clock.
-struct HeldGrant: Hashable, Sendable {
-    var epoch: Epoch
-    var deadline: Instant
-    /// The report that it answers; zero if inherited from the previous process.
-    var report: ReportNumber
-    var proposalsOver: ProposalNumber
 }
