@@ -5,6 +5,7 @@ import OperatorAPI
 struct LossWatch: Sendable {
     /// The last hours.
     fileprivate(set) var hours = ExposureWatch()
+    fileprivate(set) var lastHour: LagHistory = LagHistory()
     /// Since when the loss of an application's active region has cost more than the plan allows.
     fileprivate var exposedSince: [ApplicationID: Instant] = [:]
     /// Where it would cost clearly less than the plan allows.
@@ -28,6 +29,7 @@ extension Alerting {
             )
         }
         lossWatch.hours.add(samples, at: now)
+        lossWatch.lastHour.add(samples, at: now.wall)
         guard isLeader else { return }
         if !measured.isEmpty { recordExposure() }
         pageAboutExposure()

@@ -52,7 +52,8 @@ extension Alerting {
             application: application,
             objectives: state.plan.failoverObjectives,
             days: exposure.days.reversed(),
-            recoveries: recoveries(of: state)
+            recoveries: recoveries(of: state),
+            lastHour: lossWatch.lastHour.samples(of: application, at: now.wall)
         )
     }
 

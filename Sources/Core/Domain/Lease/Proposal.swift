@@ -233,7 +233,8 @@ package struct LossEstimate: Hashable, Codable, Sendable {
         if let since { return "\(writes) (\(loss > .zero ? "all" : "none was possible") since \(since.text))" }
         let restored = origin == .backup ? " after a restore of the newest backup" : ""
         let age = sampleAge.roundedUp.text
-        let gap = gapBytes.flatMap { $0 > 0 ? "the standby was at least \(Int64($0)) bytes behind" : nil }
+        let bytes: UInt64 = gapBytes.flatMap { UInt64(exactly: $0.rounded(.down)) } ?? 0
+        let gap: String? = bytes > 0 ? "the standby was at least \(ByteText.atLeast(bytes)) behind" : nil
         let count = transactions.flatMap { $0 > 0 ? "\($0) or more transactions; " : nil } ?? ""
         return "\(writes)\(restored) (\(count)\(gap ?? "measured") \(age) ago)"
     }

@@ -182,7 +182,7 @@ package struct DivergenceView: Hashable, Codable, Sendable {
         let ends = "ends at \(end) on timeline \(timeline), the active one at \(activeEnd) on \(activeTimeline)"
         let place = "the database in \(region) \(isPromoted ? "was promoted, and " : "")\(ends)"
         guard let fork, let loneBytes else { return "\(place); it is no longer known where they parted" }
-        let diverged = loneBytes == 0 ? "nothing was" : "at most \(loneBytes) bytes were"
+        let diverged = loneBytes == 0 ? "nothing was" : "at most \(ByteText.atMost(loneBytes)) were"
         return "\(place); they parted at \(fork), and \(diverged) written only in \(region) since"
     }
 

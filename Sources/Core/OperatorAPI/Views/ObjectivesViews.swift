@@ -89,18 +89,39 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
     package var days: [ExposureDay]
     /// The newest first.
     package var recoveries: [Recovery]
+    /// The last hour as the answering controller has sampled it, the oldest first; `nil` from controllers that predate this field.
+    package var lastHour: [LagSample]?
 
     package init(
         application: ApplicationID,
         objectives: Objectives,
         days: [ExposureDay],
-        recoveries: [Recovery]
+        recoveries: [Recovery],
+        lastHour: [LagSample]? = nil
     ) {
         self.application = application
         self.objectives = objectives
         self.days = days
         self.recoveries = recoveries
+        self.lastHour = lastHour
     }
+}
+
+/// How far the most advanced standby, or else the newest backup, was behind the active region during one interval.
+///
+/// An interval has no sample if the active region was never healthy in it, or the controller was not running.
+package struct LagSample: Hashable, Codable, Sendable {
+    package var start: Timestamp
+    /// The largest lag; `nil` if it was never known.
+    package var worst: Duration?
+    /// Whether the lag was unknown at some time, so that it may have been larger.
+    package var wasUnknown: Bool
+
+    package init(start: Timestamp, worst: Duration? = nil, wasUnknown: Bool = false) {
+        (self.start, self.worst, self.wasUnknown) = (start, worst, wasUnknown)
+    }
+
+    package static var interval: Duration { .seconds(30) }
 }
 
 /// The data loss that a failure of one application's active region would have caused on one day of UTC.

@@ -24,7 +24,7 @@ package enum RecoveryPointText {
                 StyledText(point.backup),
                 StyledText(point.time.description),
                 StyledText(point.until?.description ?? "–"),
-                StyledText(point.bytes.map(size) ?? "–"),
+                StyledText(point.bytes.map(ByteText.size) ?? "–"),
                 test.map { StyledText("\(times.relative($0.at)) (\($0.execution))") } ?? StyledText("never", .faint)
             )
         }
@@ -33,13 +33,5 @@ package enum RecoveryPointText {
         return lines + [
             StyledText("\(set.omitted) more; on the agent's host: holdfast-agent backup list \(set.name)", .faint)
         ]
-    }
-
-    private static func size(_ bytes: UInt64) -> String {
-        let units: [(String, UInt64)] = [
-            ("TB", 1_000_000_000_000), ("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1000),
-        ]
-        guard let (name, unit) = units.first(where: { bytes >= $1 }) else { return "\(bytes) B" }
-        return "\(bytes / unit).\(bytes % unit / (unit / 10)) \(name)"
     }
 }

@@ -36,7 +36,7 @@ def run(world: World) -> None:
     held = world.record("failover.held", since=began)
     reasons = {denial["gate"]: denial["reason"] for denial in held["denials"]}
     expect(list(reasons) == ["dataLoss"], f"the loss holds it, and nothing else: {held}")
-    expect(re.search(r" [1-9]\d* bytes behind", reasons["dataLoss"]), f"the source reports where its WAL ends: {reasons}")
+    expect(re.search(r" [1-9][\d.]* (bytes|[kMG]B) behind", reasons["dataLoss"]), f"the source reports where its WAL ends: {reasons}")
     world.record("notification.delivered", since=began, matches=lambda one: "failover held" in one["title"])
     expect([one["gate"] for one in world.application()["heldBy"]] == ["dataLoss"], "`status` shows it")
     world.expect_unmoved(EAST, began)
