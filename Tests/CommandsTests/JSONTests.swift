@@ -24,7 +24,10 @@ struct JSONTests {
             #"{"gapBytes":4096,"loss":"3s303ms","loss_seconds":3.303,"sampleAge":"0s","sampleAge_seconds":0}"#
         ),
         Case(Objectives(rpo: .seconds(900)), #"{"rpo":"15m","rpo_seconds":900}"#),
-        Case(Denial(.dataLoss, "22m"), #"{"gate":"dataLoss","gate_name":"data-loss","reason":"22m"}"#),
+        Case(
+            Denial(.dataLoss, "22m"),
+            #"{"code":"loss-exceeds-rpo","gate":"dataLoss","gate_name":"data-loss","reason":"22m"}"#
+        ),
         Case(
             Samples.record(1, .question(.asked(question))),
             #"{"at":"2026-11-23T08:11:43.250Z","controller":"a","event":{"question":{"asked":{"_0":\#(asked),"#
@@ -46,7 +49,7 @@ struct JSONTests {
         ),
         Case(
             Action(uses: "http", with: ["headers": .table(["gate": "dataLoss"]), "timeout": "5s", "tries": 2]),
-            #"{"uses":"http","with":{"headers":{"gate":"dataLoss"},"timeout":"5s","tries":2}}"#
+            #"{"uses":"http","with":{"headers":{"code":"loss-exceeds-rpo","gate":"dataLoss"},"timeout":"5s","tries":2}}"#
         ),
     ]
 

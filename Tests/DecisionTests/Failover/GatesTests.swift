@@ -109,7 +109,7 @@ import Testing
             $0.freeze = Freeze(by: "ada", reason: "audit", since: Timestamp(milliseconds: 0), until: nil)
         },
         GateBlocker(.plan, "the plan has no runbook for the move, or the target is invalid") {
-            $0.planDefect = "no runbook"
+            $0.planDefect = Denial(.plan, "no runbook")
         },
         GateBlocker(.mode, "the scenario asks for approval, and there is none") { $0.mode = .approval },
         GateBlocker(.coolDown, "the last automatic attempt has just begun (S5)") {
@@ -119,7 +119,7 @@ import Testing
             $0.attempts = AutomaticAttempts(last: now + .milliseconds(1) + (.zero - $0.detection.coolDown))
         },
         GateBlocker(.otherExecution, "another recovery of the application is open") {
-            $0.otherExecution = "app-1 is open"
+            $0.otherExecution = Denial(.otherExecution, "app-1 is open")
         },
         GateBlocker(.simultaneousFailovers, "`most_simultaneous_failovers` applications are being moved") {
             $0.simultaneousFailovers = 3
@@ -152,7 +152,7 @@ import Testing
             $0.unfenceableDatabases = ["main"]
         },
         GateBlocker(.fencing, "nothing can prove that a source with fail-open fences is stopped (3.9)") {
-            $0.missingProof = "a1 is silent"
+            $0.missingProof = Denial(.fencing, "a1 is silent")
         },
     ]
 

@@ -28,13 +28,20 @@ extension Recovery {
         let (region, application) = (state.assignment.region, state.plan.application)
         guard region == state.plan.home else {
             let remedy = "holdfast failback \(application) --reason …"
-            return [Denial(.plan, "\(application) is not in its home region, where a drill begins: \(remedy)")]
+            return [
+                Denial(
+                    .plan,
+                    "\(application) is not in its home region, where a drill begins: \(remedy)",
+                    code: .notHome
+                )
+            ]
         }
         guard let verdict = state.verdicts[region], verdict != .healthy else { return [] }
         return [
             Denial(
                 .targetHealthier,
-                "\(region) is \(verdict.rawValue), and a drill begins only while everything is healthy"
+                "\(region) is \(verdict.rawValue), and a drill begins only while everything is healthy",
+                code: .sourceUnhealthy
             )
         ]
     }
@@ -200,7 +207,7 @@ extension Recovery {
             return denials
         }
         let request = Attribution(by: "", reason: "", drill: planned.drill.id)
-        let intent = Intent(application: planned.application, cause: .switchover(request))
+        let intent = Intent(application: planned.application, cause: .switchover(request), offersOverrides: false)
         let question = cluster.questions.values.first { $0.isAbout(planned) }
         return judge(intent, state).denials.map(\.description)
             + (question.map { ["no one has agreed yet: \($0.question.approval)"] } ?? [])

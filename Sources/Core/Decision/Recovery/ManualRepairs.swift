@@ -173,7 +173,7 @@ extension Recovery {
 
     private func denials(ofRunning scenario: Scenario, _ state: ApplicationState) -> [Denial] {
         let (application, region) = (state.plan.application, state.assignment.region)
-        let move = state.openProposal.map { _ in "\(application) is being moved" } ?? unfinished(state)?.summary
+        let move = state.openProposal.map { _ in "\(application) is being moved" }
         let open = cluster.openRecovery(of: application).map {
             "execution \($0.id) has not ended; finish or abort it first"
         }
@@ -181,8 +181,11 @@ extension Recovery {
             state.hold.map { Denial(.restored, $0) },
             state.denial(ofRunningInPlace: scenario.id),
             cluster.freeze(of: application, at: now.wall).map { Denial(.freeze, $0.summary) },
-            (open ?? move).map { Denial(.otherExecution, $0) },
-            missingHook(for: scenario, state).map { Denial(.readiness, "no agent in \(region) has the hook \($0)") },
+            (open ?? move).map { Denial(.otherExecution, $0) }
+                ?? unfinished(state).map { Denial(.otherExecution, $0.summary, code: $0.code) },
+            missingHook(for: scenario, state).map {
+                Denial(.readiness, "no agent in \(region) has the hook \($0)", code: .hookUnavailable)
+            },
         ].compactMap { $0 }
     }
 

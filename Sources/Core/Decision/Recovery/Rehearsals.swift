@@ -43,7 +43,11 @@ extension ApplicationState {
     /// Why an operator must not run the scenario in the active region.
     func denial(ofRunningInPlace scenario: ScenarioID) -> Denial? {
         plan.drills.first { $0.scenario == scenario && $0.rehearses != nil }.map {
-            Denial(.plan, "\(scenario) is a rehearsal: holdfast drill run \(plan.application) \($0.id)")
+            Denial(
+                .plan,
+                "\(scenario) is a rehearsal: holdfast drill run \(plan.application) \($0.id)",
+                code: .rehearsalOnly
+            )
         }
     }
 }

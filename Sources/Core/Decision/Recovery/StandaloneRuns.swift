@@ -45,15 +45,21 @@ extension Recovery {
         var found: [ReadinessView.Obstacle] = obstacles(toRecoveryInPlaceOf: state).map(\.view)
         var target: RegionID? = plan.targets(from: state.assignment.region).first
         if let open = cluster.openExecution(of: plan.application) {
-            found.append(.init("\(open.id) is not finished", remedy: .inspect("holdfast executions show \(open.id)")))
+            found.append(
+                .init(
+                    "\(open.id) is not finished",
+                    code: .executionOpen,
+                    remedy: .inspect("holdfast executions show \(open.id)")
+                )
+            )
         } else if let unfinished = unfinished(state) {
             found.append(unfinished)
         } else if let scenario = plan.movingScenario(for: cause) {
             let choice: (target: RegionID?, denials: [Denial]) = bestTarget(
-                for: Intent(application: plan.application, cause: cause)
+                for: Intent(application: plan.application, cause: cause, offersOverrides: false)
             )
             target = choice.target
-            found += choice.denials.map { ReadinessView.Obstacle($0.reason) }
+            found += choice.denials.map { ReadinessView.Obstacle($0.reason, code: $0.code) }
             found += obstacles(inRunbookOf: scenario, state, to: target).map(\.view)
             if let target { found += unprovenBuild(of: target, state).map(\.view) }
         }

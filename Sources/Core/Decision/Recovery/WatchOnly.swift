@@ -62,7 +62,7 @@ extension Recovery {
     func markedWatchOnly(_ readiness: ReadinessView, _ state: ApplicationState) -> ReadinessView {
         var view: ReadinessView = readiness
         let reason: String = "the plan is watch-only: Holdfast records what it would do, and changes nothing"
-        view.obstacles.insert(ReadinessView.Obstacle(reason, remedy: .manual(Self.wayToGuard)), at: 0)
+        view.obstacles.insert(ReadinessView.Obstacle(reason, code: .watchOnly, remedy: .manual(Self.wayToGuard)), at: 0)
         (view.isReady, view.isWatchOnly) = (false, true)
         if monitoring.agents(of: state.plan).contains(where: { $0.lease(of: view.application) != nil }) {
             view.notes = (view.notes ?? []) + ["its agents have fences, which work as they do without watch_only"]

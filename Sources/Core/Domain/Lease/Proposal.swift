@@ -187,16 +187,26 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
         }
     }
 
+    /// The gate that is closed.
     package var gate: Gate
+    /// The reason as a stable code; `nil` from journals and controllers that predate this field.
+    package var code: ReasonCode?
     /// One sentence with the figures.
     package var reason: String
-    /// The `--override` that passes the gate, if the reason offers one.
+    /// The override that passes the gate, if there is one: `overrides` in a request, `--override` in a command.
     package var override: GateOverride?
-    /// The `--accept-loss` that passes the gate, if the reason offers one.
+    /// The accepted loss that passes the gate, if any does: `acceptedLoss` in a request, `--accept-loss` in a command.
     package var acceptLoss: Duration?
 
-    package init(_ gate: Gate, _ reason: String, override: GateOverride? = nil, acceptLoss: Duration? = nil) {
+    package init(
+        _ gate: Gate,
+        _ reason: String,
+        code: ReasonCode? = nil,
+        override: GateOverride? = nil,
+        acceptLoss: Duration? = nil
+    ) {
         self.gate = gate
+        self.code = code ?? gate.usualCode
         self.reason = reason
         self.override = override
         self.acceptLoss = acceptLoss

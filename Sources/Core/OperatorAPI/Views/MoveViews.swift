@@ -61,6 +61,9 @@ package struct MoveView: Hashable, Codable, Sendable {
 package struct ReadinessView: Hashable, Codable, Sendable {
     /// One thing that would block or impair it.
     package struct Obstacle: Hashable, Codable, Sendable {
+        /// The reason as a stable code; `nil` from controllers that predate this field.
+        package var code: ReasonCode?
+        /// What is wrong, for operators.
         package var reason: String
         /// `fix` in one line; `nil` where the reason says what to do.
         package private(set) var remedy: String?
@@ -69,7 +72,8 @@ package struct ReadinessView: Hashable, Codable, Sendable {
         /// The DNS group that has to be adopted, if that is the obstacle.
         package var unadopted: DNSGroupID?
 
-        package init(_ reason: String, remedy: Remedy? = nil, unadopted: DNSGroupID? = nil) {
+        package init(_ reason: String, code: ReasonCode? = nil, remedy: Remedy? = nil, unadopted: DNSGroupID? = nil) {
+            self.code = code
             self.reason = reason
             self.remedy = remedy?.text
             fix = remedy

@@ -125,6 +125,7 @@ private struct Survey {
         let remedy = "ssh root@\(host.address) '\(program) --check; systemctl status \(program)'"
         let obstacle = ReadinessView.Obstacle(
             "\(program) on \(host.address) is not connected",
+            code: .notConnected,
             remedy: .inspect(remedy)
         )
         // Controllers come first, because no agent can connect without them.
@@ -148,7 +149,9 @@ private struct Survey {
         guard !isWatchOnly else { return notes += ready.obstacles.map(\.reason) }
         let (adoptions, others) = (ready.obstacles.filter(\.isAdoption), ready.obstacles.filter { !$0.isAdoption })
         progress.isDNSAdopted = adoptions.isEmpty
-        obstacles += adoptions + others + (ready.doubt.map { [.init($0, remedy: .inspect("holdfast ready"))] } ?? [])
+        obstacles +=
+            adoptions + others
+            + (ready.doubt.map { [.init($0, code: .readinessUnknown, remedy: .inspect("holdfast ready"))] } ?? [])
         notes += ready.notes ?? []
     }
 

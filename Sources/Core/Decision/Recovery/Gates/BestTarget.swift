@@ -18,12 +18,14 @@ extension Recovery {
         var preparation: ExecutionID?
         /// `false` for callers that report fence gaps themselves.
         var weighsFenceGaps = true
+        /// `false` where no move is wanted: an override must not be offered in place of a repair.
+        var offersOverrides: Bool = true
     }
 
     /// The most advanced target that no gate denies, or else the most advanced of those with the fewest denials.
     func bestTarget(for intent: Intent) -> (target: RegionID?, denials: [Denial]) {
         guard let state = cluster.applications[intent.application] else {
-            return (nil, [Denial(.plan, "there is no plan for \(intent.application)")])
+            return (nil, [Denial(.plan, "there is no plan for \(intent.application)", code: .noPlan)])
         }
         let targets = intent.target.map { [$0] } ?? state.plan.targets(from: state.assignment.region)
         let judged = targets.map { (target: $0, denials: Gates.denials(inputs(intent, state, to: $0))) }
@@ -34,7 +36,7 @@ extension Recovery {
             state
         )
         return judged.first { $0.target == best }.map { ($0.target, $0.denials) }
-            ?? (nil, [Denial(.plan, "the plan has no other region")])
+            ?? (nil, [Denial(.plan, "the plan has no other region", code: .noTarget)])
     }
 
     /// The target of a requested move, and all its denials.
@@ -58,7 +60,9 @@ extension Recovery {
             cause.operatorRequest?.overrides.contains(.readiness) != true,
             let scenario = state.plan.movingScenario(for: cause)
         else { return [] }
-        return obstacles(inRunbookOf: scenario, state, to: target).map { Denial(.readiness, $0.view.summary) }
+        return obstacles(inRunbookOf: scenario, state, to: target).map {
+            Denial(.readiness, $0.view.summary, code: $0.view.code)
+        }
             + finalPassDenials(of: scenario, state, to: target)
     }
 
@@ -100,7 +104,8 @@ extension Recovery {
             isSourceUnfenced: leavesUnfencedRegion(intent, state),
             lacksVerdicts: settings.isStandalone
                 || intent.cause.operatorRequest?.stoppedRegion != nil && isSoleSurvivor(target, state),
-            missingProof: fencingDenial(of: intent.cause, state)
+            missingProof: fencingDenial(of: intent.cause, state),
+            offersOverrides: intent.offersOverrides
         )
     }
 
@@ -126,15 +131,25 @@ extension Recovery {
         }
     }
 
-    private func planDefect(_ state: ApplicationState, scenario: Scenario?, target: RegionID) -> String? {
-        guard scenario != nil else { return "the plan has no scenario whose runbook moves the application" }
+    private func planDefect(_ state: ApplicationState, scenario: Scenario?, target: RegionID) -> Denial? {
+        guard scenario != nil else {
+            return Denial(.plan, "the plan has no scenario whose runbook moves the application")
+        }
         guard target != state.assignment.region else {
             let isActivated = state.assignment.isActivated
-            return "\(state.plan.application) \(isActivated ? "is active in" : "is on its way to") \(target) already"
+            return Denial(
+                .plan,
+                "\(state.plan.application) \(isActivated ? "is active in" : "is on its way to") \(target) already",
+                code: .alreadyActive
+            )
         }
         guard state.plan.targets(from: state.assignment.region).contains(target) else {
             return
-                "\(target) is not a region that \(state.plan.application) can move to from \(state.assignment.region)"
+                Denial(
+                    .plan,
+                    "\(target) is not a region that \(state.plan.application) can move to from \(state.assignment.region)",
+                    code: .invalidTarget
+                )
         }
         return nil
     }

@@ -67,7 +67,7 @@ extension Recovery {
         else { return [] }
         let remedy: Remedy = .run("holdfast drill run \(state.plan.application) \(drill.id)")
         // As with any shortfall, something else pages: here the drill.
-        return [FoundObstacle(.shortfall, ReadinessView.Obstacle(reason, remedy: remedy))]
+        return [FoundObstacle(.shortfall, ReadinessView.Obstacle(reason, code: .coldBuildUnproven, remedy: remedy))]
     }
 
     /// A controller that would hear only its own region could not tell the loss from a fault of its uplink (failure F5).
@@ -83,7 +83,14 @@ extension Recovery {
         let reason: String =
             "without \(active), controller \(snapshot.title(of: first)) would hear no other region, and give no verdict"
         return [
-            FoundObstacle(.votes, ReadinessView.Obstacle(reason, remedy: .manual("run an agent in one more region")))
+            FoundObstacle(
+                .votes,
+                ReadinessView.Obstacle(
+                    reason,
+                    code: .tooFewObservers,
+                    remedy: .manual("run an agent in one more region")
+                )
+            )
         ]
     }
 }

@@ -39,7 +39,9 @@ extension Recovery {
 
     /// Where clients get around a closed fence, both sides may take writes.
     func gapsInFences(_ state: ApplicationState) -> [FoundObstacle] {
-        fenceGaps(of: state).map { FoundObstacle(.fence, ReadinessView.Obstacle($0.summary), regions: [$0.region]) }
+        fenceGaps(of: state).map {
+            FoundObstacle(.fence, ReadinessView.Obstacle($0.summary, code: .fenceGap), regions: [$0.region])
+        }
     }
 
     /// Standbys inherit the fence inside a database. It refuses all writes until an agent opens it, which older ones do not.
@@ -55,6 +57,6 @@ extension Recovery {
         else { return [] }
         let reason =
             "no agent in \(target) would open the fence inside the database: upgrade holdfast-agent on its server's host"
-        return [FoundObstacle(.fence, ReadinessView.Obstacle(reason), regions: [target])]
+        return [FoundObstacle(.fence, ReadinessView.Obstacle(reason, code: .agentOutdated), regions: [target])]
     }
 }

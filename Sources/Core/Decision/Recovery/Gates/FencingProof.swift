@@ -26,16 +26,21 @@ extension Recovery {
     }
 
     /// Why the `fencing` gate is closed; `nil` if a proof can be expected.
-    func fencingDenial(of cause: FailoverCause, _ state: ApplicationState) -> String? {
+    func fencingDenial(of cause: FailoverCause, _ state: ApplicationState) -> Denial? {
         let source: RegionID = state.assignment.region
         if let stated = cause.operatorRequest?.stoppedRegion {
             return stated == source
-                ? nil : "--source-stopped names \(stated), but \(state.plan.application) is active in \(source)"
+                ? nil
+                : Denial(
+                    .fencing,
+                    "--source-stopped names \(stated), but \(state.plan.application) is active in \(source)",
+                    code: .wrongStoppedRegion
+                )
         }
         guard let missing = missingConfirmation(of: state), state.failOpen.stopping == nil,
             cause.isPlanned || fencingHookAgent(for: state) == nil
         else { return nil }
-        return "\(source) may still take writes: \(missing); \(state.adviceToStop)"
+        return Denial(.fencing, "\(source) may still take writes: \(missing); \(state.adviceToStop)")
     }
 
     /// Whether an operator's failover would need `--source-stopped`, as far as that can be foreseen.
@@ -87,7 +92,9 @@ extension Recovery {
     func fencingObstacles(_ state: ApplicationState) -> [FoundObstacle] {
         guard let hook = state.plan.fencingHook, fencingHookAgent(for: state) == nil else { return [] }
         let reason: String = "no agent outside \(state.assignment.region) can run the fencing hook \(hook)"
-        return [FoundObstacle(.fence, .init(reason, remedy: .inspect("holdfast agents")))]
+        return [
+            FoundObstacle(.fence, .init(reason, code: .fencingHookUnavailable, remedy: .inspect("holdfast agents")))
+        ]
     }
 
     func fencingNotes(_ state: ApplicationState) -> [String] {

@@ -19,6 +19,12 @@ extension Recovery {
         return monitoring.agents.all(in: target, where: \.isConnected)
             .flatMap { $0.reports(on: state.plan.application, subject: target) }
             .filter { $0.latest.figure(.passFailed) == 1 }
-            .map { Denial(.readiness, "the final pass would fail: \($0.check): \($0.latest.warningText ?? "")") }
+            .map {
+                Denial(
+                    .readiness,
+                    "the final pass would fail: \($0.check): \($0.latest.warningText ?? "")",
+                    code: .fileSyncFailing
+                )
+            }
     }
 }

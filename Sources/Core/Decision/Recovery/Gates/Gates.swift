@@ -7,13 +7,13 @@ package struct GateInputs: Sendable {
     package var hold: String?
     package var freeze: Freeze?
     /// The defect of the applied plan; `nil` if it is valid.
-    package var planDefect: String?
+    package var planDefect: Denial?
     package var mode: Scenario.Mode
     package var isApproved: Bool
     package var attempts: AutomaticAttempts
     package var detection: Detection
     /// The reason why another open execution of the application prevents the move; `nil` if none does.
-    package var otherExecution: String?
+    package var otherExecution: Denial?
     package var simultaneousFailovers: Int
     /// Applications of higher priority that are about to be moved too.
     package var reservedSlots: [ApplicationID]
@@ -46,7 +46,9 @@ package struct GateInputs: Sendable {
     /// A standalone run has no verdicts, nor has a controller in the only surviving region: the target's checks alone decide.
     var lacksVerdicts: Bool = false
     /// Why nothing would prove that a source with fail-open fences has stopped.
-    var missingProof: String?
+    var missingProof: Denial?
+    /// Whether reasons say how to override their gate.
+    var offersOverrides: Bool = true
 }
 
 /// How ready a target is.
@@ -87,22 +89,26 @@ package enum Gates {
         return switch gate {
         case .restored: denial(inputs.hold)
         case .freeze: denial(inputs.freeze?.summary)
-        case .plan: denial(inputs.planDefect)
+        case .plan: inputs.planDefect
         case .mode: denial(inputs.modeDenial)
         case .coolDown: denial(inputs.coolDownDenial)
-        case .otherExecution: denial(inputs.otherExecution)
+        case .otherExecution: inputs.otherExecution
         case .simultaneousFailovers: denial(inputs.capDenial)
-        case .targetHealth: denial(inputs.targetHealthDenial)
+        case .targetHealth: inputs.targetHealthDenial
         case .targetHealthier: denial(inputs.targetHealthierDenial)
         case .dataLoss: inputs.confirmedLossDenial ?? inputs.lossDenial
         case .readiness: inputs.readinessDenial
-        case .fencing: denial(inputs.missingProof)
+        case .fencing: inputs.missingProof
         }
     }
 }
 
 extension GateInputs {
     private func overrides(_ gate: GateOverride) -> Bool { cause.operatorRequest?.overrides.contains(gate) ?? false }
+
+    private func offer(_ text: String) -> String { offersOverrides ? text : "" }
+
+    private func offer(of gate: GateOverride) -> String { offer(" (accept it with --override \(gate.rawValue))") }
 
     /// Checks fail while the target's database is fenced, so they say nothing against a rollback.
     private var isRollback: Bool { rollback != nil && cause.permitsRollback }
@@ -138,25 +144,33 @@ extension GateInputs {
         return "\(simultaneousFailovers) applications are being moved\(places); at most \(most) may be at once"
     }
 
-    fileprivate var targetHealthDenial: String? {
+    fileprivate var targetHealthDenial: Denial? {
         guard !overrides(.targetHealth) else { return nil }
         if isRollback {
             return target.areDatabaseHostsUp
                 ? leaseHolderDenial
-                : "the host of the old primary in \(target.region) does not report: bring it back first"
+                : Denial(
+                    .targetHealth,
+                    "the host of the old primary in \(target.region) does not report: bring it back first",
+                    code: .targetHostDown
+                )
         }
         if target.verdict != .healthy, !target.isEmpty, !lacksVerdicts {
-            return "\(target.region) is \(target.verdict?.rawValue ?? "not judged yet")"
+            return Denial(.targetHealth, "\(target.region) is \(target.verdict?.rawValue ?? "not judged yet")")
         }
-        if target.votes.contains(.down) { return "\(target.region) is seen down from another region" }
+        if target.votes.contains(.down) {
+            return Denial(.targetHealth, "\(target.region) is seen down from another region", code: .targetSeenDown)
+        }
         if !target.votes.isEmpty, !target.votes.contains(.up) {
-            return "no other region sees \(target.region) up"
+            return Denial(.targetHealth, "no other region sees \(target.region) up", code: .targetUnseen)
         }
         return leaseHolderDenial
     }
 
-    private var leaseHolderDenial: String? {
-        target.hasLeaseHolder ? nil : "\(target.region) has no agent that can hold the write lease"
+    private var leaseHolderDenial: Denial? {
+        target.hasLeaseHolder
+            ? nil
+            : Denial(.targetHealth, "\(target.region) has no agent that can hold the write lease", code: .noLeaseHolder)
     }
 
     /// A planned move is made between two healthy regions.
@@ -175,8 +189,14 @@ extension GateInputs {
         let cost = loss.map { "would lose \($0.summary)" } ?? "the loss is unknown"
         let option =
             loss.map { $0.loss.acceptLossOption } ?? "--override \(GateOverride.unknownLoss.rawValue)"
-        let reason = "\(otherStandby.summary(beside: target.region)); \(cost) (to accept it: \(option))"
-        return Denial(.dataLoss, reason, override: loss == nil ? .unknownLoss : nil, acceptLoss: loss?.loss.withMargin)
+        let reason = "\(otherStandby.summary(beside: target.region)); \(cost)" + offer(" (to accept it: \(option))")
+        return Denial(
+            .dataLoss,
+            reason,
+            code: .otherStandbyAhead,
+            override: loss == nil ? .unknownLoss : nil,
+            acceptLoss: loss?.loss.withMargin
+        )
     }
 
     fileprivate var lossDenial: Denial? {
@@ -185,7 +205,8 @@ extension GateInputs {
         let accepted = max(objective, cause.operatorRequest?.acceptedLoss ?? .zero)
         guard loss.loss > accepted, !isPlanted(.lossIsIgnored) else { return nil }
         let reason =
-            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: \(loss.loss.acceptLossOption))"
+            "would lose \(loss.summary); the objective is \(objective.text)"
+            + offer(" (to accept it: \(loss.loss.acceptLossOption))")
         return Denial(.dataLoss, reason, acceptLoss: loss.loss.withMargin)
     }
 
@@ -194,19 +215,19 @@ extension GateInputs {
         guard !gauges.isEmpty, !overrides(.unknownLoss) else { return nil }
         let names = gauges.map(\.rawValue).joined(separator: ", ")
         let override: GateOverride? = target.databasesWithoutSource.isEmpty || isRollback ? .unknownLoss : nil
-        let remedy = override.map { "accept it with --override \($0.rawValue)" } ?? "first do what readiness asks for"
+        let remedy = override.map { offer(of: $0) } ?? " (first do what readiness asks for)"
         let reason =
             target.lagWarning.map { "the loss is unknown, and \(target.region) warns: \($0)" }
             ?? "the loss is unknown: check \(names) has not reported how far \(target.region) is behind; just after a start, ask again in a moment"
-        return Denial(.dataLoss, "\(reason) (\(remedy))", override: override)
+        return Denial(.dataLoss, reason + remedy, code: .lossUnknown, override: override)
     }
 
     private var oldPrimaryReason: String {
         let subject = "database \(target.databasesWithoutSource.joined(separator: ", ")) of \(target.region)"
         if let rollback, isSourceLost {
-            return "\(subject) follows no other server, and \(source) is lost; \(rollback.offer)"
+            return "\(subject) follows no other server, and \(source) is lost" + offer("; \(rollback.offer)")
         }
-        let otherwise = rollback.map { "; if the database of \(source) is lost, \($0.offer)" } ?? ""
+        let otherwise = rollback.map { offer("; if the database of \(source) is lost, \($0.offer)") } ?? ""
         if let finishingMove {
             return
                 "\(subject) follows no other server, and the move to \(source) is not finished: \(finishingMove)\(otherwise)"
@@ -221,54 +242,61 @@ extension GateInputs {
 
     fileprivate var readinessDenial: Denial? {
         guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else {
-            return Denial(.readiness, oldPrimaryReason, override: rollback == nil ? nil : .oldPrimary)
+            return Denial(
+                .readiness,
+                oldPrimaryReason,
+                code: .targetNotStandby,
+                override: rollback == nil ? nil : .oldPrimary
+            )
         }
         guard !overrides(.readiness) else { return nil }
         // Reported first, because the same override would also bypass the denials below.
         if let fenceGap {
-            let reason = """
-                the fence of \(source) has a gap, so both regions could take writes (\(fenceGap.summary)); once its database or those \
-                clients are stopped: --override \(GateOverride.readiness.rawValue)
-                """
-            return Denial(.readiness, reason, override: .readiness)
+            let reason =
+                "the fence of \(source) has a gap, so both regions could take writes (\(fenceGap.summary))"
+                + offer(
+                    "; once its database or those clients are stopped: --override \(GateOverride.readiness.rawValue)"
+                )
+            return Denial(.readiness, reason, code: .fenceGap, override: .readiness)
         }
         if isSourceUnfenced {
             let reason: String =
-                "no agent is known to fence \(source), so both regions could take writes; once the application there is stopped: --override \(GateOverride.readiness.rawValue)"
-            return Denial(.readiness, reason, override: .readiness)
+                "no agent is known to fence \(source), so both regions could take writes"
+                + offer("; once the application there is stopped: --override \(GateOverride.readiness.rawValue)")
+            return Denial(.readiness, reason, code: .sourceUnfenced, override: .readiness)
         }
         guard !isRollback else { return nil }
         guard target.buildDefects.isEmpty else {
             let defects: String = target.buildDefects.joined(separator: "; ")
-            let reason: String = "\(defects) (accept it with --override \(GateOverride.readiness.rawValue))"
-            return Denial(.readiness, reason, override: .readiness)
+            return Denial(.readiness, defects + offer(of: .readiness), code: .coldBuildWouldFail, override: .readiness)
         }
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
-            let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
             let recoveryHint = target.isRecovering ? ", but pass again: try again in a moment" : ""
             // Most health endpoints query the database, which Holdfast itself keeps fenced.
             let cause = target.pagesNeverUp.first.map {
                 "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not, or only_active: true"
             }
-            let reason = "checks of \(target.region) are down: \(failing)\(recoveryHint)\(cause ?? "") (\(remedy))"
-            return Denial(.readiness, reason, override: .readiness)
+            let reason = "checks of \(target.region) are down: \(failing)\(recoveryHint)\(cause ?? "")"
+            return Denial(.readiness, reason + offer(of: .readiness), code: .targetChecksDown, override: .readiness)
         }
-        return unfenceableReason.map { Denial(.readiness, $0) }
+        return unfenceableDenial
     }
 
-    private var unfenceableReason: String? {
+    private var unfenceableDenial: Denial? {
         guard !unfenceableDatabases.isEmpty else { return nil }
         if let sourceVerdict, [.failed, .unreachable].contains(sourceVerdict) {
-            return """
+            let reason: String = """
                 \(source) is \(sourceVerdict.rawValue), so a planned move cannot fence its database; \
                 run holdfast failover \(application) --reason …
                 """
+            return Denial(.readiness, reason, code: .sourceUnhealthy)
         }
-        return """
+        let reason: String = """
             database \(unfenceableDatabases.joined(separator: ", ")) of \(source) does not seem to take writes, and the move would \
             fence no other database; if another server took its place, swap their names in the agents' files first
             """
+        return Denial(.readiness, reason, code: .sourceNotPrimary)
     }
 }
 

@@ -162,7 +162,13 @@ extension Recovery {
         let targets = state.plan.targets(from: state.assignment.region)
         let choices = (targets.isEmpty ? [nil] : targets.map(Optional.some)).map { target in
             bestTarget(
-                for: Intent(application: state.plan.application, cause: cause, target: target, weighsFenceGaps: false)
+                for: Intent(
+                    application: state.plan.application,
+                    cause: cause,
+                    target: target,
+                    weighsFenceGaps: false,
+                    offersOverrides: false
+                )
             )
         }
         let open = choices.first(where: \.denials.isEmpty)
@@ -171,7 +177,13 @@ extension Recovery {
         if let open = cluster.openRecovery(of: state.plan.application), open.state.header.isMove {
             let remedy = Remedy.inspect("holdfast executions show \(open.id)")
             return (
-                target, [FoundObstacle(.gate(.otherExecution), .init("\(open.id) is not finished", remedy: remedy))]
+                target,
+                [
+                    FoundObstacle(
+                        .gate(.otherExecution),
+                        .init("\(open.id) is not finished", code: .executionOpen, remedy: remedy)
+                    )
+                ]
             )
         }
         let denied = choices.flatMap { choice in choice.denials.flatMap { obstacles(by: $0, state, choice.target) } }
@@ -201,7 +213,7 @@ extension Recovery {
                 let reason = incident.headline + (incident.cause.map { ": \($0)" } ?? "")
                 return FoundObstacle(
                     .shortfall,
-                    .init(reason, remedy: .inspect("holdfast incidents show \(incident.id)"))
+                    .init(reason, code: .dnsIncident, remedy: .inspect("holdfast incidents show \(incident.id)"))
                 )
             }
     }
@@ -218,27 +230,37 @@ extension Recovery {
         switch denial.gate {
         case .readiness:
             let alone = monitoring.divergences(of: state, at: now.instant).filter { $0.region == target }
-            guard !alone.isEmpty else { return found(.init(denial.reason), in: regions) }
+            guard !alone.isEmpty else { return found(.init(denial.reason, code: denial.code), in: regions) }
             return alone.flatMap { found($0.obstacle, in: regions) }
         case .targetHealth:
-            return found(.init(denial.reason, remedy: target.map { .inspect("holdfast explain \($0)") }), in: regions)
-        case .freeze: return found(.init(denial.reason, remedy: .run(state.unfreezing(at: now.wall))))
+            return found(
+                .init(denial.reason, code: denial.code, remedy: target.map { .inspect("holdfast explain \($0)") }),
+                in: regions
+            )
+        case .freeze:
+            return found(.init(denial.reason, code: denial.code, remedy: .run(state.unfreezing(at: now.wall))))
         case .fencing:
             let reason: String =
                 "a move would need --source-stopped: \(missingConfirmation(of: state) ?? denial.reason)"
-            return found(.init(reason, remedy: .inspect("holdfast agents")))
+            return found(.init(reason, code: denial.code, remedy: .inspect("holdfast agents")))
         case .otherExecution:
             let open = cluster.openRecovery(of: state.plan.application)
-            return found(.init(denial.reason, remedy: open.map { .inspect("holdfast executions show \($0.id)") }))
+            return found(
+                .init(
+                    denial.reason,
+                    code: denial.code,
+                    remedy: open.map { .inspect("holdfast executions show \($0.id)") }
+                )
+            )
         case .restored, .dataLoss, .plan, .mode, .coolDown, .simultaneousFailovers, .targetHealthier:
-            return found(.init(denial.reason))
+            return found(.init(denial.reason, code: denial.code))
         }
     }
 
     private func silentStore() -> [FoundObstacle] {
         guard let problem = monitoring.undecided(at: now) else { return [] }
         let reason = "nothing can be decided: \(problem.reason), since \(problem.since)"
-        return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast status")))]
+        return [FoundObstacle(.store, .init(reason, code: .noQuorum, remedy: .inspect("holdfast status")))]
     }
 
     /// A region that too few others can see is never judged failed, and then no failover begins by itself.
@@ -277,7 +299,11 @@ extension Recovery {
         let reasons = abstaining.map { "\($0.region): \($0.reason)" }.joined(separator: "; ")
         let reason =
             "only \(seeing) of \(votes.count) other regions can tell whether \(region) is up; needed: \(needed) (\(reasons))"
-        let obstacle = ReadinessView.Obstacle(reason, remedy: .inspect("holdfast explain \(region)"))
+        let obstacle = ReadinessView.Obstacle(
+            reason,
+            code: .tooFewObservers,
+            remedy: .inspect("holdfast explain \(region)")
+        )
         return [FoundObstacle(.votes, obstacle, regions: abstaining.map(\.region))]
     }
 
@@ -287,7 +313,9 @@ extension Recovery {
         in target: RegionID?
     ) -> [FoundObstacle] {
         guard let target else { return [] }
-        let missing = runbookFindings(for: scenario, state, in: target).map { ReadinessView.Obstacle($0.message) }
+        let missing = runbookFindings(for: scenario, state, in: target).map {
+            ReadinessView.Obstacle($0.message, code: .runbookWouldFail)
+        }
         return (missing.isEmpty ? hooksOfLostAgents(scenario, state, in: target) : missing).map {
             FoundObstacle(.runbook, $0, regions: [target])
         }
@@ -314,7 +342,11 @@ extension Recovery {
         let agents = hookAgents(for: state.plan.application).filter { $0.awaitedUntil.map { $0 > now.instant } ?? true }
         return scenario.hooks(neededIn: target).filter { hook in !agents.contains { $0.has(hook, in: target) != false }
         }.map {
-            .init("all agents in \(target) with the hook \($0) are gone", remedy: .inspect("holdfast agents"))
+            .init(
+                "all agents in \(target) with the hook \($0) are gone",
+                code: .hookUnavailable,
+                remedy: .inspect("holdfast agents")
+            )
         }
     }
 
@@ -323,7 +355,7 @@ extension Recovery {
         guard let claim = monitoring.leases.grantors[state.plan.application]?.leaseHoldersAhead.first else { return [] }
         let reason =
             "no leases are granted: agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)"
-        return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast agents")))]
+        return [FoundObstacle(.store, .init(reason, code: .epochAhead, remedy: .inspect("holdfast agents")))]
     }
 
     /// The dependency probes that failed on controllers for the application; they are paged separately.
@@ -331,7 +363,12 @@ extension Recovery {
         snapshot.controllerSet.everyone.flatMap { controller in
             (snapshot.publications[controller]?.shortfalls ?? [])
                 .filter { $0.application == state.plan.application && $0.channel == nil && counts($0) }
-                .map { FoundObstacle(.shortfall, .init("controller \(controller): \($0.part): \($0.reason)")) }
+                .map {
+                    FoundObstacle(
+                        .shortfall,
+                        .init("controller \(controller): \($0.part): \($0.reason)", code: .dependencyUnavailable)
+                    )
+                }
         }
     }
 }
@@ -347,7 +384,9 @@ extension Scenario {
 }
 
 extension DivergenceView {
-    var obstacle: ReadinessView.Obstacle { .init("the database in \(region) is not a standby", remedy: remedy) }
+    var obstacle: ReadinessView.Obstacle {
+        .init("the database in \(region) is not a standby", code: .targetNotStandby, remedy: remedy)
+    }
 }
 
 extension Recovery {
@@ -356,7 +395,7 @@ extension Recovery {
     func unfinished(_ state: ApplicationState) -> ReadinessView.Obstacle? {
         cluster.unfinishedMove(of: state).map {
             let remedy: Remedy = settings.isStandalone ? .manual("run \($0.scenario) again") : state.finishingRemedy
-            return .init("the move to \($0.target) is not finished", remedy: remedy)
+            return .init("the move to \($0.target) is not finished", code: .moveUnfinished, remedy: remedy)
         }
     }
 }
@@ -364,7 +403,12 @@ extension Recovery {
 extension ApplicationState {
     var adoptionsToDo: [ReadinessView.Obstacle] {
         unadoptedDNS.map {
-            .init("no move can change DNS that is not adopted", remedy: .run(command(toAdopt: $0)), unadopted: $0)
+            .init(
+                "no move can change DNS that is not adopted",
+                code: .dnsNotAdopted,
+                remedy: .run(command(toAdopt: $0)),
+                unadopted: $0
+            )
         }
     }
 }

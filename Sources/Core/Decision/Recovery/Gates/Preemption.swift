@@ -5,18 +5,22 @@ import Runbook
 // over a planned move to it (safety contract, 3.2).
 extension Recovery {
     /// Why an open execution blocks the move; `nil` if none is open, or if it can be preempted.
-    func otherExecution(blocking intent: Intent, _ state: ApplicationState) -> String? {
+    func otherExecution(blocking intent: Intent, _ state: ApplicationState) -> Denial? {
         guard let open = cluster.openRecovery(of: intent.application), open.id != intent.preparation else {
-            return intent.cause.operatorRequest == nil ? abandonedRestore(state) : nil
+            return intent.cause.operatorRequest == nil
+                ? abandonedRestore(state).map { Denial(.otherExecution, $0, code: .restoreUnfinished) } : nil
         }
         guard isPreemptible(open, to: intent, state) else {
-            return "execution \(open.id) has not ended; finish or abort it first"
+            return Denial(.otherExecution, "execution \(open.id) has not ended; finish or abort it first")
         }
         // An operator need not retry the command: the commit waits instead.
         guard !isPreemptedByOperator(open, intent.cause, state) else { return nil }
         let awaited = awaitedTries(of: open, state)
         guard !awaited.isEmpty, !isPlanted(.takeOverWaitsForNobody) else { return nil }
-        return "execution \(open.id) gives way, and \(awaited.joined(separator: ", ")) is being stopped"
+        return Denial(
+            .otherExecution,
+            "execution \(open.id) gives way, and \(awaited.joined(separator: ", ")) is being stopped"
+        )
     }
 
     /// Whether the move preempts the open execution.

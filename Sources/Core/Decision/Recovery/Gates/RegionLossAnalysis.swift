@@ -36,10 +36,16 @@ struct RegionLossAnalysis {
             + (target.map { unheard(in: $0, needing: hooks) } ?? [])
     }
 
-    private func found(_ kind: FoundObstacle.Kind, _ reason: String, remedy: Remedy? = nil, in regions: [RegionID] = [])
+    private func found(
+        _ kind: FoundObstacle.Kind,
+        _ reason: String,
+        code: ReasonCode,
+        remedy: Remedy? = nil,
+        in regions: [RegionID] = []
+    )
         -> [FoundObstacle]
     {
-        [FoundObstacle(kind, .init(reason, remedy: remedy), regions: regions)]
+        [FoundObstacle(kind, .init(reason, code: code, remedy: remedy), regions: regions)]
     }
 
     // MARK: A quorum of controllers, and of etcd
@@ -54,6 +60,7 @@ struct RegionLossAnalysis {
         return found(
             .controllers,
             reason + names,
+            code: .tooFewControllers,
             remedy: .inspect("holdfast controllers"),
             in: offline.compactMap { snapshot.places[$0]?.region }
         )
@@ -61,7 +68,7 @@ struct RegionLossAnalysis {
 
     private var obstaclesInStore: [FoundObstacle] {
         let full = members.faults.filter(\.stopsWrites).flatMap {
-            found(.store, $0.summary, remedy: .inspect("holdfast controllers"))
+            found(.store, $0.summary, code: .etcdReadOnly, remedy: .inspect("holdfast controllers"))
         }
         let left = members.quorumLeft(afterLosing: active)
         guard !members.all.isEmpty, left < members.majority else { return full }
@@ -70,7 +77,13 @@ struct RegionLossAnalysis {
         let reason =
             "\(left) of \(members.all.count) etcd members would be left without \(active); needed: \(members.majority)\(causes)"
         // Members that work but are badly placed cause no other page.
-        return full + found(faults.isEmpty ? .controllers : .store, reason, remedy: .inspect("holdfast controllers"))
+        return full
+            + found(
+                faults.isEmpty ? .controllers : .store,
+                reason,
+                code: .tooFewEtcdMembers,
+                remedy: .inspect("holdfast controllers")
+            )
     }
 
     // MARK: Votes
@@ -91,6 +104,7 @@ struct RegionLossAnalysis {
         return found(
             .controllers,
             "controller \(snapshot.title(of: controller)) reaches no etcd member outside of \(active)",
+            code: .etcdUnreachable,
             remedy: .manual(
                 "check that its etcd.endpoints has \(urls), and run holdfast-controller --check on its host"
             )
@@ -108,6 +122,7 @@ struct RegionLossAnalysis {
         return found(
             .votes,
             "controller \(snapshot.title(of: controller)) hears too few agents of \(regions) to agree that \(active) has failed",
+            code: .agentsUnheard,
             remedy: .manual(snapshot.connecting(to: controller))
         )
     }
@@ -125,7 +140,8 @@ struct RegionLossAnalysis {
             """
             a failover may wait up to \(grant.ttl.text): controller \(controller) left agent \(grant.agent) a lease that long for its restart, \
             and that agent has not reconnected to it, or was restarted too; the lease ends by itself
-            """
+            """,
+            code: .longLease
         )
     }
 
@@ -133,7 +149,7 @@ struct RegionLossAnalysis {
 
     private func defects(of controller: ControllerID) -> [FoundObstacle] {
         (monitoring.health(of: controller)?.defects ?? []).flatMap {
-            found(.shortfall, "controller \(controller): \($0.displayText)")
+            found(.shortfall, "controller \(controller): \($0.displayText)", code: .controllerFaulty)
         }
     }
 
@@ -167,6 +183,7 @@ struct RegionLossAnalysis {
         return found(
             .votes,
             "agent \(agent.id)\(more) in \(agent.region) would get no lease: controller \(snapshot.title(of: controller)) does not hear it",
+            code: .agentsUnheard,
             remedy: .manual(snapshot.connecting(to: controller))
         )
     }
@@ -187,7 +204,13 @@ struct RegionLossAnalysis {
             ? "too few agents of \(target)" : lostHook.map { "no agent in \(target) with the hook \($0)" }
         guard let lack else { return [] }
         let reason = "controller \(snapshot.title(of: controller)) may have to lead the failover, and hears \(lack)"
-        return found(.votes, reason, remedy: .manual(snapshot.connecting(to: controller)), in: [target])
+        return found(
+            .votes,
+            reason,
+            code: .agentsUnheard,
+            remedy: .manual(snapshot.connecting(to: controller)),
+            in: [target]
+        )
     }
 }
 

@@ -38,7 +38,11 @@ extension Recovery {
                 assessment.restores.append(restore)
             } catch {
                 assessment.denials.append(
-                    Denial(.readiness, "\(name): \(error.message) (holdfast recovery-points \(plan.application))")
+                    Denial(
+                        .readiness,
+                        "\(name): \(error.message) (holdfast recovery-points \(plan.application))",
+                        code: .noRecoveryPoint
+                    )
                 )
             }
         }
@@ -65,7 +69,7 @@ extension Recovery {
                 the loss is unknown: no check has reported this recovery point of \(unknown.name) \
                 (accept it with --override \(GateOverride.unknownLoss.rawValue))
                 """
-            denials.append(Denial(.dataLoss, reason, override: .unknownLoss))
+            denials.append(Denial(.dataLoss, reason, code: .lossUnknown, override: .unknownLoss))
         }
         guard let oldest = replacing.compactMap(\.reaches).min() else { return denials }
         return denials

@@ -10,7 +10,9 @@ extension Recovery {
         }
         let runbooks = repairs.flatMap { findings(inRunbookOf: $0, state) }.map(\.message).unique
         return silentSite(state) + unusableBackups(state) + failedDrills(state)
-            + runbooks.map { FoundObstacle(.runbook, .init($0), regions: [state.assignment.region]) }
+            + runbooks.map {
+                FoundObstacle(.runbook, .init($0, code: .runbookWouldFail), regions: [state.assignment.region])
+            }
     }
 
     private func silentSite(_ state: ApplicationState) -> [FoundObstacle] {
@@ -21,7 +23,7 @@ extension Recovery {
         return [
             FoundObstacle(
                 .runbook,
-                .init("no agent in \(region) reports", remedy: .inspect("holdfast agents")),
+                .init("no agent in \(region) reports", code: .notConnected, remedy: .inspect("holdfast agents")),
                 regions: [region]
             )
         ]
@@ -34,7 +36,11 @@ extension Recovery {
             let remedy = Remedy.inspect("holdfast recovery-points \(state.plan.application)")
             return FoundObstacle(
                 .gate(.dataLoss),
-                .init("backups \(name): \(latest?.summary ?? "no agent reports on them")", remedy: remedy)
+                .init(
+                    "backups \(name): \(latest?.summary ?? "no agent reports on them")",
+                    code: .backupUnusable,
+                    remedy: remedy
+                )
             )
         }
     }
@@ -48,6 +54,7 @@ extension Recovery {
                 .shortfall,
                 .init(
                     "the last drill \(drill.id) failed",
+                    code: .drillFailed,
                     remedy: .inspect("holdfast executions show \(last.execution)")
                 )
             )
