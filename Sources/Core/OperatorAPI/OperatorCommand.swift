@@ -1,6 +1,6 @@
 import Domain
 
-// Operators' queries and commands. A new query is a case of `OperatorCommand` with its lines in `nature` and `needs`, a
+// Operators' queries and commands. A new query is a case of `OperatorCommand` with its lines in `traits` and `needs`, a
 // member of `OperatorQuestion`, and a case of `OperatorView` with its line in `content`. All three are in this file.
 
 /// An operator's command to a controller. The certificate identifies the operator.
