@@ -17,14 +17,18 @@ package struct BackupPage: Hashable, Codable, Sendable {
 package struct BackupHead: Hashable, Codable, Sendable {
     /// The controller that produced the backup.
     package var controller: ControllerID
+    /// When the backup was taken.
     package var at: Timestamp
     /// The last record.
     package var position: JournalPosition
     /// The hash of the chain up to it, in hexadecimal digits.
     package var hash: String
     package var controllers: ControllerSetDescription
+    /// The latest process number of each controller.
     package var processes: [ControllerID: ProcessNumber]
+    /// The region and address of each controller.
     package var places: [ControllerID: ControllerPlace]
+    /// The longest lease terms under which grants may have been issued.
     package var longestTerms: LeaseTerms
 
     package init(

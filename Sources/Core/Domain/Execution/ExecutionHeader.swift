@@ -1,5 +1,6 @@
 /// The header of an execution: all that is fixed from its start.
 package struct ExecutionHeader: Hashable, Codable, Sendable {
+    /// What started an execution.
     package enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
         case automatic
         case manual
@@ -24,6 +25,7 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     /// The region it recovers to; the same as the source if nothing moves.
     package var target: RegionID
     package var incident: IncidentID?
+    /// The steps, as the plan had them at the start.
     package var runbook: [Step]
     /// The endpoints of source and target as the plan had them at the start: a plan applied later changes nothing here.
     package var endpoints: [RegionID: [String: String]]
@@ -83,15 +85,21 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
 package struct PreparedStep: Hashable, Codable, Sendable {
     /// How it ended; each case lets dependent steps proceed.
     package enum Ending: Hashable, Codable, Sendable {
+        /// It succeeded.
+        /// - Parameter outputs: its values for later steps.
+        /// - Parameter summary: what it did.
         case succeeded(outputs: [String: String], summary: String)
         /// The plan lets the runbook continue without it.
         case failed(reason: String)
+        /// It did not have to run.
         case passedOver(reason: String)
+        /// It was skipped.
         case skipped(by: OperatorName?, reason: String)
     }
 
     package var step: StepID
     package var ending: Ending
+    /// When it ended.
     package var endedAt: Timestamp?
 
     package init(step: StepID, ending: Ending, endedAt time: Timestamp?) {
@@ -103,7 +111,11 @@ package struct PreparedStep: Hashable, Codable, Sendable {
 
 /// How one attempt of a step, or of its compensation, ended.
 package enum StepResult: Hashable, Codable, Sendable {
+    /// It succeeded.
+    /// - Parameter outputs: its values for later steps.
+    /// - Parameter summary: what it did.
     case succeeded(outputs: [String: String], summary: String)
+    /// It failed, and may be retried.
     case failed(reason: String)
     /// It failed, and a retry cannot help: a missing value, a stale epoch, a rejected approval.
     case refused(reason: String)

@@ -154,8 +154,11 @@ package struct LinkAcknowledgement: Hashable, Codable, Sendable {
 /// An action item, such as a repair after an incident.
 package struct PromisedAction: Hashable, Codable, Sendable {
     package var id: ActionID
+    /// What has to be done.
     package var text: String
+    /// Who is responsible for it.
     package var owner: String
+    /// When it is due.
     package var due: Timestamp
     package var application: ApplicationID?
     package var incident: IncidentID?
@@ -181,6 +184,7 @@ package struct PromisedAction: Hashable, Codable, Sendable {
 
 /// A task that operators are reminded of until it is done.
 package enum FollowUp: Hashable, Codable, Sendable {
+    /// To complete an action item.
     case action(ActionID)
     /// To review the plan of an application.
     case review(ApplicationID)

@@ -1,6 +1,6 @@
 /// A notification to operators.
 package struct Notification: Hashable, Codable, Sendable {
-    package enum Severity: String, Hashable, Codable, Sendable {
+    package enum Severity: String, Hashable, Codable, Sendable, CaseIterable {
         /// Pages the on-call operator.
         case page
         /// An operator is working on the paged problem.
@@ -69,6 +69,7 @@ package struct QuestionID: Identifier {
 
 /// A decision that waits for an operator.
 package struct Question: Hashable, Codable, Sendable {
+    /// What a question decides.
     package enum Subject: Hashable, Codable, Sendable {
         /// Whether a scenario in approval mode may run, and to which region.
         case scenario(ScenarioID, target: RegionID)
@@ -83,6 +84,7 @@ package struct Question: Hashable, Codable, Sendable {
     package var id: QuestionID
     package var application: ApplicationID
     package var subject: Subject
+    /// What the operator is asked.
     package var text: String
     /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
     package var title: String?

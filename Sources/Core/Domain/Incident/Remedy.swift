@@ -1,6 +1,6 @@
 /// What an operator does about a problem.
 package struct Remedy: Hashable, Codable, Sendable {
-    /// `nil` where no single command does it.
+    /// The command line; `nil` where no single command does it.
     package var command: String?
     /// The agent on whose host the command runs; `nil` for wherever `holdfast` is set up.
     package var host: AgentID?

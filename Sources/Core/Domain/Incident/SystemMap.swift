@@ -52,14 +52,18 @@ package struct SystemMap: Hashable, Codable, Sendable {
         }
     }
 
+    /// One part of the system.
     package struct Node: Hashable, Codable, Sendable {
         package var id: NodeID
+        /// What kind of part it is.
         package var kind: Kind
+        /// Its display name.
         package var name: String
         /// Where it is; for DNS, a replication link or a network path, where it leads. `nil` if unknown, or if it is in no region.
         package var region: RegionID?
         /// Where a replication link or a network path starts.
         package var from: RegionID?
+        /// Its health; `unknown` means that it could not be asked.
         package var state: State = .healthy
         /// Its role or condition in a word or two, such as `primary` or `leader`. For display only.
         package var label: String?
@@ -69,6 +73,7 @@ package struct SystemMap: Hashable, Codable, Sendable {
         package var problem: String?
         package var evidence: [String] = []
         package var remedy: Remedy?
+        /// The nodes whose failure would explain a fault of this one.
         package var dependsOn: [NodeID] = []
         /// The root cause that explains why it is not healthy.
         package var causedBy: NodeID?
@@ -79,15 +84,18 @@ package struct SystemMap: Hashable, Codable, Sendable {
     }
 
     package var application: ApplicationID
+    /// When the controller saw this state.
     package var at: Timestamp
     /// The region of the current epoch.
     package var active: RegionID
-    /// Both ends of a move that is under way.
+    /// The source of a move that is under way.
     package var movingFrom: RegionID?
+    /// The target of a move that is under way.
     package var movingTo: RegionID?
-    /// Regions are in the plan's order. Of a region's agents, hosts and fences only the first few are included, faulty ones first.
+    /// The parts of the system. Regions are in the plan's order. Of a region's agents, hosts and fences only the first
+    /// few are included, faulty ones first.
     package var nodes: [Node]
-    /// The most urgent first.
+    /// The faulty nodes that no other fault explains, the most urgent first.
     package var rootCauses: [NodeID]
 
     package init(application: ApplicationID, at time: Timestamp, active: RegionID, nodes: [Node], rootCauses: [NodeID])

@@ -1,6 +1,9 @@
 /// Records about programs that use the API.
 package enum AccessEvent: Hashable, Codable, Sendable {
+    /// A token was created.
     /// - Parameter digest: SHA-256 of the token, which itself is kept nowhere.
+    /// - Parameter name: the token's name.
+    /// - Parameter until: when it expires.
     case tokenAdded(
         name: TokenName,
         digest: String,
@@ -9,6 +12,8 @@ package enum AccessEvent: Hashable, Codable, Sendable {
         by: OperatorName,
         reason: String
     )
+    /// A token was revoked.
+    /// - Parameter name: the token's name.
     case tokenRemoved(name: TokenName, by: OperatorName, reason: String)
     /// A command with an idempotency key was carried out, by the records of the same transaction.
     /// - Parameter answer: the response to a repeated request, as JSON.
@@ -19,6 +24,7 @@ package enum AccessEvent: Hashable, Codable, Sendable {
 package struct IdempotencyKey: Hashable, Codable, Sendable {
     /// Keys are scoped to the caller.
     package var by: OperatorName
+    /// The key as the caller sent it.
     package var text: String
     /// A fingerprint of the command.
     package var order: String

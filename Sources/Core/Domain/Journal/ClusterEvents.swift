@@ -1,5 +1,6 @@
 /// Records about the controllers themselves.
 package enum ControllersEvent: Hashable, Codable, Sendable {
+    /// A controller became the leader.
     case leaderElected(controller: ControllerID)
     /// A change of the set began, or has ended: in the new set, or back in the old one (safety contract, 3.1 rule 7).
     /// `by` is `nil` where the leader completes what an operator began.
@@ -29,9 +30,14 @@ extension ControllersEvent {
 
 /// Records about agents and their fences.
 package enum AgentEvent: Hashable, Codable, Sendable {
+    /// An agent connected for the first time.
     case enrolled(agent: AgentID, region: RegionID)
+    /// An agent was drained, or returned to service.
+    /// - Parameter isDrained: `false` if it was returned to service.
     case drained(agent: AgentID, isDrained: Bool, by: OperatorName, reason: String)
+    /// An agent reported on one of its fences.
     case fence(agent: AgentID, application: ApplicationID, FenceEvent)
+    /// A pause or a fail-open fence changed.
     case failOpen(application: ApplicationID, FailOpenEvent)
 }
 
@@ -65,9 +71,13 @@ extension AgentEvent {
 
 /// Records about a plan.
 package enum PlanEvent: Hashable, Codable, Sendable {
+    /// A plan was applied.
+    /// - Parameter source: the text of the plan file.
     case applied(version: PlanVersion, plan: Plan, source: String, by: OperatorName, reason: String)
-    /// The application's epoch and version numbers stay in the store, for a later plan of the same name.
+    /// A plan was removed. The application's epoch and version numbers stay in the store, for a later plan of the same
+    /// name.
     case removed(application: ApplicationID, by: OperatorName, reason: String)
+    /// A watch-only plan would have acted.
     case watched(application: ApplicationID, decision: WatchedDecision)
 }
 

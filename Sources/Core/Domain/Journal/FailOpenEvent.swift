@@ -1,19 +1,27 @@
 /// Records about an application's pauses, its permits, and the proof that a region is stopped (safety contract, 3.9).
 package enum FailOpenEvent: Hashable, Codable, Sendable {
-    /// Alerts are muted until the expected end.
+    /// The application was paused.
+    /// - Parameter expectedEnd: until when alerts are muted.
     case paused(by: OperatorName, reason: String, expectedEnd: Timestamp)
     /// Operators were reminded of an overdue pause.
     case reminded
+    /// The pause ended.
     case resumed(by: OperatorName, reason: String)
+    /// An agent was given a permit.
     case issued(agent: AgentID, permit: Permit)
     /// The agent holds a permit that the journal lacked: from an emergency, or from after the backup.
     case found(agent: AgentID, permit: Permit)
+    /// An agent gave up its permit.
     case released(agent: AgentID)
+    /// An operator stated that the agent's host is stopped.
     case hostStopped(agent: AgentID, by: OperatorName, reason: String)
-    /// For the open proposal, as are the records of the fencing hook.
+    /// An operator stated that the source is stopped. For the open proposal, as are the records of the fencing hook.
     case sourceStopped(region: RegionID, by: OperatorName)
+    /// The fencing hook started.
+    /// - Parameter hook: its name.
     case hookStarted(hook: HookName, agent: AgentID)
-    /// `failure` is `nil` if it succeeded.
+    /// The fencing hook ended.
+    /// - Parameter failure: why it failed; `nil` if it succeeded.
     case hookEnded(failure: String?)
 
     var author: OperatorName? {

@@ -4,6 +4,7 @@ package enum FenceEvent: Hashable, Codable, Sendable {
     case closed(RecordedClosings)
     /// Clients can bypass it, as the text describes; `nil` when they no longer can.
     case gapChanged(String?)
+    /// A database committed writes although it was closed.
     case breached(FenceBreach)
 
     /// Completes a sentence that begins with "the fence".
@@ -19,14 +20,16 @@ package enum FenceEvent: Hashable, Codable, Sendable {
 
 /// Unplanned closings of one fence since its last such record, with the facts of the latest.
 package struct RecordedClosings: Hashable, Codable, Sendable {
-    /// The agent's process, and how many closings it has counted in all.
+    /// The agent's process.
     package var process: ProcessNumber
+    /// How many closings that process has counted in all.
     package var count: Int
     /// How many of them are new: more than one where no leader received the reports between them.
     package var times: Int
     package var cause: UnplannedClosings.Cause
+    /// When it closed.
     package var at: Timestamp
-    /// `nil` where it was still closed.
+    /// How long it stayed closed; `nil` where it was still closed.
     package var lasted: Duration?
 
     package init(

@@ -1,6 +1,8 @@
 /// Records about an incident.
 package enum IncidentEvent: Hashable, Codable, Sendable {
-    /// Journal formats 1 to 3 have no `keys` and no `map`.
+    /// An incident was opened. Journal formats 1 to 3 have no `keys` and no `map`.
+    /// - Parameter title: what happened, in one line.
+    /// - Parameter keys: the facts that the title reports.
     case opened(
         id: IncidentID,
         subject: IncidentSubject,
@@ -12,17 +14,24 @@ package enum IncidentEvent: Hashable, Codable, Sendable {
     case joined(id: IncidentID, application: ApplicationID)
     /// The incident is over for this application.
     case left(id: IncidentID, application: ApplicationID, reason: String)
-    /// An operator's note has no `keys` either.
+    /// A note was added to the timeline.
+    /// - Parameter text: the note.
+    /// - Parameter keys: the facts that it reports; `nil` for an operator's note.
     case noted(id: IncidentID, text: String, by: OperatorName?, keys: [IncidentKey]? = nil)
-    /// With a channel, the name is as claimed by that service or by the user; without one, it is verified by an
-    /// operator's certificate.
+    /// The incident was acknowledged. With a channel, the name is as claimed by that service or by the user; without
+    /// one, it is verified by an operator's certificate.
     case acknowledged(id: IncidentID, by: OperatorName, channel: ChannelID? = nil)
     /// Another operator takes over as incident commander.
+    /// - Parameter to: the new commander.
     case handedOver(id: IncidentID, to: OperatorName, by: OperatorName)
     /// Nobody acknowledged it, so these channels are paged too.
+    /// - Parameter to: the channels that are paged.
     case escalated(id: IncidentID, application: ApplicationID, to: [ChannelID])
     /// The incident, or its resolution, was announced to customers.
+    /// - Parameter text: the announcement.
+    /// - Parameter isOver: whether it announces the resolution.
     case announced(id: IncidentID, application: ApplicationID, channel: ChannelID, text: String, isOver: Bool)
+    /// The incident was resolved.
     case resolved(id: IncidentID, by: OperatorName?, reason: String)
 }
 
@@ -67,7 +76,9 @@ extension IncidentEvent {
 
 /// Records about the delivery of notifications.
 package enum NotificationEvent: Hashable, Codable, Sendable {
-    /// Earlier releases recorded neither the severity nor the incident.
+    /// A notification was delivered. Earlier releases recorded neither the severity nor the incident.
+    /// - Parameter title: its title.
+    /// - Parameter severity: how urgent it is.
     case delivered(
         deduplicationKey: String,
         channel: ChannelID,
@@ -75,6 +86,8 @@ package enum NotificationEvent: Hashable, Codable, Sendable {
         severity: Notification.Severity? = nil,
         incident: IncidentID? = nil
     )
+    /// A notification could not be delivered.
+    /// - Parameter title: its title.
     case failed(
         deduplicationKey: String,
         channel: ChannelID,
@@ -101,7 +114,11 @@ extension NotificationEvent {
 
 /// Records about a question to operators.
 package enum QuestionEvent: Hashable, Codable, Sendable {
+    /// A question was put to operators.
     case asked(Question)
+    /// An operator answered.
+    /// - Parameter isApproved: `false` for a rejection.
+    /// - Parameter inputs: the values given with the approval.
     case answered(
         question: QuestionID,
         isApproved: Bool,
@@ -109,6 +126,7 @@ package enum QuestionEvent: Hashable, Codable, Sendable {
         reason: String,
         inputs: [String: String]? = nil
     )
+    /// The question no longer needs an answer.
     case withdrawn(question: QuestionID, reason: String)
 }
 
@@ -140,11 +158,17 @@ extension QuestionEvent {
 
 /// Records about follow-ups: action items and plan reviews.
 package enum FollowUpEvent: Hashable, Codable, Sendable {
+    /// An action item was added.
     case promised(PromisedAction, by: OperatorName)
+    /// An action item was completed.
+    /// - Parameter action: its ID.
     case done(action: ActionID, by: OperatorName, reason: String)
+    /// A plan was reviewed.
     case reviewed(application: ApplicationID, version: PlanVersion, by: OperatorName, reason: String)
+    /// Operators were reminded of a task.
     case reminded(FollowUp)
     /// The databases, backups, parameters and services on the application's hosts have changed.
+    /// - Parameter with: what the hosts have now.
     case equipped(application: ApplicationID, with: [String])
 }
 

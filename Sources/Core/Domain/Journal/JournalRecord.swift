@@ -2,7 +2,9 @@
 package struct JournalRecord: Hashable, Codable, Sendable {
     package var position: JournalPosition
     package var term: Term
+    /// The controller that wrote it.
     package var controller: ControllerID
+    /// When it was written.
     package var at: Timestamp
     package var event: JournalEvent
 

@@ -2,7 +2,8 @@
 package enum FailoverEvent: Hashable, Codable, Sendable {
     /// The first epoch of an application, made by the first apply of its plan.
     case epochCreated(application: ApplicationID, epoch: Epoch, region: RegionID)
-    /// `since` is when the problem was first seen; older records lack it.
+    /// A verdict on a region took effect.
+    /// - Parameter since: when the problem was first seen; older records lack it.
     case verdictTaken(
         application: ApplicationID,
         region: RegionID,
@@ -10,11 +11,17 @@ package enum FailoverEvent: Hashable, Codable, Sendable {
         evidence: [String],
         since: Timestamp? = nil
     )
+    /// A move was proposed.
     case proposalOpened(Proposal)
+    /// A proposal was abandoned.
     case proposalClosed(application: ApplicationID, number: ProposalNumber, reason: String)
     /// The epoch moved from the proposal's to the next, on these votes.
+    /// - Parameter votes: the controllers that voted for it.
     case epochCommitted(Proposal, planVersion: PlanVersion, votes: [ControllerID])
+    /// The region of the epoch was activated.
     case epochActivated(application: ApplicationID, epoch: Epoch)
+    /// A triggered failover was denied.
+    /// - Parameter denials: the gates that hold it.
     case held(application: ApplicationID, target: RegionID?, denials: [Denial])
 }
 
@@ -47,7 +54,10 @@ extension FailoverEvent {
 
 /// A freeze of all automation, for one application or for all, and its end.
 package enum FreezeEvent: Hashable, Codable, Sendable {
+    /// A freeze began.
+    /// - Parameter until: when it expires; `nil` if only an operator ends it.
     case frozen(application: ApplicationID?, by: OperatorName, reason: String, until: Timestamp?)
+    /// A freeze ended.
     case unfrozen(application: ApplicationID?, by: OperatorName?, reason: String)
 }
 
@@ -77,7 +87,9 @@ extension FreezeEvent {
 
 /// Records about an execution: a step is journalled before it starts and after it ends (rule S4).
 package enum ExecutionEvent: Hashable, Codable, Sendable {
+    /// An execution started.
     case started(ExecutionHeader)
+    /// An attempt of a step started.
     /// - Parameters:
     ///   - agent: the agent that receives the request; `nil` if the controller runs the step itself, or if no agent can.
     ///   - ledger: the ledger in which that agent will record it; `nil` if unknown.
@@ -89,6 +101,7 @@ package enum ExecutionEvent: Hashable, Codable, Sendable {
         agent: AgentID?,
         ledger: HookLedgerID? = nil
     )
+    /// An attempt of a step ended.
     /// - Parameter printed: the last lines that its hook printed; `nil` if there are none.
     case stepEnded(
         execution: ExecutionID,
@@ -98,10 +111,15 @@ package enum ExecutionEvent: Hashable, Codable, Sendable {
         result: StepResult,
         printed: [String]? = nil
     )
+    /// A step did not have to run.
     case stepPassedOver(execution: ExecutionID, step: StepID, reason: String)
+    /// A step was skipped.
     case stepSkipped(execution: ExecutionID, step: StepID, by: OperatorName?, reason: String)
+    /// An operator retried a step.
     case stepRetried(execution: ExecutionID, step: StepID, by: OperatorName, reason: String)
+    /// An abort of the execution was requested.
     case aborted(execution: ExecutionID, by: OperatorName?, reason: String)
+    /// An execution ended.
     case ended(execution: ExecutionID, outcome: ExecutionOutcome, reason: String)
 }
 
@@ -164,8 +182,13 @@ extension ExecutionHeader {
 
 /// Records about a group of DNS records (safety contract, 3.4).
 package enum DNSEvent: Hashable, Codable, Sendable {
+    /// Holdfast took over the records.
+    /// - Parameter override: the fingerprint of the records that the operator agreed to take over.
     case adopted(application: ApplicationID, group: DNSGroupID, override: String?, by: OperatorName, reason: String)
+    /// The records differ from the plan.
+    /// - Parameter details: the differences.
     case drifted(application: ApplicationID, group: DNSGroupID, details: [String])
+    /// The records were corrected.
     case repaired(application: ApplicationID, group: DNSGroupID, epoch: Epoch)
 }
 
@@ -200,6 +223,8 @@ extension DNSEvent {
 package enum ExposureEvent: Hashable, Codable, Sendable {
     /// A UTC hour has ended. To keep the journal small, an application that measures its loss is omitted if it was
     /// monitored throughout, met its objective, and was never worse than earlier that day.
+    /// - Parameter start: when the hour began.
+    /// - Parameter exposures: the exposure of each application.
     case hourEnded(start: Timestamp, exposures: [HourlyExposure])
 }
 

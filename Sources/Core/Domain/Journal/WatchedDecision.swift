@@ -9,6 +9,7 @@ package struct WatchedDecision: Hashable, Codable, Sendable {
     package var loss: Duration?
     /// The gates that would have held it, other than the approval.
     package var heldBy: [Denial]
+    /// Whether it would have asked an operator first.
     package var needsApproval: Bool
 
     package init(_ scenario: Scenario, source: RegionID, verdict: Verdict, denials: [Denial]) {

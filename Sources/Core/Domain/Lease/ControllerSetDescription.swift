@@ -2,7 +2,7 @@
 /// (safety contract, 3.1 rule 7).
 package struct ControllerSetDescription: Hashable, Codable, Sendable {
     package var version: ControllerSetVersion
-    /// Sorted, without repetition. During a change, the new set.
+    /// The controllers, sorted and without repetition. During a change, the new set.
     package var members: [ControllerID]
     /// The set that is being replaced, in the same order; `nil` except during a change. Then both sets have to agree,
     /// each by a majority of its own.

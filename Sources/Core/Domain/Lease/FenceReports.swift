@@ -9,6 +9,7 @@ package enum Renewal: Hashable, Sendable {
 
 /// The closings of a fence, within one agent process, that no move required, with details of the last one.
 package struct UnplannedClosings: Hashable, Codable, Sendable {
+    /// Why a fence closed.
     package enum Cause: String, Hashable, Codable, Sendable, CaseIterable {
         /// No majority of the controllers renewed the lease in time.
         case leaseExpired
@@ -30,14 +31,14 @@ package struct UnplannedClosings: Hashable, Codable, Sendable {
         }
     }
 
-    /// Since the process began.
+    /// How often it has closed since the process began.
     package var count: Int
     package var cause: Cause
     /// The epoch under which the fence had been open.
     package var epoch: Epoch
     /// How long before the report it closed.
     package var ago: Duration
-    /// `nil` while it is still closed.
+    /// How long it stayed closed; `nil` while it is still closed.
     package var lasted: Duration?
 
     package init(count: Int, cause: Cause, epoch: Epoch, ago: Duration, lasted: Duration?) {

@@ -64,8 +64,9 @@ package struct FenceDescription: Hashable, Codable, Sendable {
     package var bound: Duration
     /// Why the fence cannot keep its bound; such an agent gets no grants. `nil` if it can.
     package var defect: String?
-    /// The TCP ports that it closes, and at which of its host's addresses; `nil` where that is not known.
+    /// The TCP ports that it closes; `nil` where that is not known.
     package var ports: [UInt16]?
+    /// The host's addresses at which it closes them; `nil` where that is not known.
     package var addresses: [String]?
     /// Whether some other hosts may connect to these ports at any time.
     package var hasStandbys: Bool?

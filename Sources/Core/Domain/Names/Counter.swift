@@ -57,6 +57,7 @@ package struct PlanVersion: Counter {
     package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
+/// The version of the controller set, which increases with every change.
 package struct ControllerSetVersion: Counter {
     package let rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }

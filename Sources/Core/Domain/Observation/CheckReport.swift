@@ -7,6 +7,7 @@ package struct Observation: Hashable, Codable, Sendable {
         case notRun
     }
 
+    /// The result of this run of the check.
     package var outcome: Outcome
     /// A one-line message: what was seen.
     package var summary: String

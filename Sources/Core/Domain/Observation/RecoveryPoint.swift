@@ -6,6 +6,7 @@ package struct RecoveryPoint: Hashable, Codable, Sendable {
     package var time: Timestamp
     /// The latest time to which archived WAL rolls it forward without a gap; `nil` if it cannot be rolled forward.
     package var until: Timestamp?
+    /// The size of the backup, if known.
     package var bytes: UInt64?
 
     package init(backup: String, time: Timestamp, until: Timestamp? = nil, bytes: UInt64? = nil) {
@@ -20,7 +21,7 @@ package struct RecoveryPoint: Hashable, Codable, Sendable {
 
 /// The recovery points of one set of backups, as far as they fit into a report.
 package struct RecoveryPointList: Hashable, Codable, Sendable {
-    /// Oldest first.
+    /// The recovery points, oldest first.
     package var points: [RecoveryPoint]
     /// How many are left out between the oldest and the next.
     package var omitted: Int

@@ -17,10 +17,13 @@ package struct CheckDefinition: Hashable, Codable, Sendable {
     package var id: CheckID
     package var uses: Use<CheckKind>
     package var with: Parameters
+    /// The interval between runs.
     package var every: Duration
+    /// How long one run may take.
     package var timeout: Duration
     /// Whether its failure counts for the verdict on a region.
     package var isCritical: Bool
+    /// Where it is run from.
     package var from: [Place]
     /// This many bad results in a row make it down.
     package var downAfter: Int

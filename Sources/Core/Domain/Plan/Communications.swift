@@ -1,5 +1,6 @@
 /// Who is notified of what, and how.
 package struct Communications: Hashable, Codable, Sendable {
+    /// Where notifications are sent.
     package var channels: [Channel]
     /// How often status updates are sent while an incident is open; `nil` for never.
     package var updates: Duration?
@@ -7,6 +8,7 @@ package struct Communications: Hashable, Codable, Sendable {
     package var updatesTo: [ChannelID]?
     /// How long after a recovery its post-mortem is due; `nil` if no reminder is sent.
     package var postMortem: Duration?
+    /// The people with a role in the plan.
     package var contacts: [Contact]
     /// The on-call rotation, whose current contacts get every page at once; `nil` if only channels do.
     package var onCall: Rota?
@@ -90,6 +92,7 @@ package struct Escalation: Hashable, Codable, Sendable {
 /// What is announced to customers on one channel during an outage, and when it is over.
 package struct Announcement: Hashable, Codable, Sendable {
     package var channel: ChannelID
+    /// The text for the outage.
     package var text: String
     /// The text for when service is restored.
     package var over: String
@@ -148,12 +151,15 @@ extension KeyedDecodingContainer {
 /// A contact with a role in the plan.
 package struct Contact: Hashable, Codable, Sendable {
     package var id: ContactID
+    /// The contact's full name.
     package var name: String?
     /// Such as `DevOps Lead`.
     package var role: String?
     /// The contact's responsibilities in an incident.
     package var duties: String?
+    /// The contact's phone number.
     package var phone: String?
+    /// The contact's e-mail address.
     package var email: String?
     /// The contact's personal channel, if it is not e-mail.
     package var channel: ChannelID?
@@ -190,6 +196,7 @@ package struct Contact: Hashable, Codable, Sendable {
 
 /// The on-call rotation: shifts of equal length, or a calendar.
 package struct Rota: Hashable, Codable, Sendable {
+    /// The contacts, in the order of their shifts.
     package var turns: [ContactID]
     /// How long each shift lasts.
     package var every: Duration

@@ -4,6 +4,7 @@ package struct DNSGroup: Hashable, Codable, Sendable {
     package var uses: Use<DNSProviderKind>
     /// The parameters of the provider: server, zone, key file, authoritative servers.
     package var with: Parameters
+    /// The record sets that move.
     package var records: [DNSRecordPlan]
 
     package init(id: DNSGroupID, uses: Use<DNSProviderKind>, with parameters: Parameters, records: [DNSRecordPlan]) {
@@ -22,6 +23,7 @@ package struct DNSRecordPlan: Hashable, Codable, Sendable {
     /// A fully qualified name, with or without the final dot.
     package var name: String
     package var type: DNSRecordType
+    /// How long resolvers may cache it.
     package var ttl: Duration
     /// The values of the record set while the region is active, or a ``DNSAlias``; never empty.
     package var values: [RegionID: [String]]

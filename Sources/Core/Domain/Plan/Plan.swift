@@ -4,22 +4,28 @@ package struct Plan: Hashable, Codable, Sendable {
     /// Order among applications that one failure moves: a smaller number goes first.
     package var priority: Int
     package var objectives: Objectives
+    /// Its regions and their roles.
     package var regions: [PlannedRegion]
     package var fencing: Fencing
     /// Stops a source whose agents cannot confirm their fences.
     package var fencingHook: HookName?
+    /// How long the fencing hook may run.
     package var fencingHookTimeout: Duration?
     package var detection: Detection
+    /// The checks that agents run.
     package var checks: [CheckDefinition]
+    /// The DNS records that follow the active region.
     package var dns: [DNSGroup]
+    /// The failures that it covers, each with a runbook.
     package var scenarios: [Scenario]
+    /// The runbooks that are exercised regularly.
     package var drills: [Drill]
     package var communications: Communications
     /// How often the plan is due for review; `nil` if no reminder is sent.
     package var reviews: Duration?
     /// Who keeps it up to date.
     package var owner: String?
-    /// `nil` if unset, which means `false`.
+    /// Whether Holdfast only records what it would do; `nil` if unset, which means `false`.
     package var watchOnly: Bool?
 
     /// Whether recoveries are only recorded, and never started (safety contract, 3.2).
@@ -101,6 +107,7 @@ package struct Objectives: Hashable, Codable, Sendable {
     package var rto: Duration?
     /// Recovery point objective. Without one, nothing gates on loss of data.
     package var rpo: Duration?
+    /// The longest outage that the business can tolerate.
     package var maxTolerableDowntime: Duration?
 
     package init(rto: Duration? = nil, rpo: Duration? = nil, maxTolerableDowntime: Duration? = nil) {
@@ -112,6 +119,7 @@ package struct Objectives: Hashable, Codable, Sendable {
 
 /// A region in one application's plan.
 package struct PlannedRegion: Hashable, Codable, Sendable {
+    /// The role that the plan gives a region.
     package enum Role: String, Hashable, Codable, Sendable, CaseIterable {
         /// Serves and may write: the home region.
         case active

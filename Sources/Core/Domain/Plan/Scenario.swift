@@ -12,13 +12,15 @@ package struct Scenario: Hashable, Codable, Sendable {
     package var mode: Mode
     /// Whether the runbook moves the application to another region, under a new epoch.
     package var movesRegion: Bool
+    /// The steps that it runs.
     package var runbook: [Step]
     /// The title in the plan's document; `nil` to use the scenario's name.
     package var title: String?
     /// The symptoms, as operators see them.
     package var summary: String?
+    /// The values that an operator gives when starting it.
     package var inputs: [ScenarioInput]?
-    /// Those that differ from the plan's.
+    /// The objectives that differ from the plan's.
     package var objectives: Objectives?
     /// The backups with which its hooks replace production data; `nil` if the plan does not say.
     package var restores: [BackupName]?
@@ -64,9 +66,11 @@ package struct Step: Hashable, Codable, Sendable {
 
     package var id: StepID
     package var action: Action
+    /// The steps that it waits for.
     package var needs: [StepID]
     /// Runs only if this holds; otherwise it is passed over, and the steps that need it run.
     package var condition: String?
+    /// How long one attempt may take.
     package var timeout: Duration
     package var retry: RetryPolicy
     package var onFailure: FailurePolicy
@@ -125,7 +129,9 @@ package struct Action: Hashable, Codable, Sendable {
 package struct RetryPolicy: Hashable, Codable, Sendable {
     /// Total attempts, including the first.
     package var attempts: Int
+    /// The wait before the first retry.
     package var backoff: Duration
+    /// The limit of the wait between attempts.
     package var longestBackoff: Duration
 
     package init(attempts: Int = 1, backoff: Duration = .seconds(1), longestBackoff: Duration = .seconds(30)) {

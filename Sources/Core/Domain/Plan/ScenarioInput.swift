@@ -15,9 +15,11 @@ package struct ScenarioInput: Hashable, Codable, Sendable {
     }
 
     package var id: InputID
+    /// The type of its value.
     package var type: ValueType
+    /// What the operator should enter.
     package var summary: String?
-    /// `nil` if the input is required.
+    /// The value if none is given; `nil` if the input is required.
     package var defaultValue: String?
     /// The only values allowed; `nil` for any of its type.
     package var choices: [String]?

@@ -25,7 +25,9 @@ package struct Briefing: Hashable, Codable, Sendable {
 
     /// An action that was taken.
     package struct Deed: Hashable, Codable, Sendable {
+        /// When it was done.
         package var at: Timestamp
+        /// What was done.
         package var text: String
 
         package init(at time: Timestamp, _ text: String) { (at, self.text) = (time, text) }
@@ -33,9 +35,12 @@ package struct Briefing: Hashable, Codable, Sendable {
 
     /// A root cause in the application's ``SystemMap``.
     package struct Cause: Hashable, Codable, Sendable {
+        /// The faulty node in the map.
         package var node: SystemMap.NodeID
+        /// What is wrong, in one clause.
         package var problem: String
         package var evidence: [String]
+        /// The other faults that it explains.
         package var consequences: [String]
         package var remedy: Remedy?
 
@@ -51,10 +56,11 @@ package struct Briefing: Hashable, Codable, Sendable {
     package struct Choice: Hashable, Codable, Sendable {
         /// What it does, and what that costs.
         package var text: String
-        /// The two parts of ``text``; `nil` from controllers that predate these fields.
+        /// The part of ``text`` that says what it does; `nil` from controllers that predate this field.
         package var label: String?
+        /// The part of ``text`` that says what it costs.
         package var cost: String?
-        /// `nil` where there is nothing to type, as for waiting.
+        /// The command that chooses it; `nil` where there is nothing to type, as for waiting.
         package var command: String?
         /// The writes that it would lose at most, as far as its text has that figure; `nil` from controllers that
         /// predate this field.
@@ -68,8 +74,9 @@ package struct Briefing: Hashable, Codable, Sendable {
 
     /// A complete command to run next.
     package struct Next: Hashable, Codable, Sendable {
-        /// Such as `to go on in us-west-2`.
+        /// What the command is for, such as `to go on in us-west-2`.
         package var purpose: String
+        /// The command line.
         package var command: String
 
         package init(_ purpose: String, _ command: String) { (self.purpose, self.command) = (purpose, command) }
@@ -84,17 +91,19 @@ package struct Briefing: Hashable, Codable, Sendable {
 
     package var service: Service
     package var need: Need
-    /// Its first words say whether customers can use the application.
+    /// The situation in one line. Its first words say whether customers can use the application.
     package var headline: String
     /// Since when it may have been unavailable to customers.
     package var since: Timestamp?
     /// The lines of ``causes``, and whatever else is wrong.
     package var wrong: [String] = []
-    /// The most urgent first; `nil` from controllers that predate this field.
+    /// The root causes, the most urgent first; `nil` from controllers that predate this field.
     package var causes: [Cause]?
-    /// The oldest first.
+    /// What has been done so far, the oldest first.
     package var did: [Deed] = []
+    /// What has to happen before the situation changes.
     package var waitsFor: String?
+    /// The operator's options; empty if there is nothing to decide.
     package var choices: [Choice] = []
     package var next: Next
 

@@ -5,9 +5,13 @@ package struct CensusView: Hashable, Codable, Sendable {
     /// Each agent counts once: as drained, or else as silent, or else as troubled.
     package struct Region: Hashable, Codable, Sendable {
         package var region: RegionID
+        /// How many agents report without a problem.
         package var well = 0
+        /// How many agents report a problem.
         package var troubled = 0
+        /// How many agents do not report.
         package var silent = 0
+        /// How many agents are drained.
         package var drained = 0
 
         package init(_ region: RegionID) { self.region = region }
@@ -21,11 +25,13 @@ package struct CensusView: Hashable, Codable, Sendable {
         package var check: CheckID
         /// The region that it probes.
         package var subject: RegionID
+        /// How many agents see it down.
         package var down = 0
         /// How many agents report it.
         package var reported = 0
-        /// The summary from the agent that has seen it down the longest, and for how long.
+        /// The summary from the agent that has seen it down the longest.
         package var summary = ""
+        /// For how long that agent has seen it down.
         package var badFor: Duration?
 
         package init(_ report: CheckReport) {
@@ -33,8 +39,9 @@ package struct CensusView: Hashable, Codable, Sendable {
         }
     }
 
+    /// The agent counts of each region.
     package var regions: [Region]
-    /// Those that most agents see down come first.
+    /// The checks that are down. Those that most agents see down come first.
     package var checks: [Check]
 
     package init(regions: [Region], checks: [Check]) { (self.regions, self.checks) = (regions, checks) }

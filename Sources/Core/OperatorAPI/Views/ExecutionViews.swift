@@ -35,11 +35,13 @@ package struct ExecutionView: Hashable, Codable, Sendable {
     package var reason: String?
     /// The things that it waits for, one line each. Never empty while the execution is open.
     package var waitingFor: [String]
+    /// When it started.
     package var startedAt: Timestamp?
+    /// When it ended; `nil` while it is open.
     package var endedAt: Timestamp?
     /// From the start to the end, or to now.
     package var took: Duration?
-    /// In the order of the runbook.
+    /// Its steps, in the order of the runbook.
     package var steps: [StepView]
 
     package init(
@@ -98,6 +100,7 @@ package struct StepView: Hashable, Codable, Sendable {
     package var id: StepID
     /// The kind of its action.
     package var uses: String
+    /// The steps that it waits for.
     package var needs: [StepID]
     package var state: State
     /// The number of its last attempt, counted from 1, those of its compensation included; 0 before the first.
@@ -110,6 +113,7 @@ package struct StepView: Hashable, Codable, Sendable {
     package var reason: String?
     /// The question that it waits for.
     package var question: QuestionID?
+    /// The values that it passes to later steps, by name.
     package var outputs: [String: String]
     /// The state of its compensation; `nil` if it has none or nothing is undone.
     package var compensation: State?
@@ -149,6 +153,7 @@ package struct StepView: Hashable, Codable, Sendable {
 package struct OutputLine: Hashable, Codable, Sendable {
     package var step: StepID
     package var attempt: Int
+    /// The line as it was printed.
     package var text: String
 
     package init(step: StepID, attempt: Int, text: String) {
@@ -161,6 +166,7 @@ package struct OutputLine: Hashable, Codable, Sendable {
 /// An execution with the latest output of its hooks, which programs find among its fields.
 package struct ExecutionProgress: Encodable, Sendable {
     package let view: ExecutionView
+    /// The latest lines that its hooks printed.
     package let output: [OutputLine]
     /// From which line on to ask for the next output.
     package let nextOutput: Int

@@ -2,9 +2,12 @@ import Domain
 
 /// An incident with its timeline.
 package struct IncidentView: Hashable, Codable, Sendable {
+    /// One event of the timeline.
     package struct Entry: Hashable, Codable, Sendable {
+        /// When it happened.
         package var at: Timestamp
         package var by: OperatorName?
+        /// What happened.
         package var text: String
 
         package init(at time: Timestamp, by name: OperatorName?, text: String) {
@@ -19,13 +22,17 @@ package struct IncidentView: Hashable, Codable, Sendable {
     package var application: ApplicationID?
     /// All that it concerns or has concerned.
     package var applications: [ApplicationID]
+    /// What happened, in one line.
     package var title: String
+    /// When it was opened.
     package var openedAt: Timestamp
+    /// Who acknowledged it; `nil` if nobody has.
     package var acknowledgedBy: OperatorName?
     /// The incident commander: whoever acknowledged it first, or took it over.
     package var commander: OperatorName?
+    /// When it was resolved; `nil` while it is open.
     package var resolvedAt: Timestamp?
-    /// Oldest first; left out where incidents are listed.
+    /// Its events, oldest first; empty where incidents are listed.
     package var timeline: [Entry]
     /// The system when it was opened; `nil` where incidents are listed, and where none was recorded.
     package var map: SystemMap?
@@ -57,15 +64,18 @@ package struct IncidentView: Hashable, Codable, Sendable {
 
 /// Action items, and the status of plan reviews.
 package struct FollowUpsView: Hashable, Codable, Sendable {
+    /// The review status of one plan.
     package struct Review: Hashable, Codable, Sendable {
         package var application: ApplicationID
         /// The applied version.
         package var version: PlanVersion
         /// What was reviewed last; `nil` if nothing was.
         package var reviewedVersion: PlanVersion?
+        /// Who reviewed it last.
         package var reviewedBy: OperatorName?
+        /// When it was reviewed last.
         package var reviewedAt: Timestamp?
-        /// `nil` where the plan asks for no reviews.
+        /// When the next review is due; `nil` where the plan asks for no reviews.
         package var due: Timestamp?
         /// How the infrastructure has changed since the last review, or since the first plan; `nil` from an older controller.
         package var changes: [String]?
@@ -89,7 +99,9 @@ package struct FollowUpsView: Hashable, Codable, Sendable {
         }
     }
 
+    /// The action items.
     package var actions: [PromisedAction]
+    /// The review status of each plan.
     package var reviews: [Review]
 
     package init(actions: [PromisedAction], reviews: [Review]) {

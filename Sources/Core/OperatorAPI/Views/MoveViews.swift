@@ -6,7 +6,9 @@ package struct MoveView: Hashable, Codable, Sendable {
     package var source: RegionID
     package var target: RegionID?
     package var epoch: Epoch
+    /// Whether it was only evaluated.
     package var isDryRun: Bool
+    /// Why it may not begin; empty if it may.
     package var denials: [Denial]
     /// The steps that run, in a valid execution order.
     package var steps: [StepID]
@@ -20,6 +22,7 @@ package struct MoveView: Hashable, Codable, Sendable {
     /// How long it may have to wait for the handover grants of a gracefully stopped controller to expire, if the
     /// source's lease holders are unreachable.
     package var longestWait: Duration?
+    /// The proposal that was opened for it, if one was.
     package var proposal: ProposalNumber?
     /// The execution that runs the steps before the fence; the proposal follows when it has succeeded.
     package var preparation: ExecutionID?
@@ -67,7 +70,7 @@ package struct ReadinessView: Hashable, Codable, Sendable {
         package var reason: String
         /// `fix` in one line; `nil` where the reason says what to do.
         package private(set) var remedy: String?
-        /// `nil` also from controllers that predate this field.
+        /// How to repair or inspect it; `nil` where `remedy` is, and from controllers that predate this field.
         package private(set) var fix: Remedy?
         /// The DNS group that has to be adopted, if that is the obstacle.
         package var unadopted: DNSGroupID?
@@ -88,7 +91,9 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     package var active: RegionID
     /// Where it would go; `nil` if there is no such region.
     package var target: RegionID?
+    /// Whether there is neither an obstacle nor a doubt.
     package var isReady: Bool
+    /// What would block or impair the failover.
     package var obstacles: [Obstacle]
     /// Why readiness cannot be determined yet; `nil` if it can.
     package var doubt: String?
@@ -139,10 +144,13 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     package var agent: AgentID
     /// The agents' name for the database; `nil` if only a hook knows it.
     package var database: String?
-    /// Its WAL end position and that of the active region, in the database's notation.
+    /// Its WAL end position, in the database's notation.
     package var end: String
+    /// The WAL end position of the active region.
     package var activeEnd: String
+    /// Its WAL timeline.
     package var timeline: Int
+    /// The WAL timeline of the active region.
     package var activeTimeline: Int
     /// Where their histories diverged; `nil` if that is no longer known.
     package var fork: String?
@@ -211,6 +219,7 @@ package struct RunView: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var scenario: ScenarioID
     package var region: RegionID
+    /// The steps that would run.
     package var steps: [StepID]
     /// What it changes permanently, and how that is undone, one line each.
     package var changes: [String]
@@ -218,7 +227,7 @@ package struct RunView: Hashable, Codable, Sendable {
     package var denials: [Denial]
     /// The problems that would stop it, as far as agents can tell.
     package var obstacles: [String]
-    /// `nil` if it restores nothing.
+    /// What it would restore; `nil` if it restores nothing.
     package var restores: [PlannedRestoreView]?
 
     package init(

@@ -3,6 +3,7 @@ import Domain
 /// An applied plan, as it was written and as it is understood.
 package struct PlanView: Hashable, Codable, Sendable {
     package var version: PlanVersion
+    /// The text of the plan file.
     package var source: String
     package var plan: Plan
 
@@ -18,6 +19,7 @@ package struct PlanRevision: Hashable, Codable, Sendable {
     package var version: PlanVersion
     /// The position of its journal record.
     package var position: JournalPosition
+    /// When it was applied.
     package var at: Timestamp
     package var by: OperatorName
     package var reason: String
@@ -31,7 +33,9 @@ package struct PlanRevision: Hashable, Codable, Sendable {
 package struct PlanChangeView: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var version: PlanVersion
+    /// Whether the plan was applied; `false` for a dry run.
     package var isApplied: Bool
+    /// The linter's findings, one line each.
     package var findings: [String]
     /// The notes among them that the plan in force has too; `nil` if there are none.
     package var knownNotes: [String]?
@@ -60,6 +64,7 @@ package struct DrillView: Hashable, Codable, Sendable {
     /// The last run, scheduled or manual.
     package struct Run: Hashable, Codable, Sendable {
         package var execution: ExecutionID
+        /// When it began.
         package var beganAt: Timestamp
         /// How it ended; `nil` while it runs.
         package var outcome: ExecutionOutcome?
@@ -79,6 +84,7 @@ package struct DrillView: Hashable, Codable, Sendable {
     /// What it changes, and how that is undone; `nil` where nothing lasts.
     package var changes: [String]?
     package var scenario: ScenarioID
+    /// The interval between runs.
     package var every: Duration
     /// `nil` if there was none yet.
     package var last: Run?

@@ -6,6 +6,7 @@ package struct BackupSetView: Hashable, Codable, Sendable {
     package struct Test: Hashable, Codable, Sendable {
         /// `nil` if the step did not record which backup it was.
         package var backup: String?
+        /// When it was restored.
         package var at: Timestamp
         package var execution: ExecutionID
 
@@ -16,13 +17,15 @@ package struct BackupSetView: Hashable, Codable, Sendable {
 
     package var application: ApplicationID
     package var region: RegionID
+    /// The name of the set in agent.yaml.
     package var name: BackupName
-    /// The agent that has listed them, and when; `nil` if none has.
+    /// The agent that has listed them; `nil` if none has.
     package var agent: AgentID?
+    /// When they were listed.
     package var listedAt: Timestamp?
     /// Why their check does not pass.
     package var problem: String?
-    /// Oldest first.
+    /// The recovery points, oldest first.
     package var points: [RecoveryPoint] = []
     /// How many more there are between the oldest and the next.
     package var omitted: Int = 0
@@ -36,6 +39,7 @@ package struct BackupSetView: Hashable, Codable, Sendable {
 
 /// What a scenario would restore from one set of backups.
 package struct PlannedRestoreView: Hashable, Codable, Sendable {
+    /// The name of the set in agent.yaml.
     package var name: BackupName
     /// The backup that it starts from; `nil` if only the agent knows.
     package var backup: String?
@@ -43,6 +47,7 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
     package var reaches: Timestamp?
     /// From then until now; `nil` if that is unknown, or if production does not change.
     package var loss: Duration?
+    /// Whether the restored copy replaces the production data.
     package var replacesProduction: Bool
 
     package init(name: BackupName, replacesProduction: Bool) {

@@ -2,6 +2,7 @@ import Domain
 
 /// The state of the whole cluster on one screen.
 package struct StatusView: Hashable, Codable, Sendable {
+    /// The controller that answered.
     package var controller: ControllerID
     /// The leader; `nil` if there is none or it is unknown.
     package var leader: ControllerID?
@@ -16,11 +17,17 @@ package struct StatusView: Hashable, Codable, Sendable {
     package var storeSilentSince: Timestamp?
     /// The reasons why the answering controller is not ready for a restart of the next one; empty when it is ready.
     package var waitsFor: [String]
+    /// When the controller answered.
     package var at: Timestamp
+    /// The freeze of all applications; `nil` if there is none.
     package var freeze: FreezeView?
+    /// The applications that have a plan.
     package var applications: [ApplicationView]
+    /// The unresolved incidents, without their timelines.
     package var openIncidents: [IncidentView]
+    /// The executions that have not ended.
     package var openExecutions: [ExecutionView]
+    /// The questions that wait for an operator.
     package var questions: [QuestionView]
     /// The channels to which notifications cannot be delivered, each with the reason; `nil` from controllers that
     /// predate this field.
@@ -66,6 +73,7 @@ package struct ControllerView: Hashable, Codable, Sendable {
     package var id: ControllerID
     /// Its reported place; `nil` if it has never registered.
     package var place: ControllerPlace?
+    /// Whether it is the leader.
     package var isLeader: Bool
     /// How many regions it has published a verdict on, all applications together; `nil` while it publishes nothing: it
     /// has too few reports, or is offline.
@@ -92,8 +100,10 @@ package struct ControllerView: Hashable, Codable, Sendable {
 package struct ApplicationView: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var planVersion: PlanVersion
+    /// The region of the current epoch.
     package var activeRegion: RegionID
     package var epoch: Epoch
+    /// Whether the current epoch has been activated; `false` in the middle of a move.
     package var isActivated: Bool
     package var openProposal: Proposal?
     package var freeze: FreezeView?
@@ -101,6 +111,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var coolDownUntil: Timestamp?
     /// Why a triggered failover is blocked.
     package var heldBy: [Denial]
+    /// The state of each region of its plan.
     package var regions: [RegionView]
     /// What an operator should do so that the next failover succeeds, each with its command; `nil` from controllers
     /// that predate this field.
@@ -118,7 +129,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var failOpen: FailOpenView?
     /// `nil` from controllers that predate this field.
     package var briefing: Briefing?
-    /// Only for the most urgent applications; the command `map` has that of any.
+    /// What it depends on. Only the most urgent applications have it; request the map of any other separately.
     package var map: SystemMap?
     /// What a watch-only plan would have done lately, the oldest first; `nil` unless the plan is watch-only.
     package var watched: [WatchedDecisionView]?
@@ -166,6 +177,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
 
 /// A decision of a watch-only plan, and when it was made.
 package struct WatchedDecisionView: Hashable, Codable, Sendable {
+    /// When it was made.
     package var at: Timestamp
     package var decision: WatchedDecision
 
@@ -178,15 +190,19 @@ package struct RegionView: Hashable, Codable, Sendable {
     package var role: PlannedRegion.Role
     /// The verdict in effect; `nil` until there was evidence for one.
     package var verdict: Verdict?
-    /// A verdict that will take effect if nothing changes, and in how long.
+    /// A verdict that will take effect if nothing changes.
     package var suspected: Verdict?
+    /// The time until the suspected verdict takes effect.
     package var suspectedIn: Duration?
+    /// How many agents should report.
     package var agentsExpected: Int
+    /// How many agents report.
     package var agentsHeard: Int
-    /// Drained by an operator; `nil` from controllers that predate this field.
+    /// How many agents are drained; `nil` from controllers that predate this field.
     package var agentsDrained: Int?
     /// Lease holders that may write.
     package var guardiansOpen: Int
+    /// Lease holders whose fence is closed.
     package var guardiansFenced: Int
     /// Its own checks that are down, whether they count for its verdict or not.
     package var failingChecks: [CheckID]
@@ -224,9 +240,11 @@ package struct RegionView: Hashable, Codable, Sendable {
 package struct QuestionView: Hashable, Codable, Sendable {
     package var id: QuestionID
     package var application: ApplicationID
+    /// What the operator is asked.
     package var text: String
     /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
     package var title: String?
+    /// When it was asked.
     package var askedAt: Timestamp
     /// What an approval confirms; `nil` except for a manual step.
     package var checklist: [String]?
@@ -273,6 +291,7 @@ package struct FailOpenView: Hashable, Codable, Sendable {
 package struct FreezeView: Hashable, Codable, Sendable {
     package var by: OperatorName
     package var reason: String
+    /// When it expires; `nil` if only an operator ends it.
     package var until: Timestamp?
 
     package init(by name: OperatorName, reason: String, until: Timestamp?) {
@@ -289,6 +308,7 @@ package struct LastMoveView: Hashable, Codable, Sendable {
     /// Whether a failure started it, or an operator.
     package var kind: ExecutionHeader.Kind
     package var outcome: ExecutionOutcome
+    /// When the move ended.
     package var endedAt: Timestamp
 
     package init(
@@ -308,6 +328,7 @@ package struct LastMoveView: Hashable, Codable, Sendable {
 
 /// A period in which nothing can be decided (safety contract, 3.5), as one controller sees it.
 package struct UndecidedView: Hashable, Codable, Sendable {
+    /// When the period began.
     package var since: Timestamp
     package var reason: String
     /// The leader when the coordination store answered last; `nil` if there was none, or nothing is known yet.

@@ -2,9 +2,11 @@ import Domain
 
 /// Why a region is judged as it is, for every application that it serves.
 package struct ExplanationView: Hashable, Codable, Sendable {
+    /// The verdict on the region for one application.
     package struct Judgement: Hashable, Codable, Sendable {
         package var application: ApplicationID
         package var state: RegionView
+        /// Whether the application is active there.
         package var isActive: Bool
         package var evidence: [String]
         /// The evidence that is missing for the next verdict.
@@ -26,6 +28,7 @@ package struct ExplanationView: Hashable, Codable, Sendable {
     }
 
     package var region: RegionID
+    /// One for each application that has the region in its plan.
     package var judgements: [Judgement]
 
     package init(region: RegionID, judgements: [Judgement]) {
@@ -38,15 +41,23 @@ package struct ExplanationView: Hashable, Codable, Sendable {
 package struct AgentStateView: Hashable, Codable, Sendable {
     package var agent: AgentID
     package var region: RegionID
+    /// Whether it is connected to the answering controller.
     package var isConnected: Bool
+    /// Whether an operator has taken it out of service.
     package var isDrained: Bool
+    /// Its release of Holdfast.
     package var version: String?
     /// How long ago its last report came; `nil` if none came to this controller.
     package var heardAgo: Duration?
+    /// How late its event loop runs.
     package var loopLag: Duration?
+    /// Its fence for each application that it guards.
     package var fences: [FenceDescription]
+    /// Its write lease for each application that it guards.
     package var leases: [LeaseReport]
+    /// The hooks that it can run.
     package var hooks: [HookName]
+    /// The latest state of each of its checks.
     package var checks: [CheckReport]
     /// As the census counts it; `nil` from controllers that predate this field, and before a controller has started.
     package var state: AgentFilter.State?
@@ -91,6 +102,7 @@ package struct ControllersView: Hashable, Codable, Sendable {
         case outside
     }
 
+    /// One controller of the set.
     package struct Entry: Hashable, Codable, Sendable {
         package var id: ControllerID
         package var role: Role
@@ -113,10 +125,13 @@ package struct ControllersView: Hashable, Codable, Sendable {
     /// A voting member of etcd, as the controllers see it together.
     package struct StoreMemberEntry: Hashable, Codable, Sendable {
         package var id: String
+        /// Its name in etcd.
         package var name: String
+        /// The URL at which it is probed.
         package var url: String
         /// `nil` if it cannot be determined.
         package var region: RegionID?
+        /// Its health.
         package var state: StoreMember.State
         /// The online controllers that cannot use it although it works.
         package var unreachedBy: [ControllerID]
@@ -140,17 +155,20 @@ package struct ControllersView: Hashable, Codable, Sendable {
         }
     }
 
-    /// The controller that answers, and its process.
+    /// The controller that answered.
     package var asked: ControllerID
     package var process: ProcessNumber
+    /// The leader; `nil` if there is none.
     package var leader: ControllerID?
+    /// When the leader was elected.
     package var leaderSince: Timestamp?
     package var term: Term
     /// The last record of the journal.
     package var position: JournalPosition
     package var setVersion: ControllerSetVersion
+    /// The members of the set, including those that join or leave.
     package var controllers: [Entry]
-    /// `nil` without etcd, and from controllers that predate this field.
+    /// The members of etcd; `nil` without etcd, and from controllers that predate this field.
     package var storeMembers: [StoreMemberEntry]?
 
     package init(
