@@ -4,7 +4,7 @@ import Domain
 package struct BackupSetView: Hashable, Codable, Sendable {
     /// A successful restore.
     package struct Test: Hashable, Codable, Sendable {
-        /// `nil` if the step did not record which backup it was.
+        /// The backup that was restored; `nil` if the step did not record it.
         package var backup: String?
         /// When it was restored.
         package var at: Timestamp
