@@ -36,7 +36,7 @@ package struct SystemMap: Hashable, Codable, Sendable {
         /// It works, but needs a repair. It explains no other fault.
         case degraded
         case failed
-        /// It could not be asked, which is not a fault.
+        /// It could not be asked. It is a root cause only if it has a ``Node/problem``.
         case unknown
 
         package var isFaulty: Bool { self == .degraded || self == .failed }
@@ -69,7 +69,7 @@ package struct SystemMap: Hashable, Codable, Sendable {
         package var label: String?
         /// The writes that the far end of a replication link lacks.
         package var lag: Duration?
-        /// What is wrong, as a clause that names the node; `nil` unless it is faulty.
+        /// What is wrong, as a clause that names the node; `nil` if nothing is known to be.
         package var problem: String?
         package var evidence: [String] = []
         package var remedy: Remedy?

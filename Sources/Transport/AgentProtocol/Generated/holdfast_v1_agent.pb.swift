@@ -217,6 +217,16 @@ nonisolated struct WireDatabaseDescription: Sendable {
   /// Clears the value of `reason`. Subsequent reads from it will return its default value.
   mutating func clearReason() {self._reason = nil}
 
+  /// The command that starts its server on the agent's host. Left out unless the server is stopped.
+  var startCommand: String {
+    get {_startCommand ?? String()}
+    set {_startCommand = newValue}
+  }
+  /// Returns true if `startCommand` has been explicitly set.
+  var hasStartCommand: Bool {self._startCommand != nil}
+  /// Clears the value of `startCommand`. Subsequent reads from it will return its default value.
+  mutating func clearStartCommand() {self._startCommand = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -224,6 +234,7 @@ nonisolated struct WireDatabaseDescription: Sendable {
   fileprivate var _application: String? = nil
   fileprivate var _takesWrites: Bool? = nil
   fileprivate var _reason: String? = nil
+  fileprivate var _startCommand: String? = nil
 }
 
 /// Something that runs out on the agent's host.
@@ -1067,7 +1078,7 @@ nonisolated extension WireFenceBreach: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".DatabaseDescription"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}application\0\u{3}takes_writes\0\u{1}reason\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}application\0\u{3}takes_writes\0\u{1}reason\0\u{3}start_command\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1079,6 +1090,7 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
       case 2: try { try decoder.decodeSingularStringField(value: &self._application) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self._takesWrites) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self._reason) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self._startCommand) }()
       default: break
       }
     }
@@ -1101,6 +1113,9 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
     try { if let v = self._reason {
       try visitor.visitSingularStringField(value: v, fieldNumber: 4)
     } }()
+    try { if let v = self._startCommand {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1109,6 +1124,7 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
     if lhs._application != rhs._application {return false}
     if lhs._takesWrites != rhs._takesWrites {return false}
     if lhs._reason != rhs._reason {return false}
+    if lhs._startCommand != rhs._startCommand {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
