@@ -45,7 +45,7 @@ extension AdminRequests {
         case .followUps(let includeDone): .followUps(alerting.followUps(includeDone: includeDone))
         case .ready:
             // Only the leader knows all that counts.
-            isLeader ? .readiness(applications.map(recovery.readiness)) : nil
+            isLeader ? .readiness(applications.map(recovery.explainedReadiness)) : nil
         case .objectives: .objectives(alerting.objectives(at: now.instant))
         case .map(let application): cluster.applications[application].map { .map(alerting.map(of: $0)) }
         case .objectivesHistory(let application):
@@ -107,7 +107,7 @@ extension AdminRequests {
             waitsFor: monitoring.missingToBeReady(at: now),
             at: now.wall,
             freeze: cluster.freeze?.view(at: now.wall),
-            applications: applications.map { applicationView($0, at: now) },
+            applications: withMaps(applications.map { applicationView($0, at: now) }),
             openIncidents: incidents(includeResolved: false),
             openExecutions: executions(openOnly: true, at: now),
             questions: cluster.questions.values.sorted { $0.question.id < $1.question.id }.map {
@@ -115,6 +115,16 @@ extension AdminRequests {
             },
             channelTrouble: channelTrouble
         )
+    }
+
+    /// Only the most urgent applications get their map: hundreds would make the status too large to poll.
+    private func withMaps(_ views: [ApplicationView]) -> [ApplicationView] {
+        var views: [ApplicationView] = views
+        let ranks: [Int] = views.map { $0.briefing?.rank ?? 0 }
+        for index in views.indices.sorted(by: { (ranks[$0], $0) < (ranks[$1], $1) }).prefix(10) {
+            views[index].map = cluster.applications[views[index].application].map(alerting.map)
+        }
+        return views
     }
 
     private var channelTrouble: [String] {
@@ -343,7 +353,7 @@ extension Incident {
             id: id,
             application: subject.application ?? (applications.count == 1 ? applications.first : nil),
             applications: applications,
-            title: headline,
+            title: headlineWithCause,
             openedAt: openedAt,
             acknowledgedBy: acknowledgedBy,
             commander: commander,

@@ -39,6 +39,7 @@ struct Alerting: Layer {
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
     var lossWatch = LossWatch()
+    var correlated: CorrelatedAlerts = CorrelatedAlerts()
     /// The incidents whose pages a pause has held back.
     var mutedIncidents: Set<IncidentID> = []
     /// When this leader last checked the resources on the agents' hosts.
@@ -138,7 +139,11 @@ struct Alerting: Layer {
         let wallClockDues: [Timestamp] =
             pauseDues + progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
         let pages = wallClockDues.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues + fenceDues
-        return min(due, first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
+        return min(
+            due,
+            first(of: correlated.dues),
+            first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt])
+        )
     }
 
     /// The next leader starts to watch these from the beginning.
@@ -146,7 +151,7 @@ struct Alerting: Layer {
         controllers.stopLeading()
         hostWatch.stopLeading()
         lossWatch.stopLeading()
-        mutedIncidents = []
+        (mutedIncidents, correlated) = ([], CorrelatedAlerts())
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
         (store, leaseHolders, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
     }

@@ -80,12 +80,8 @@ extension Alerting {
                 cluster.applications[application].map(monitoring.isKnownHealthy) == true,
                 shouldPage(subject, afterMovesOf: application)
             else { continue }
-            raiseOnce(
-                .check(.down),
-                about: subject,
-                "\(application): the check \(check) is down in the active region",
-                details: agents
-            )
+            let title: String = "\(application): the check \(check) is down in the active region"
+            if !correlate(subject, title) { raiseOnce(.check(.down), about: subject, title, details: agents) }
         }
         for incident in cluster.openIncidents
         where idle[incident.subject] == nil && backups[incident.subject] == nil && !stopped.contains(incident.subject) {
@@ -128,6 +124,7 @@ extension Alerting {
                     continue
                 }
                 let title = "\(application): \(stop.region) gets no writes from \(active)"
+                if correlate(.check(stop.check, application), title) { continue }
                 raiseOnce(
                     .replicationStopped(stop.region, source: active),
                     about: .check(stop.check, application),

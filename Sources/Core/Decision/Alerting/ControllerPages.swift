@@ -29,29 +29,13 @@ extension Alerting {
             .page,
             Self.quorumKey,
             Self.quorumTitle,
-            ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.gracePeriod.text)"] + lostRegions
-                + monitoring.storeMembers(at: now).faults.map(\.displayText)
+            ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.gracePeriod.text)"]
                 + [
                     "until this is fixed, nothing moves, automatically or manually; leases are renewed where agents reach a majority of the controllers"
                 ]
                 + IncidentSubject.quorum.lastLines(of: nil),
             to: channels(for: nil)
         )
-    }
-
-    /// No leader journals these verdicts, so no other page names them. They are this controller's own.
-    private var lostRegions: [String] {
-        let lost = cluster.applicationsByPriority.compactMap {
-            application -> (line: String, application: ApplicationID)? in
-            guard let region = cluster.applications[application]?.assignment.region,
-                !monitoring.isBlind(at: now.instant),
-                let verdict = monitoring.standingVerdict(on: region, of: application), verdict != .healthy
-            else { return nil }
-            return ("the active region \(region) is \(verdict.rawValue)", application)
-        }
-        return lost.map(\.line).unique.map { line in
-            "\(line), and \(lost.filter { $0.line == line }.map(\.application).names) cannot fail over"
-        }
     }
 
     mutating func noteQuorumIsBack(after problem: UndecidedView) {
@@ -147,6 +131,11 @@ extension Alerting {
             } else if !names.allSatisfy({
                 known?.contains($0) ?? cluster.hasReported(.controllerLacks($0), about: subject)
             }) {
+                let isDiagnosed: Bool = shortfalls.allSatisfy { $0.node != nil }
+                if isDiagnosed, correlate(subject, Self.title(of: controller)) {
+                    controllers.known[controller] = []
+                    continue
+                }
                 raise(
                     subject,
                     Self.title(of: controller),

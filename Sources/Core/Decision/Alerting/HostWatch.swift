@@ -232,11 +232,7 @@ extension Alerting {
     }
 
     fileprivate var shortages: [HostFault] {
-        shortages(of: monitoring.agents.all { $0.hello?.shortages.isEmpty == false })
-    }
-
-    private func shortages(of agents: [AgentView]) -> [HostFault] {
-        agents.filter { !$0.isDrained }.flatMap { agent in
+        monitoring.agents.all { $0.hello?.shortages.isEmpty == false && !$0.isDrained }.flatMap { agent in
             (agent.hello?.shortages ?? []).map { shortage in
                 let name = "\(shortage.subject) on the host of agent \(agent.id)"
                 return HostFault(
@@ -252,36 +248,32 @@ extension Alerting {
     /// Whether the agent's last report is stale because no controller accepts its certificate.
     func isRefused(_ agent: AgentID) -> Bool { hostWatch.refused[agent] != nil }
 
-    /// The command that renews the certificate of the region's first agent that is rejected for it.
-    func firstRenewal(in region: RegionID) -> String? {
-        hostWatch.refused.filter { monitoring.agents[$0.key]?.region == region && !$0.value.isEarly }.keys.min()
-            .map { PeerIdentity.agent(region: region, id: $0).renewingCommand }
-    }
-
-    /// Host problems that could spoil a failover of the application unless they are fixed.
-    func hostProblems(of state: ApplicationState) -> [String] {
-        let regions = state.plan.regions.map(\.id)
-        let members = monitoring.storeMembers(at: now).faults.map(\.displayText)
-        let store = cluster.openIncident(about: .store).map { "\($0.headline): holdfast incidents show \($0.id)" }
-        let problems =
-            refusals.filter { regions.contains($0.region) } + shortages(of: monitoring.agents(of: state.plan))
-        return (members.isEmpty ? [store].compactMap { $0 } : members) + problems.map(\.displayText)
-    }
 }
 
 extension CertificateFault {
     fileprivate var hasExpired: Bool { if case .expired = self { true } else { false } }
-    fileprivate var isEarly: Bool { if case .notValidBefore = self { true } else { false } }
+
+    var summary: String {
+        switch self {
+        case .endsSoon(let end): "ends at \(end)"
+        case .expired(let end): "expired at \(end)"
+        case .notValidBefore(let begin): "is not valid before \(begin)"
+        case .revoked: "is revoked"
+        case .foreign: "was issued by another CA"
+        }
+    }
+
+    func remedy(for agent: PeerIdentity) -> Remedy {
+        if case .notValidBefore = self { return .manual("correct the clocks of its host and of the controllers") }
+        return .run(
+            agent.renewingCommand,
+            explanation:
+                "to renew the certificate, in the directory of holdfast init; then copy the files that it names, and reload the agent"
+        )
+    }
 
     fileprivate func displayText(of peer: PeerIdentity) -> String {
-        switch self {
-        case .endsSoon(let end): "ends at \(end): \(peer.renewal)"
-        case .expired(let end): "expired at \(end): \(peer.renewal)"
-        case .notValidBefore(let begin):
-            "is not valid before \(begin): correct the clocks of its host and of the controllers"
-        case .revoked: "is revoked: \(peer.renewal)"
-        case .foreign: "was issued by another CA: \(peer.renewal)"
-        }
+        "\(summary): \(remedy(for: peer).command == nil ? remedy(for: peer).text : peer.renewal)"
     }
 }
 

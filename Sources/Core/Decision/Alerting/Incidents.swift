@@ -8,12 +8,17 @@ extension Alerting {
         guard isLeader, !settings.isStandalone else { return }
         let incident: IncidentID
         var about = subject
+        let facts: [IncidentFact] = facts + causeFacts(of: subject)
         if let open = cluster.openIncident(about: subject) {
             (incident, about) = (open.id, open.subject)
             record(.incident(.noted(incident, [title] + details, facts: facts)))
         } else {
             incident = cluster.nextIncident
-            record(.incident(.opened(incident, about: subject, title, facts: facts)))
+            record(
+                .incident(
+                    .opened(incident, about: subject, title, facts: facts, map: mapToRecord(of: subject.application))
+                )
+            )
             // Readers of the incident should see the text of the page later.
             if !details.isEmpty { record(.incident(.noted(incident, details))) }
         }

@@ -62,10 +62,15 @@ extension Alerting {
             let newlyLost = leaseHolders.filter { known?.reportsLost($0.agent) != true }
             guard !newlyLost.isEmpty else { continue }
             let names = newlyLost.map(\.agent.rawValue).joined(separator: ", ")
+            let title: String =
+                newlyLost.allSatisfy(\.failsOpen)
+                ? "\(region): no reports from \(names)" : "\(region): fences closed after the loss of \(names)"
+            // The graph has only the first few agents.
+            let isDiagnosed: Bool = newlyLost.count < DependencyGraph.maxSimilar
+            if isDiagnosed, correlate(subject, title) { continue }
             raise(
                 subject,
-                newlyLost.allSatisfy(\.failsOpen)
-                    ? "\(region): no reports from \(names)" : "\(region): fences closed after the loss of \(names)",
+                title,
                 details: newlyLost.map(\.displayText),
                 facts: newlyLost.map { .agentSilent($0.agent) }
             )
@@ -216,31 +221,12 @@ extension Alerting {
         let missing = snapshot.controllerSet.everyone.filter { controller in
             thin.keys.contains { !$0.granting.contains(controller) }
         }
-        raise(
-            .leases,
-            "losing one more controller fences \(regions)",
-            details: lines + missing.flatMap(causes),
-            facts: missing.filter { !context.isOnline($0) }.flatMap(storeFaults).map(\.fact)
-        )
-    }
-
-    /// Why a controller gives lease holders no grants, and the fix. Its member of etcd is often lost with it.
-    private func causes(ofMissing controller: ControllerID) -> [String] {
-        let title = "controller \(snapshot.title(of: controller))"
-        guard !context.isOnline(controller) else {
-            return [
-                "\(title) is online, but these agents get no grants from it: \(snapshot.connecting(to: controller))"
-            ]
+        let title: String = "losing one more controller fences \(regions)"
+        let unreached: [String] = missing.filter(context.isOnline).map {
+            "controller \(snapshot.title(of: $0)) is online, but these agents get no grants from it: \(snapshot.connecting(to: $0))"
         }
-        return [
-            "\(title) is down or cut off: restart no other, and on its host run systemctl start holdfast-controller"
-        ] + storeFaults(beside: controller).map(\.displayText)
-    }
-
-    private func storeFaults(beside controller: ControllerID) -> [StoreMembers.Fault] {
-        monitoring.storeMembers(at: now).faults.filter {
-            $0.region != nil && $0.region == snapshot.places[controller]?.region
-        }
+        guard !unreached.isEmpty || !correlate(.leases, title) else { return }
+        raise(.leases, title, details: lines + unreached)
     }
 
     private static func displayText(of lease: UnderreplicatedLease, leaseHolders: Int) -> String {

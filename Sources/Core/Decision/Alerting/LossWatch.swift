@@ -88,9 +88,12 @@ extension Alerting {
         guard now.instant - since >= gracePeriod else { return }
         let cost =
             least.map { "would cost \($0.roundedText) of writes now" } ?? "would cost an unknown amount of writes"
+        let title: String =
+            "\(application): the loss of \(state.assignment.region) \(cost); the objective is \(limit.text)"
+        guard !correlate(.exposure(application), title) else { return }
         raise(
             .exposure(application),
-            "\(application): the loss of \(state.assignment.region) \(cost); the objective is \(limit.text)",
+            title,
             details: losses.map {
                 "\($0.region): \($0.loss?.summary ?? "unknown, because some checks that measure it do not report")"
             } + monitoring.divergences(of: state, at: now.instant).map(\.note)

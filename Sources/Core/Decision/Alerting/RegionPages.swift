@@ -49,8 +49,9 @@ extension Alerting {
         fact: IncidentFact? = nil
     ) {
         guard isLeader else { return }
-        let id = incident(about: region, of: application, what, fact)
-        record(.incident(.noted(id, ["\(application): \(what)"] + details, facts: [fact].compactMap(\.self))))
+        let facts: [IncidentFact] = [fact].compactMap(\.self) + causeFacts(of: .region(region, application))
+        let id = incident(about: region, of: application, what, facts)
+        record(.incident(.noted(id, ["\(application): \(what)"] + details, facts: facts)))
         gathering.pages[id, default: GatheredPages()].add(
             application,
             what,
@@ -65,10 +66,10 @@ extension Alerting {
         about region: RegionID,
         of application: ApplicationID,
         _ what: String,
-        _ fact: IncidentFact?
+        _ facts: [IncidentFact]
     ) -> IncidentID {
         if let open = cluster.openIncident(about: .region(region, application)) { return open.id }
-        let verdict: Verdict? = if case .verdict(_, let verdict)? = fact { verdict } else { nil }
+        let verdict: Verdict? = if case .verdict(_, let verdict)? = facts.first { verdict } else { nil }
         let subject = verdict.flatMap { sharedSubject(region, $0) } ?? .region(region, application)
         let id: IncidentID
         if let open = cluster.openIncident(about: subject) {
@@ -76,7 +77,7 @@ extension Alerting {
         } else {
             id = cluster.nextIncident
             let title = subject.application == nil ? what : "\(application): \(what)"
-            record(.incident(.opened(id, about: subject, title, facts: [fact].compactMap(\.self))))
+            record(.incident(.opened(id, about: subject, title, facts: facts, map: mapToRecord(of: application))))
         }
         if subject.application == nil { record(.incident(.joined(id: id, application: application))) }
         return id

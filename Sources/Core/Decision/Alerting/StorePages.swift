@@ -32,7 +32,7 @@ extension Alerting {
         // Without a quorum nothing can be journalled, and every controller pages by itself.
         guard !monitoring.isStoreSilent(at: now) else { return }
         let members = monitoring.storeMembers(at: now)
-        pageAbout(members.faults.filter { !isPagedWithItsController($0) })
+        pageAbout(members.faults)
         guard store.faults.isEmpty, members.faults.isEmpty, store.isCompacted ?? hasLedForLong else { return }
         settle(
             .store,
@@ -53,7 +53,9 @@ extension Alerting {
             let isKnown = !hasLedForLong && cluster.hasReported(fault.fact, about: .store)
             var standing = store.faults[fault.summary] ?? StoreWatch.StandingFault(since: now, isPaged: isKnown)
             standing.endedAt = nil
-            if !standing.isPaged, now >= standing.since + QuorumWatch.gracePeriod {
+            if !standing.isPaged, now >= standing.since + QuorumWatch.gracePeriod,
+                !correlate(.store, fault.summary, symptoms: [fault.node])
+            {
                 standing.isPaged = true
                 unpaged.append(fault)
             }
@@ -75,18 +77,6 @@ extension Alerting {
         let fatal = active.filter { members.quorumLeft(afterLosing: $0) < members.majority }
         return fatal.map { "until then, the loss of \($0) would end etcd's quorum, and nothing could fail over" }
     }
-
-    /// A lost host or region is one incident: its etcd member is paged only if its controller returns without it.
-    private func isPagedWithItsController(_ fault: StoreMembers.Fault) -> Bool {
-        guard let region = fault.region, offlineControllers.contains(where: { snapshot.places[$0]?.region == region })
-        else {
-            return false
-        }
-        return cluster.hasReported(fault.fact, about: .leases)
-            || cluster.applications.keys.contains { cluster.openIncident(about: .region(region, $0)) != nil }
-    }
-
-    var offlineControllers: [ControllerID] { snapshot.controllerSet.everyone.filter { !context.isOnline($0) } }
 
     /// By then a new leader has probed the members and run store maintenance.
     private var hasLedForLong: Bool { context.leadsSince.map { now.instant >= $0 + QuorumWatch.gracePeriod } ?? false }

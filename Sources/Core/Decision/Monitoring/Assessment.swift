@@ -38,15 +38,8 @@ package struct Assessment: Hashable, Sendable {
         local.map { $0.text(at: now) } + votes.map(\.text)
     }
 
-    /// The evidence against the region, in text that does not change over time.
-    var faults: [String] { ownFaults + votes.filter { $0.vote == .down }.map(\.text) }
-    /// The part of `faults` that comes from its own agents.
+    /// Its own agents' evidence against the region, in text that does not change over time.
     var ownFaults: [String] { local.filter(\.isFault).map { $0.text(at: .boot) } }
-
-    /// The evidence in the region's favour.
-    var healthyEvidence: [String] {
-        local.filter(\.isAllHeard).map { $0.text(at: .boot) } + votes.filter { $0.vote == .up }.map(\.text)
-    }
 
     /// Every expected agent of the region is heard: its hosts are up.
     var isFullyHeard: Bool { local.contains(where: \.isAllHeard) }
@@ -64,7 +57,7 @@ package struct Assessment: Hashable, Sendable {
         package var vote: VantageVote
         package var reason: String
 
-        fileprivate var text: String {
+        var text: String {
             switch vote {
             case .up: "\(region) votes up: \(reason)"
             case .down: "\(region) votes down: \(reason)"

@@ -82,13 +82,19 @@ extension Monitoring {
 
     /// The same, from the connected agents only.
     func refusalOfDatabases(to application: ApplicationID, in region: RegionID) -> String? {
+        refusingDatabase(of: application, in: region).map { agent, database in
+            "the database \(database.name) of agent \(agent) takes no writes\(database.reason.map { ": \($0)" } ?? "")"
+        }
+    }
+
+    func refusingDatabase(of application: ApplicationID, in region: RegionID) -> (
+        agent: AgentID, database: DatabaseDescription
+    )? {
         let databases = databases(of: application, in: region)
         for group in writtenDatabases.needed(of: application, among: databases.map(\.database)) {
             // A database that cannot be queried may be taking writes.
             guard let first = group.first, group.allSatisfy({ $0.takesWrites == false }) else { continue }
-            let agent = databases.first { $0.database == first }?.agent
-            let reason = first.reason.map { ": \($0)" } ?? ""
-            return "the database \(first.name) of agent \(agent?.rawValue ?? "") takes no writes\(reason)"
+            return databases.first { $0.database == first }
         }
         return nil
     }

@@ -49,33 +49,42 @@ struct StoreMembers: Sendable {
         /// What is wrong. The text stays the same while the fault lasts.
         var summary: String
         var detail: String?
-        var fix: String
+        var remedy: Remedy
+        var node: NodeID = .of(.store)
         var region: RegionID?
         /// No member takes writes, or soon none will.
         var stopsWrites = false
 
         var fact: IncidentFact { .storeFault(summary) }
-        var displayText: String { "\(summary)\(detail.map { " (\($0))" } ?? ""): \(fix)" }
+        var displayText: String { "\(summary)\(detail.map { " (\($0))" } ?? ""): \(remedy.text)" }
     }
 
     var faults: [Fault] { all.compactMap(fault) + brokenLinks }
 
     func fault(of member: Member) -> Fault? {
-        func fault(_ what: String, _ fix: String, stopsWrites: Bool = false) -> Fault {
+        func fault(_ what: String, _ fix: String, run command: String? = nil, stopsWrites: Bool = false) -> Fault {
             let summary = "etcd member \(member.title) \(what)"
             return Fault(
                 summary: summary,
                 detail: member.probed.detail,
-                fix: fix,
+                remedy: command.map { .run($0, explanation: fix) } ?? .manual(fix),
+                node: .of(.etcdMember, member.probed.name),
                 region: member.region,
                 stopsWrites: stopsWrites
             )
         }
-        let start = member.isBundled ? "run systemctl start holdfast-etcd" : "start etcd"
+
         let shrink = "run etcdctl compact and etcdctl defrag"
         return switch member.probed.state {
         case .healthy: nil
-        case .unreachable: fault("does not answer", "on its host, \(start); if it runs, check its log and the firewall")
+        case .unreachable where member.isBundled:
+            fault(
+                "does not answer",
+                "on the host of \(member.probed.name) (if etcd runs, check its log and the firewall)",
+                run: "systemctl start holdfast-etcd"
+            )
+        case .unreachable:
+            fault("does not answer", "on its host, start etcd; if it runs, check its log and the firewall")
         // Without a quorum no member knows a leader: the fault is that of the others.
         case .partitioned where all.contains { !$0.works && $0.probed.state != .partitioned } && !hasQuorum: nil
         case .partitioned:
@@ -98,13 +107,13 @@ struct StoreMembers: Sendable {
         }
     }
 
-    private var brokenLinks: [Fault] {
+    var brokenLinks: [Fault] {
         let working = all.filter(\.works)
         return working.enumerated().flatMap { index, one in
             working[(index + 1)...].filter { !areConnected(one, $0) }.map { other in
                 Fault(
                     summary: "etcd members \(one.title) and \(other.title) are not connected",
-                    fix: "open etcd's peer port between their hosts; if it is open, restart one of them"
+                    remedy: .manual("open etcd's peer port between their hosts; if it is open, restart one of them")
                 )
             }
         }

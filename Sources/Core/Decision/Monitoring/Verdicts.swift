@@ -176,6 +176,12 @@ extension Monitoring {
         verdicts.judges[JudgedPair(application: application, region: region)]?.proven
     }
 
+    /// The verdict of the cluster; this controller's own while the journal may be out of date.
+    func presentVerdict(on region: RegionID, of state: ApplicationState) -> Verdict? {
+        undecided(at: now) == nil
+            ? state.verdicts[region] : standingVerdict(on: region, of: state.plan.application)
+    }
+
     /// The verdict that would take effect next, and when.
     func suspected(_ region: RegionID, of state: ApplicationState) -> (verdict: Verdict, at: Instant)? {
         let pair = JudgedPair(application: state.plan.application, region: region)

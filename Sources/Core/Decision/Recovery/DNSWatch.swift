@@ -46,6 +46,7 @@ extension Recovery {
                 .unmanaged,
                 of: task,
                 details,
+                facts: mayBeAdopted ? [.dnsAdoptable] : [],
                 advice: mayBeAdopted
                     ? ["to correct it: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
             )
@@ -76,15 +77,7 @@ extension Recovery {
     }
 
     private func title(of fault: IncidentFact.DNSFault, in task: DNSTask) -> String {
-        let what: String =
-            switch fault {
-            case .unreadable: "cannot be read or repaired"
-            case .moveUnfinished: "is not changed, because the last move is not finished"
-            case .repairing: "drifted; repairing it"
-            case .unmanaged: "drifted, but Holdfast may not change it"
-            case .otherTTL: "has a TTL that differs from the plan"
-            }
-        return "\(task.application): DNS \(task.group.id) \(what)"
+        "\(task.application): DNS \(task.group.id) \(fault.summary)"
     }
 
     /// If the runbook never activated its target, it is unknown whether customers can be served there.
@@ -113,12 +106,13 @@ extension Recovery {
         _ fault: IncidentFact.DNSFault,
         of task: DNSTask,
         _ details: [String],
+        facts: [IncidentFact] = [],
         advice: [String] = []
     ) {
         let subject = IncidentSubject.dns(task.group.id, task.application)
         guard !cluster.hasReported(.dns(fault), about: subject) else { return }
         record(.dns(.drifted(application: task.application, group: task.group.id, details: details)))
-        raise(subject, title(of: fault, in: task), details: details + advice, facts: [.dns(fault)])
+        raise(subject, title(of: fault, in: task), details: details + advice, facts: [.dns(fault)] + facts)
     }
 
     /// Resolves the incidents of DNS groups that the new plan removes. If the plan gives a group new values, the

@@ -411,7 +411,9 @@ extension ClusterState {
             incidents[id]?.escalatedTo[application, default: []].formUnion(channels)
         case .announced(let id, let application, let channel, let text, let isOver):
             noteAnnouncement(of: application, on: channel, in: id, text, isOver: isOver, at: time)
-        case .resolved(let id, _, _): resolve(id, at: time)
+        case .resolved(let id, let by, _):
+            incidents[id]?.resolvedBy = by
+            resolve(id, at: time)
         }
     }
 

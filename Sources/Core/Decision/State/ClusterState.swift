@@ -258,6 +258,7 @@ package struct Incident: Hashable, Sendable {
     /// The channels it was escalated to because no one had acknowledged it.
     package var escalatedTo: [ApplicationID: Set<ChannelID>] = [:]
     package var resolvedAt: Timestamp?
+    var resolvedBy: OperatorName?
     package var timeline: [IncidentView.Entry]
     /// Holdfast's first note: the details of the first page.
     var cause: String?

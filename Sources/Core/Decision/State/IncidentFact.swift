@@ -3,8 +3,18 @@ import Domain
 /// Something that an incident has reported and that later decisions depend on: mostly, that it is not paged twice.
 enum IncidentFact: Hashable, Sendable {
     /// Why the records of a DNS group are not as the committed epoch has them.
-    enum DNSFault: String, Hashable, Sendable {
+    enum DNSFault: String, Hashable, Sendable, CaseIterable {
         case unreadable, moveUnfinished, repairing, unmanaged, otherTTL
+
+        var summary: String {
+            switch self {
+            case .unreadable: "cannot be read or repaired"
+            case .moveUnfinished: "is not changed, because the last move is not finished"
+            case .repairing: "drifted; repairing it"
+            case .unmanaged: "drifted, but Holdfast may not change it"
+            case .otherTTL: "has a TTL that differs from the plan"
+            }
+        }
     }
 
     /// A problem with a check that no verdict shows.
@@ -22,6 +32,8 @@ enum IncidentFact: Hashable, Sendable {
     case obstacle(ApplicationID, summary: String)
     case divergence(RegionID, remedy: String)
     case dns(DNSFault)
+    /// An adoption would correct the records.
+    case dnsAdoptable
     case dnsAfterRestore(DNSGroupID, records: [String])
     case unmanagedRecords(name: String, type: String, others: Int)
     case check(CheckFault)
@@ -36,6 +48,9 @@ enum IncidentFact: Hashable, Sendable {
     /// A certificate or a resource on a host, by its name.
     case hostFault(String)
     case certificateExpires(holder: String, at: Timestamp)
+    case rootCause(NodeID, owner: ApplicationID?)
+    /// An alert that has the same root cause.
+    case consequence(IncidentSubject)
 
     /// Journals store these kinds and values: add, but never change one.
     var key: IncidentKey {
@@ -45,6 +60,9 @@ enum IncidentFact: Hashable, Sendable {
             IncidentKey("missingHook", application, scenario, region, hook)
         case .loss(let application, let target, let clause): IncidentKey("loss", application, target, clause)
         case .restoreHeld(let application, let scenario): IncidentKey("restoreHeld", application, scenario)
+        case .rootCause(let node, let owner): IncidentKey("rootCause", node, owner?.rawValue ?? "")
+        case .consequence(let subject): IncidentKey("consequence", subject.deduplicationKey)
+        case .dnsAdoptable: IncidentKey("dnsAdoptable")
         case .progress: IncidentKey("progress")
         case .failbackDenied(let application, let home): IncidentKey("failbackDenied", application, home)
         case .obstacle(let application, let summary): IncidentKey("obstacle", application, summary)
@@ -100,10 +118,16 @@ struct ReportedFacts: Hashable, Sendable {
 }
 
 extension IncidentEvent {
-    static func opened(_ id: IncidentID, about subject: IncidentSubject, _ title: String, facts: [IncidentFact] = [])
+    static func opened(
+        _ id: IncidentID,
+        about subject: IncidentSubject,
+        _ title: String,
+        facts: [IncidentFact] = [],
+        map: SystemMap? = nil
+    )
         -> IncidentEvent
     {
-        .opened(id: id, subject: subject, title: title, keys: facts.map(\.key))
+        .opened(id: id, subject: subject, title: title, keys: facts.map(\.key), map: map)
     }
 
     /// A note by Holdfast itself.

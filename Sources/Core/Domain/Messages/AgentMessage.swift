@@ -235,21 +235,21 @@ package struct DatabaseDescription: Hashable, Codable, Sendable {
     package var takesWrites: Bool?
     /// Why it accepts no writes.
     package var reason: String?
-/// The command that starts its server on the agent's host; `nil` unless the server is stopped.
-package var startCommand: String?
+    /// The command that starts its server on the agent's host; `nil` unless the server is stopped.
+    package var startCommand: String?
 
     package init(
         name: DatabaseName,
         application: ApplicationID?,
         takesWrites: Bool? = nil,
         reason: String? = nil,
-startCommand: String? = nil
+        startCommand: String? = nil
     ) {
         self.name = name
         self.application = application
         self.takesWrites = takesWrites
         self.reason = reason
-self.startCommand = startCommand
+        self.startCommand = startCommand
     }
 }
 

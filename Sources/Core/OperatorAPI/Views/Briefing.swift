@@ -50,6 +50,12 @@ package struct Briefing: Hashable, Codable, Sendable {
         }
 
         package var lines: [String] { [problem] + evidence + consequences }
+
+        /// Its lines with their labels. The remedy is left out if it is the command that follows.
+        package func groups(before next: Next?) -> [Group] {
+            let fix: [String] = remedy.map { next != nil && $0.command == next?.command ? [] : [$0.text] } ?? []
+            return [("cause", [problem] + evidence), ("effect", consequences), ("fix", fix)]
+        }
     }
 
     /// One option of a decision.
@@ -129,16 +135,20 @@ package struct Briefing: Hashable, Codable, Sendable {
         let sides = choices.enumerated().map { index, choice in
             (index == 0 ? "either" : "or", [choice.text] + [choice.command].compactMap(\.self))
         }
-        let explanations: [(String, [String])] = (causes ?? []).flatMap { cause in
-            let fix: [String] = cause.remedy.map { $0.command == next.command ? [] : [$0.text] } ?? []
-            return [("cause", [cause.problem] + cause.evidence), ("effect", cause.consequences), ("fix", fix)]
-        }
-        let groups: [(String, [String])] =
-            explanations + [
+        let groups: [Group] =
+            (causes ?? []).flatMap { $0.groups(before: next) }
+            + [
                 ("since", [since.map(times.both)].compactMap(\.self)), ("wrong", otherProblems),
                 ("done", did.map { "\(times.clock($0.at)) \($0.text)" }), ("waits for", [waitsFor].compactMap(\.self)),
             ] + sides
-        return groups.flatMap { label, texts in texts.enumerated().map { ($0 == 0 ? label : "", $1) } }
+        return Self.rows(of: groups)
+    }
+
+    /// Lines with one label.
+    package typealias Group = (String, [String])
+
+    package static func rows(of groups: [Group]) -> [(label: String, text: String)] {
+        groups.flatMap { label, texts in texts.enumerated().map { ($0 == 0 ? label : "", $1) } }
     }
 }
 

@@ -138,7 +138,7 @@ package struct PostgresChecks: Sendable {
             description.takesWrites = description.reason == nil
         case .failure(.failed(let failure)) where !failure.isOurs:
             (description.takesWrites, description.reason) = (false, failure.message)
-description.startCommand = sampler.commandToStart
+            description.startCommand = sampler.commandToStart
         case .failure: break
         }
         return description

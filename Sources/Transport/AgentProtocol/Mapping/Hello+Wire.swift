@@ -43,8 +43,8 @@ extension WireDatabaseDescription: WireReadable {
         if let name = database.application { application = name.rawValue }
         if let isWritten = database.takesWrites { takesWrites = isWritten }
         if let text = database.reason { reason = text.oneLine() }
-// A command that was shortened would do something else.
-if let command = database.startCommand, command.oneLine() == command { startCommand = command }
+        // A command that was shortened would do something else.
+        if let command = database.startCommand, command.oneLine() == command { startCommand = command }
     }
 
     func read() throws(FieldFault) -> DatabaseDescription {
@@ -53,7 +53,7 @@ if let command = database.startCommand, command.oneLine() == command { startComm
             application: hasApplication ? try Field.name(application, "application") : nil,
             takesWrites: hasTakesWrites ? takesWrites : nil,
             reason: hasReason ? try Field.text(reason, "reason") : nil,
-startCommand: hasStartCommand ? try Field.text(startCommand, "startCommand") : nil
+            startCommand: hasStartCommand ? try Field.text(startCommand, "startCommand") : nil
         )
     }
 }

@@ -12,8 +12,12 @@ extension AdminRequests {
             of: page.application.map { [$0] } ?? incident?.applications ?? [],
             on: pending.channel.id
         )
-        page.title = Self.title(page.title, builders)
-        page.details = details(page.details, about: incident?.subject, builders).map {
+        // Pages about a lost quorum have no incident, because nothing can be journalled.
+        let subject: IncidentSubject? =
+            incident?.subject ?? (page.deduplicationKey == IncidentSubject.quorum.deduplicationKey ? .quorum : nil)
+        let diagnosis: Diagnosis? = diagnosis(of: subject, builders)
+        page.title = Self.title(page.title, builders, diagnosis) + (incident.map(cluster.flapping) ?? "")
+        page.details = details(page.details, about: subject, builders, diagnosis).map {
             $0.withReason(page.incident)
         }
         return page
@@ -26,7 +30,10 @@ extension AdminRequests {
         let own =
             (incident.subject.isLossOfService ? [] : [incident.cause].compactMap(\.self))
             + incident.subject.lastLines(of: id)
-        let lines = [Self.title(incident.headline, builders)] + details(own, about: incident.subject, builders)
+        let diagnosis: Diagnosis? = diagnosis(of: incident.subject, builders)
+        let lines =
+            [Self.title(incident.headline, builders, diagnosis)]
+            + details(own, about: incident.subject, builders, diagnosis)
         let commands = Set(builders.flatMap { $0.briefing.choices.compactMap(\.command) } + lines.suffix(1))
         return lines.map { LinkedIncident.Line($0, isCommand: commands.contains($0)) }
     }
@@ -40,29 +47,50 @@ extension AdminRequests {
             .map { BriefingBuilder(of: $0, by: recovery) }
     }
 
-    private static func title(_ title: String, _ builders: [BriefingBuilder]) -> String {
+    /// The root causes of a page's subject, in the first application that has any.
+    private struct Diagnosis {
+        var subject: IncidentSubject
+        var builder: BriefingBuilder
+        var causes: [Node]
+    }
+
+    private func diagnosis(of subject: IncidentSubject?, _ builders: [BriefingBuilder]) -> Diagnosis? {
+        guard let subject else { return nil }
+        return builders.lazy.map {
+            Diagnosis(
+                subject: subject,
+                builder: $0,
+                causes: $0.graph.rootCauses(of: alerting.symptoms(of: subject, in: $0.graph, $0.state))
+            )
+        }.first { !$0.causes.isEmpty }
+    }
+
+    private static func title(_ title: String, _ builders: [BriefingBuilder], _ diagnosis: Diagnosis?) -> String {
         guard let worst = Briefing.Service.worst(of: builders.map { ($0.application, $0.service) }) else {
             return title
         }
         let drill = title.hasPrefix(Notification.drillMark) ? Notification.drillMark : ""
         let rest = title.trimmingPrefix(drill).trimmingPrefix(worst.applications.headline(""))
-        return "\(drill)\(worst.service.sentence(about: worst.applications.names)): \(rest)"
+        let causes: [Node] = diagnosis.map { $0.causes.unnamed(by: $0.subject, in: title) } ?? []
+        return "\(drill)\(worst.service.sentence(about: worst.applications.names)): \(causes.leading(String(rest)))"
     }
 
-    private func details(_ lines: [String], about subject: IncidentSubject?, _ builders: [BriefingBuilder]) -> [String]
-    {
+    private func details(
+        _ lines: [String],
+        about subject: IncidentSubject?,
+        _ builders: [BriefingBuilder],
+        _ diagnosis: Diagnosis?
+    ) -> [String] {
         let (body, ending) = (
             Array(lines.dropLast(Briefing.Next.lineCount)), Array(lines.suffix(Briefing.Next.lineCount))
         )
         let isOutage = subject?.isLossOfService == true || subject == .verdicts && alerting.otherSite != nil
         let concerned = builders.filter { isOutage || $0.service == .notServed }
-        guard builders.count == 1, let builder = builders.first else {
-            return concerned.isEmpty
-                ? lines : body.atMost(Self.maxDetailLines) + Self.overview(of: concerned.map(\.briefing))
+        guard let builder = concerned.first else {
+            return diagnosis.map { explanation($0, of: body, ending: ending) } ?? lines
         }
-        guard !concerned.isEmpty else {
-            let causes = subject?.isAboutStandbys == true ? builder.faultsOfStandbys : []
-            return body + causes.filter { cause in !body.contains { cause.hasSuffix($0) } } + ending
+        guard builders.count == 1 else {
+            return body.atMost(Self.maxDetailLines) + Self.overview(of: concerned.map(\.briefing))
         }
         var briefing = builder.briefing
         let commands = briefing.choices.compactMap(\.command)
@@ -74,14 +102,32 @@ extension AdminRequests {
         }
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
-        let known = causes + builder.healthyEvidence
+        let evidence: [String] =
+            monitoring.assessment(of: builder.active, for: builder.application)?.evidence(
+                at: monitoring.verdicts.judgedAt
+            ) ?? []
+        let known = causes + (diagnosis == nil ? [] : evidence)
         briefing.wrong =
             causes
             + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(Self.maxDetailLines).map {
                 $0.withReason(builder.outage)
             }
-        return briefing.rows(at: now.wall).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
-            + briefing.next.lines
+        return Self.text(briefing.rows(at: now.wall)) + briefing.next.lines
+    }
+
+    /// The root causes, the page's own lines as far as they say more, and the repair.
+    private func explanation(_ diagnosis: Diagnosis, of body: [String], ending: [String]) -> [String] {
+        let next: Briefing.Next? = diagnosis.causes.repair ?? diagnosis.causes.compactMap(\.remedy?.next).first
+        let causes: [Briefing.Cause] = diagnosis.builder.causes(diagnosis.causes)
+        let known: [String] = causes.flatMap(\.lines)
+        let others: [String] = body.filter { line in !known.contains { line.hasPrefix($0) || $0.contains(line) } }
+            .atMost(Self.maxDetailLines)
+        let groups: [Briefing.Group] = causes.flatMap { $0.groups(before: next) } + [("detail", others)]
+        return Self.text(Briefing.rows(of: groups)) + (next?.lines ?? ending)
+    }
+
+    private static func text(_ rows: [(label: String, text: String)]) -> [String] {
+        rows.map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
     }
 
     /// No command is shown without its cost.
@@ -97,14 +143,4 @@ extension AdminRequests {
 
     /// Each of thousands of agents may have a line; the incident has all.
     private static var maxDetailLines: Int { 30 }
-}
-
-extension IncidentSubject {
-    /// Whether it may be caused by a fault between regions.
-    fileprivate var isAboutStandbys: Bool {
-        switch self {
-        case .exposure, .check, .obstacles: true
-        case _: false
-        }
-    }
 }

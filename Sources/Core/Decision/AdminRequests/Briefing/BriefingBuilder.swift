@@ -5,17 +5,19 @@ import Runbook
 /// Makes the ``Briefing`` of one application from what a controller knows, whether it leads or not.
 ///
 /// This file has the situations in their order. `Service.swift` says whether customers can use the application,
-/// `Causes.swift` what is wrong, and `Choices.swift` what operators can do.
+/// `Causes.swift` what the ``DependencyGraph`` finds wrong, and `Choices.swift` what operators can do.
 struct BriefingBuilder {
     let recovery: Recovery
     let state: ApplicationState
     let service: Briefing.Service
+    let graph: DependencyGraph
     /// Those that concern the application, or all applications.
     let openIncidents: [Incident]
 
     init(of state: ApplicationState, by recovery: Recovery) {
         (self.recovery, self.state) = (recovery, state)
         service = recovery.serviceNow(of: state)
+        graph = recovery.alerting.graph(of: state)
         openIncidents = recovery.cluster.openIncidents(concerning: state.plan.application)
     }
 
@@ -33,12 +35,13 @@ struct BriefingBuilder {
         ]
         var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
         found.since = service == .served ? nil : faultSince
-        found.wrong = found.wrong.unique.atMost(Self.maxLines)
+        found.wrong = ((found.causes ?? []).flatMap(\.lines) + found.wrong.unique.atMost(Self.maxLines)).unique
+        found.headline += openIncidents.max { $0.openedAt < $1.openedAt }.map(cluster.flapping) ?? ""
         found.did = actionsTaken
         return withReasons(found)
     }
 
-    /// A base briefing that only says what is wrong in the active region.
+    /// A base briefing that only says what is wrong.
     func make(_ need: Briefing.Need, _ summary: String, next: Briefing.Next) -> Briefing {
         var briefing = Briefing(
             service,
@@ -46,7 +49,7 @@ struct BriefingBuilder {
             headline: "\(service.sentence(about: application.rawValue)): \(summary)",
             next: next
         )
-        briefing.wrong = causes
+        (briefing.causes, briefing.wrong) = (causes(graph.rootCauses), unexplained)
         return briefing
     }
 
@@ -57,9 +60,9 @@ struct BriefingBuilder {
     // MARK: The controllers cannot act
 
     private func withoutQuorum() -> Briefing? {
-        guard let problem = monitoring.undecided(at: now) else { return nil }
-        var briefing = make(.action, "no decisions are possible", next: .controllers)
-        briefing.wrong.insert(problem.reason, at: 0)
+        guard monitoring.undecided(at: now) != nil else { return nil }
+        let causes: [Node] = graph.causesOfOutage.filter { $0.kind != .store }
+        var briefing = make(.action, causes.leading("no decisions are possible"), next: repair ?? .controllers)
         briefing.waitsFor = "a leader, and a majority of the coordination store: nothing moves until then"
         return briefing
     }
@@ -206,13 +209,13 @@ struct BriefingBuilder {
                 "to see what guarding it would need",
                 "holdfast ready \(application)"
             )
-            let faults: [String] = faultsOfStandbys + incidentLines
+
             var briefing: Briefing = make(
-                faults.isEmpty ? .nothing : .repair,
+                graph.rootCauses.isEmpty && otherFaults.isEmpty ? .nothing : .repair,
                 "it is watch-only, and would not be recovered",
-                next: firstIncident ?? ready
+                next: graph.rootCauses.repair ?? firstIncident ?? ready
             )
-            briefing.wrong += faults
+            briefing.wrong += otherFaults
             return briefing
         }
         var briefing: Briefing = make(
@@ -232,7 +235,9 @@ struct BriefingBuilder {
         let suspected = monitoring.suspected(active, of: state)
         let wait = suspected.map { TimeText.short($0.at - now.instant) } ?? ""
         let holds = recovery.moves.denials(of: state)
-        if let suspected, suspected.verdict == .healthy || holds.isEmpty && verdict == .healthy {
+        if let suspected,
+            suspected.verdict == .healthy || holds.isEmpty && (verdict == .healthy || startsScenario(suspected.verdict))
+        {
             let isBack = suspected.verdict == .healthy
             var briefing = make(
                 .patience,
@@ -243,7 +248,17 @@ struct BriefingBuilder {
                 "the verdict: \(active) counts as \(suspected.verdict.rawValue) in \(wait) if nothing changes"
             return briefing
         }
+        if let own = monitoring.standingVerdict(on: active, of: application), startsScenario(own), verdict != .unknown {
+            var briefing: Briefing = make(
+                .patience,
+                "\(active) may be unhealthy",
+                next: repair ?? explanation(of: active)
+            )
+            briefing.waitsFor = "a majority of the controllers to agree that \(active) is \(own.rawValue)"
+            return briefing
+        }
         guard let verdict, verdict != .healthy, !monitoring.isBlind(at: now.instant) else { return withoutVerdict() }
+        let summary: String = graph.causesOfOutage.headline ?? verdict.plainDescription(active)
         if !holds.isEmpty, holds.allSatisfy({ $0.gate == .simultaneousFailovers }) {
             var briefing = make(.patience, "its failover is queued", next: explanation(of: active))
             briefing.waitsFor = "other applications: \(holds.map(\.reason).joined(separator: "; "))"
@@ -261,7 +276,7 @@ struct BriefingBuilder {
             return briefing
         }
         if holds.isEmpty, let scenario {
-            var briefing = make(.patience, verdict.plainDescription(active), next: explanation(of: active))
+            var briefing = make(.patience, summary, next: explanation(of: active))
             let delay = recovery.delay(of: scenario.when, on: active, of: application)
             let lasting = delay.map { " when this has lasted \($0.text)" } ?? ""
             briefing.waitsFor = "the scenario \(scenario.id), which starts automatically\(lasting)"
@@ -270,7 +285,7 @@ struct BriefingBuilder {
         let isHeld = scenario != nil
         var briefing = make(
             .action,
-            isHeld ? "its failover is held" : verdict.plainDescription(active),
+            isHeld ? "\(summary); its failover is held" : summary,
             next: explanation(of: active)
         )
         briefing.wrong += isHeld ? holds.map { "held: \($0)" } : []
@@ -282,10 +297,16 @@ struct BriefingBuilder {
         return briefing
     }
 
+    /// Whether a verdict that is about to take effect starts a scenario, which the present one does not.
+    private func startsScenario(_ next: Verdict) -> Bool {
+        recovery.comingScenario(on: next, of: state) != nil
+            && verdict.flatMap { recovery.comingScenario(on: $0, of: state) } == nil
+    }
+
     /// Something is wrong in a region that is not judged bad, or this controller cannot tell.
     private func withoutVerdict() -> Briefing {
         guard !monitoring.isBlind(at: now.instant), verdict != nil else {
-            var briefing = make(.patience, "too little is known about \(active)", next: renewal ?? .agents)
+            var briefing = make(.patience, "too little is known about \(active)", next: repair ?? .agents)
             briefing.waitsFor = "reports of agents to controller \(recovery.settings.id): nothing moves without them"
             if state.plan.fencing == .confirmed, recovery.isSoleSurvivor(recovery.settings.region, state) {
                 briefing = make(.action, "\(active) is down or cut off", next: explanation(of: active))
@@ -294,16 +315,12 @@ struct BriefingBuilder {
             }
             return briefing
         }
-        let ofAgent = renewal ?? startOfAgent
-        let isDatabase = ofAgent == nil && monitoring.refusalOfDatabases(to: application, in: active) != nil
-        let summary =
-            ofAgent != nil
-            ? "a host in \(active) may refuse writes, since its agent is disconnected"
-            : isDatabase ? "its database in \(active) takes no writes" : "something needs a repair"
-        let next = ofAgent ?? firstIncident ?? .agents
+        let isDatabase = graph.causesOfOutage.first?.kind == .database
+        let summary = graph.causesOfOutage.headline ?? "something needs a repair"
+        let next = repair ?? graph.causesOfOutage.first?.remedy?.next ?? firstIncident ?? .agents
         var briefing = make(.action, summary, next: next)
-        briefing.wrong += incidentLines
-        briefing.waitsFor = "a repair: nothing happens automatically, since \(active) counts as healthy"
+        briefing.wrong += otherFaults
+        briefing.waitsFor = "a repair: nothing moves while \(active) counts as healthy"
         // No failover is offered back from a move that promoted nothing. And the database may just be starting: it must
         // be fenced, and operators should check first.
         if isDatabase, monitoring.writesStopped(of: state) != nil, state.plan.fencing != .none {
@@ -317,30 +334,45 @@ struct BriefingBuilder {
         let readiness = recovery.readiness(of: state)
         let (noun, verb) = state.plan.isSingleSite ? ("recovery", "recover") : ("failover", "fail over")
         let ready = Briefing.Next("to see whether a \(noun) would succeed now", "holdfast ready \(application)")
-        let faults = faultsOfStandbys + recovery.alerting.hostProblems(of: state)
+        let roots: [Node] = graph.rootCauses
+        let obstacles: [(obstacle: ReadinessView.Obstacle, causes: [Node])] = recovery.causes(
+            of: readiness.obstacles,
+            in: graph,
+            state
+        )
+        let own: [ReadinessView.Obstacle] = obstacles.filter(\.causes.isEmpty).map(\.obstacle)
+        let remedies: [Remedy] = roots.compactMap(\.remedy) + own.compactMap(\.fix)
+        let next: Briefing.Next? = (remedies.filter(\.isRepair) + remedies).compactMap(\.next).first
         var briefing: Briefing
         if let freeze = cluster.freeze(of: application, at: now.wall) {
-            let next = unfreezing("when \(freeze.by) is done")
-            briefing = make(.repair, "it is \(freeze.adjective), and would not be moved", next: next)
-        } else if !readiness.obstacles.isEmpty {
-            let summary =
-                hasJustMoved
-                ? "it has moved to \(active), and could not fail over again yet" : "it could not \(verb) if it had to"
-            briefing = make(.repair, summary, next: remedy(among: readiness.obstacles) ?? ready)
-            briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair: nothing happens automatically"
-        } else if !faults.isEmpty || !openIncidents.isEmpty {
             briefing = make(
                 .repair,
-                "something needs a repair",
-                next: firstIncident ?? .agents
+                "it is \(freeze.adjective), and would not be moved",
+                next: unfreezing("when \(freeze.by) is done")
             )
-            briefing.wrong += faults.isEmpty ? incidentLines : []
-            briefing.waitsFor = "a repair: nothing happens automatically"
+        } else if !obstacles.isEmpty {
+            let summary =
+                hasJustMoved
+                ? "it has moved to \(active), and could not fail over again yet"
+                : roots.leading("it could not \(verb) if it had to")
+            briefing = make(.repair, summary, next: next ?? ready)
+            briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair"
+        } else if !roots.isEmpty || !otherFaults.isEmpty || !unexplained.isEmpty {
+            briefing = make(
+                .repair,
+                roots.headline ?? "something needs a repair",
+                next: next ?? firstIncident ?? .agents
+            )
+            briefing.waitsFor = "a repair"
         } else {
             let summary = readiness.doubt == nil ? "all is well" : "it is not known yet whether it could \(verb)"
             return make(.nothing, summary, next: ready)
         }
-        briefing.wrong += faults + readiness.obstacles.map { "not ready for a \(noun): \($0.summary)" }
+        briefing.causes = causes(
+            roots,
+            explaining: obstacles.map { ("not ready for a \(noun): \($0.obstacle.reason)", $0.causes.first?.id) }
+        )
+        briefing.wrong += own.map { "not ready for a \(noun): \($0.summary)" } + otherFaults
         return briefing
     }
 
@@ -351,10 +383,12 @@ struct BriefingBuilder {
 
     // MARK: Finishing
 
-    private var incidentLines: [String] {
-        openIncidents.map {
-            "\($0.id): \($0.headline)\($0.subject.isLossOfService ? "" : $0.cause.map { ": \($0)" } ?? "")"
-        }
+    /// What needs a repair, and is no node of the graph.
+    private var otherFaults: [String] {
+        monitoring.archivingLapses(of: state)
+            + otherIncidents.filter { $0.subject != .obstacles }.map {
+                "\($0.id): \($0.headline)\($0.subject.isLossOfService ? "" : $0.cause.map { ": \($0)" } ?? "")"
+            }
     }
 
     private var firstIncident: Briefing.Next? {

@@ -4,94 +4,37 @@ import Runbook
 
 // What is wrong, and what was done about it.
 extension BriefingBuilder {
-    var verdict: Verdict? { recovery.presentVerdict(on: active, of: state) }
+    var verdict: Verdict? { monitoring.presentVerdict(on: active, of: state) }
 
-    /// Why customers may be without the application: in the active region, or in the one that it is leaving.
-    var causes: [String] {
-        guard service != .served else { return [] }
-        if let move = cluster.openRecovery(of: application)?.state.header, move.isMove {
-            return badVerdict(on: move.source) + badVerdict(on: move.target)
-        }
-        guard state.assignment.isActivated else { return badVerdict(on: active) }
-        let refusal = monitoring.refusalOfDatabases(to: application, in: active).map { ["writes fail: \($0)"] } ?? []
-        // A check that is down says the same.
-        let isSeen = monitoring.assessment(of: active, for: application)?.failingChecks.isEmpty == false
-        return badVerdict(on: active) + recovery.alerting.hostProblems(of: state) + faults(in: active)
-            + (isSeen ? [] : refusal)
-            + closedFences.atMost(Self.maxSimilar)
-    }
-
-    /// The evidence that does not speak against the active region.
-    var healthyEvidence: [String] { monitoring.assessment(of: active, for: application)?.healthyEvidence ?? [] }
-
-    private func badVerdict(on region: RegionID) -> [String] {
-        guard let verdict = recovery.presentVerdict(on: region, of: state), verdict != .healthy else { return [] }
-        return [verdict.plainDescription(region)]
-    }
-
-    private func faults(in region: RegionID) -> [String] {
-        guard let assessment = monitoring.assessment(of: region, for: application) else { return [] }
-        return assessment.faults.atMost(Self.maxSimilar) + assessment.hints(by: state.plan)
-    }
-
-    /// In a region that is lost, or is being left, they follow from that.
-    private var closedFences: [String] {
-        guard state.openProposal == nil, verdict != .failed else { return [] }
-        let closed = recovery.activeLeaseHolders(of: state).filter { !$0.isOpen(for: application, at: now.instant) }
-        return closed.map { agent in
-            agent.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
-                ? "the fence of agent \(agent.id) is closed\(cause(ofClosingAt: agent)), so its host refuses writes"
-                : "agent \(agent.id) is silent, so its host probably refuses writes"
+    /// The first root causes, each with what it explains.
+    func causes(_ nodes: [Node], explaining obstacles: [(text: String, cause: NodeID?)] = []) -> [Briefing.Cause] {
+        nodes.prefix(Self.maxCauses).map { node in
+            let effects: [String] = graph.consequences(of: node) + obstacles.filter { $0.cause == node.id }.map(\.text)
+            var cause: Briefing.Cause = Briefing.Cause(node, consequences: effects.atMost(DependencyGraph.maxSimilar))
+            cause.remedy?.command = node.remedy?.command?.withReason(outage)
+            return cause
         }
     }
 
-    private func cause(ofClosingAt agent: AgentView) -> String {
-        guard let closings = agent.lease(of: application)?.closings, closings.lasted == nil,
-            closings.epoch == state.assignment.epoch
-        else { return "" }
-        return " because \(closings.cause.summary)"
+    /// Bad verdicts that outlast their evidence, and the causes that did not fit.
+    var unexplained: [String] {
+        let verdicts: [String] = ([active] + state.plan.targets(from: active)).compactMap { region in
+            guard let verdict = monitoring.presentVerdict(on: region, of: state), verdict != .healthy,
+                !state.isDormant(region),
+                !graph.nodes.contains(where: { $0.region == region && $0.problem != nil && $0.kind != .dns })
+            else { return nil }
+            return verdict.plainDescription(region)
+        }
+        return verdicts + graph.rootCauses.dropFirst(Self.maxCauses).compactMap(\.problem)
     }
 
-    /// Faults of the standbys, or of the network paths to them.
-    var faultsOfStandbys: [String] {
-        let regions = state.plan.regions.map(\.id).filter { state.verdicts[$0] == .healthy }
-        func isHidden(_ region: RegionID, from other: RegionID) -> Bool {
-            monitoring.assessment(of: region, for: application)?.votes.contains {
-                $0.region == other && $0.vote == .down
-            }
-                == true
-        }
-        let cuts = regions.flatMap { one in
-            regions.filter { isHidden($0, from: one) }.compactMap { other -> String? in
-                guard isHidden(one, from: other) else { return "\(one) cannot reach \(other), which is healthy" }
-                return one < other ? "\(one) and \(other) are healthy, but cannot reach each other" : nil
-            }
-        }
-        let stops = monitoring.stoppedStandbys(of: state, at: now.instant)
-        let loss = stops.first.flatMap { recovery.loss(in: $0.region, state) }
-        return cuts + stops.map { "\($0.region) gets no writes from \(active): \($0.cause)" }.atMost(Self.maxSimilar)
-            + (stops.first.map { warnings(ofSource: $0.check) } ?? []).atMost(Self.maxSimilar)
-            + [loss.map { "a failover would lose \($0.summary)" }].compactMap(\.self)
-            + state.plan.targets(from: active).flatMap(problem(ofStandby:))
-            + monitoring.divergences(of: state, at: now.instant).filter(\.isPromoted).map(\.note)
-            + monitoring.archivingLapses(of: state)
+    /// The open incidents that have none of the present root causes.
+    var otherIncidents: [Incident] {
+        let facts: [IncidentFact] = graph.rootCauses.map { .cause($0, of: application) }
+        return openIncidents.filter { !facts.contains(where: $0.facts.contains) }
     }
 
-    /// Without the votes of other regions, which read as if those were down.
-    private func problem(ofStandby region: RegionID) -> [String] {
-        guard let verdict = badVerdict(on: region).first else { return [] }
-        let assessment = monitoring.assessment(of: region, for: application)
-        let own = (assessment?.ownFaults.atMost(Self.maxSimilar) ?? []) + (assessment?.hints(by: state.plan) ?? [])
-        return ["the standby: \(verdict)"] + own.map { "in \(region): \($0)" }
-    }
-
-    /// Only the source knows that a slot has lost its WAL.
-    private func warnings(ofSource check: CheckID) -> [String] {
-        monitoring.agents.all(in: [active]).flatMap { agent in
-            agent.reports(on: application, subject: active).filter { $0.check == check }
-                .compactMap(\.latest.warningText).map { "agent \(agent.id): \($0)" }
-        }
-    }
+    private static var maxCauses: Int { 4 }
 
     /// Why no scenario starts, as the end of a sentence.
     func whyNothingHappens(on verdict: Verdict) -> String {
@@ -102,11 +45,8 @@ extension BriefingBuilder {
             state.attempted.contains($0.id) || state.askedToFence.contains($0.id)
         }
         return fitting.map { "since \($0.id) was tried or rejected already" }
-            ?? "since no scenario of the plan starts for this"
+            ?? "since no scenario of the plan starts while \(active) is \(verdict.rawValue)"
     }
-
-    /// Thousands of agents may see the same.
-    private static var maxSimilar: Int { 5 }
 
     // MARK: What was done
 
@@ -126,9 +66,15 @@ extension BriefingBuilder {
         )
     }
 
-    /// Whether operators may not know yet where it runs.
+    /// Whether the last move is still the news: it is recent, and what is most wrong is what it has left behind.
     var hasJustMoved: Bool {
-        cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 < Self.recentWindow } ?? false
+        guard let move = cluster.presentMove(of: state)?.state, let end = move.endedAt,
+            now.wall - end < Self.recentWindow
+        else { return false }
+        let isOpen: Bool = openIncidents.contains { $0.id == move.header.incident }
+        guard let cause = graph.rootCauses.first else { return isOpen || now.wall - end < Self.settlingTime }
+        let hasOldPrimary: Bool = monitoring.divergences(of: state, at: now.instant).contains { !$0.isPromoted }
+        return cause.region == move.header.source && (isOpen || hasOldPrimary)
     }
 
     /// The data loss of a move, as its incident reported it.
@@ -140,6 +86,8 @@ extension BriefingBuilder {
         guard let run = (cluster.openRecovery(of: application) ?? cluster.presentMove(of: state))?.state,
             let start = run.startedAt, run.endedAt.map({ now.wall - $0 < Self.recentWindow }) ?? true
         else { return [] }
+        let isWell: Bool = service == .served && graph.rootCauses.isEmpty
+        guard run.endedAt == nil || isWell || hasJustMoved || !state.assignment.isActivated else { return [] }
         let header = run.header
         let cause = (header.isMove ? state.movedBy : header.preparing).map { " (\($0.summary))" } ?? ""
         let fence = state.plan.fencing == .none ? "" : "\(header.source) was fenced, and "
@@ -162,6 +110,8 @@ extension BriefingBuilder {
     }
 
     private static var recentWindow: Duration { .seconds(3600) }
+    /// Agents have seen the new primary and its standbys by then.
+    private static var settlingTime: Duration { .seconds(60) }
     private static var maxSteps: Int { 3 }
 }
 
@@ -177,9 +127,4 @@ extension Verdict {
         case .unknown: "too little is known about \(region)"
         }
     }
-}
-
-extension [String] {
-    /// The first lines, and one that counts the rest.
-    func atMost(_ most: Int) -> [String] { count <= most ? self : prefix(most - 1) + ["and \(count - most + 1) more"] }
 }

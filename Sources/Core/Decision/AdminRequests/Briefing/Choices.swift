@@ -14,7 +14,7 @@ extension BriefingBuilder {
         let cause = FailoverCause.failover(request)
         let judged = targets.map { target in
             let intent = Recovery.Intent(application: application, cause: cause, target: target)
-            return (target: target, denials: recovery.bestTarget(for: intent).denials)
+            return (target: target, denials: recovery.judge(intent, state).denials)
         }
         let open = judged.filter { $0.denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) } }
         let fewest = open.map(\.denials.count).min()
@@ -30,7 +30,9 @@ extension BriefingBuilder {
             guard let (target, denials) = judged.first else { return }
             briefing.wrong += denials.map { isHeld ? "held: \($0)" : "it cannot move: \($0)" }
             briefing.waitsFor = "a repair of \(active), or of what keeps \(target) from taking over"
-            briefing.next = renewal ?? Briefing.Next("to see what a failover lacks", "holdfast ready \(application)")
+            briefing.next =
+                graph.rootCauses.repair
+                ?? Briefing.Next("to see what a failover lacks", "holdfast ready \(application)")
             return
         }
         let gates = denials.map(\.gate)
@@ -49,20 +51,23 @@ extension BriefingBuilder {
                 (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
             let displayText =
                 ["holdfast failover \(application)"] + options + (needsStatement ? ["--source-stopped \(active)"] : [])
-                + ["--reason …"]
-            going = Briefing.Next("to go on in \(target)", displayText.joined(separator: " "))
+
+            let inputs: String = state.plan.movingScenario(for: cause)?.inputs?.requiredOptions ?? ""
+            going = Briefing.Next("to go on in \(target)", "\(displayText.joined(separator: " "))\(inputs) --reason …")
         }
         move.command = going.command
         briefing.choices = [waiting, move]
         // A wrong failover is worse than a late one: operators should check first if customers may be served, or any
         // amount may be lost.
         if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
-            going = Briefing.Next(
-                "to see whether the standby reports its replication lag",
-                "holdfast objectives \(application)"
-            )
+            going =
+                graph.rootCauses(of: graph.sourcesOfRecovery).repair
+                ?? Briefing.Next(
+                    "to see whether the standby reports its replication lag",
+                    "holdfast objectives \(application)"
+                )
         }
-        briefing.next = renewal ?? (service == .notServed && !needsStatement ? going : briefing.next)
+        briefing.next = repair ?? (service == .notServed && !needsStatement ? going : briefing.next)
     }
 
     var waiting: Briefing.Choice {
@@ -87,33 +92,8 @@ extension BriefingBuilder {
             ?? "--override \(GateOverride.unknownLoss.rawValue)"
     }
 
-    /// Where an agent of the active region is missing only for its certificate.
-    var renewal: Briefing.Next? {
-        recovery.alerting.firstRenewal(in: active).map {
-            Briefing.Next(
-                "to renew the certificate, in the directory of holdfast init; then copy the files that it names, and reload the agent",
-                $0
-            )
-        }
-    }
-
-    /// For a silent lease holder in a healthy region.
-    var startOfAgent: Briefing.Next? {
-        recovery.activeLeaseHolders(of: state).first {
-            $0.isUnheard(for: state.plan.detection.silenceAfter, at: now.instant)
-        }
-        .map { Briefing.Next("on the host of agent \($0.id)", "systemctl start holdfast-agent") }
-    }
-
-    /// The first command that repairs something, or else the first that shows more.
-    func remedy(among obstacles: [ReadinessView.Obstacle]) -> Briefing.Next? {
-        let remedies = obstacles.compactMap(\.fix).filter { $0.command != nil }
-        guard let remedy = remedies.first(where: \.isRepair) ?? remedies.first, let command = remedy.command else {
-            return nil
-        }
-        let purpose = [remedy.introduction, remedy.effect].compactMap(\.self).joined(separator: ", ")
-        return Briefing.Next(purpose.isEmpty ? (remedy.isRepair ? "to fix it" : "to see why") : purpose, command)
-    }
+    /// The command that repairs the cause of the outage. It loses nothing, so it is recommended before any move.
+    var repair: Briefing.Next? { graph.causesOfOutage.repair }
 
     // MARK: Costs
 

@@ -21,14 +21,8 @@ extension Recovery {
         return parts.contains(.unknown) || hasDrifted || state.openProposal != nil ? .unknown : .served
     }
 
-    /// The verdict of the cluster; this controller's own while the journal may be out of date.
-    func presentVerdict(on region: RegionID, of state: ApplicationState) -> Verdict? {
-        monitoring.undecided(at: now) == nil
-            ? state.verdicts[region] : monitoring.standingVerdict(on: region, of: state.plan.application)
-    }
-
     /// The agents of the active region that have a fence for it.
-    func activeLeaseHolders(of state: ApplicationState) -> [AgentView] {
+    private func activeLeaseHolders(of state: ApplicationState) -> [AgentView] {
         guard state.plan.fencing != .none else { return [] }
         let (region, application, now) = (state.assignment.region, state.plan.application, now.instant)
         return monitoring.agents.all(in: region) { $0.isExpected(at: now) && $0.lease(of: application) != nil }
@@ -38,8 +32,12 @@ extension Recovery {
         let suspected = monitoring.suspected(region, of: state)?.verdict
         let assessment = monitoring.assessment(of: region, for: state.plan.application)
         guard !monitoring.isBlind(at: now.instant), suspected != .healthy else { return .unknown }
-        switch presentVerdict(on: region, of: state) {
-        case .healthy: return suspected == nil ? .served : .unknown
+        switch monitoring.presentVerdict(on: region, of: state) {
+        // The journal follows this controller's own verdict by a moment.
+        case .healthy:
+            return suspected == nil
+                && monitoring.standingVerdict(on: region, of: state.plan.application) ?? .healthy == .healthy
+                ? .served : .unknown
         case .failed, .unreachable: return .notServed
         // Without grants the region fences itself.
         case .isolated: return state.failsClosed && !state.plan.isWatchOnly ? .notServed : .unknown

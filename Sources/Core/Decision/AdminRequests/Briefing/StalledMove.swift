@@ -30,7 +30,7 @@ extension BriefingBuilder {
             cluster.freeze(of: application, at: now.wall) == nil
             ? Briefing.Next("to roll back to \(rollback.target)", rollback.command)
             : unfreezing("before anything can move")
-        briefing.next = renewal ?? (service == .notServed ? going : briefing.next)
+        briefing.next = repair ?? (service == .notServed ? going : briefing.next)
     }
 
     private func choice(of rollback: Rollback) -> Briefing.Choice {

@@ -23,12 +23,14 @@ private struct StandingObstacle {
     var since: Instant
     /// The previous check found it with different text, or not at all.
     var isNew: Bool
+    var causes: [IncidentFact] = []
 }
 
 /// One that has lasted long enough to page.
 private struct NewObstacle {
     var application: ApplicationID
     var summary: String
+    var causes: [IncidentFact]
 
     var fact: IncidentFact { .obstacle(application, summary: summary) }
     var text: String { "\(application): \(summary)" }
@@ -61,21 +63,32 @@ extension Recovery {
             }
             return
         }
-        let found = obstacles(toFailoverOf: state).found.filter { $0.kind.isLasting && !isKnown($0, application) }
-        obstacleWatch.found[application] = found.map { obstacle in
+        let lasting: [FoundObstacle] = obstacles(toFailoverOf: state).found.filter(\.kind.isLasting)
+        let graph: DependencyGraph = lasting.isEmpty ? DependencyGraph() : alerting.graph(of: state)
+        obstacleWatch.found[application] = lasting.compactMap { obstacle in
+            let causes: [Node] = graph.rootCauses(of: obstacle, from: state.assignment.region)
+            guard !isKnown(obstacle, causes, application) else { return nil }
             let older = before?.filter { $0.found.kind == obstacle.kind } ?? []
             return StandingObstacle(
                 found: obstacle,
                 since: older.map(\.since).min() ?? now.instant,
-                isNew: !older.contains { $0.found.view == obstacle.view }
+                isNew: !older.contains { $0.found.view == obstacle.view },
+                causes: causes.map { .cause($0, of: application) }
             )
         }
     }
 
-    /// Whether it follows from a regional incident that was already paged, typically of the region that a failover has
-    /// left.
-    private func isKnown(_ obstacle: FoundObstacle, _ application: ApplicationID) -> Bool {
-        obstacle.regions.contains { cluster.openIncident(about: .region($0, application)) != nil }
+    /// Whether another incident has reported its causes, or its region, typically the one that a failover has left.
+    private func isKnown(_ obstacle: FoundObstacle, _ causes: [Node], _ application: ApplicationID) -> Bool {
+        if obstacle.regions.contains(where: { cluster.openIncident(about: .region($0, application)) != nil }) {
+            return true
+        }
+        return !causes.isEmpty
+            && causes.allSatisfy { cause in
+                alerting.incident(reporting: cause, of: application, to: alerting.channels(for: application)).map {
+                    $0.subject != .obstacles
+                } == true
+            }
     }
 
     /// The earliest known time at which something blocked a failover. The incident has the times of earlier leaders.
@@ -100,7 +113,9 @@ extension Recovery {
             let standing = found[application, default: []].filter {
                 !$0.isNew && now.instant - $0.since >= Self.gracePeriod
             }
-            unpaged += standing.map { NewObstacle(application: application, summary: $0.found.view.summary) }
+            unpaged += standing.map {
+                NewObstacle(application: application, summary: $0.found.view.summary, causes: $0.causes)
+            }
         }
         unpaged.removeAll { cluster.hasReported($0.fact, about: .obstacles) }
         guard unpaged.isEmpty else { return page(about: unpaged) }
@@ -114,12 +129,23 @@ extension Recovery {
     private mutating func page(about unpaged: [NewObstacle]) {
         let what = "a failover would not succeed now"
         let id = cluster.openIncident(about: .obstacles)?.id ?? cluster.nextIncident
+        let causes: [IncidentFact] = unpaged.flatMap(\.causes).unique
         if cluster.incidents[id] == nil {
-            record(.incident(.opened(id, about: .obstacles, what)))
+            record(
+                .incident(
+                    .opened(
+                        id,
+                        about: .obstacles,
+                        what,
+                        facts: causes,
+                        map: alerting.mapToRecord(of: unpaged.first?.application)
+                    )
+                )
+            )
         }
         let applications = cluster.applicationsByPriority.filter { name in unpaged.contains { $0.application == name } }
         for application in applications { record(.incident(.joined(id: id, application: application))) }
-        record(.incident(.noted(id, unpaged.map(\.text), facts: unpaged.map(\.fact))))
+        record(.incident(.noted(id, unpaged.map(\.text), facts: unpaged.map(\.fact) + causes)))
         for channel in alerting.channels(for: applications) {
             let own = applications.filter {
                 alerting.pagers(of: $0).contains(channel)

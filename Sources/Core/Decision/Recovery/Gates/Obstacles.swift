@@ -70,7 +70,7 @@ extension Recovery {
             target: target,
             obstacles: found.filter { doubt == nil || !$0.kind.restsOnReports }.map(\.view),
             doubt: doubt ?? (found.isEmpty ? self.doubt(afterMoveOf: state) : nil),
-            notes: notes(about: state) + (doubt == nil ? faults(behind: found, in: target, state) + planned : []),
+            notes: notes(about: state) + (doubt == nil ? planned : []),
             since: found.isEmpty ? nil : obstructedSince(state)
         )
         view.isSingleSite = state.plan.isSingleSite ? true : nil
@@ -106,22 +106,15 @@ extension Recovery {
         return rest > .zero ? "it has just moved, and its standby is measured for \(rest.roundedUp.text) more" : nil
     }
 
-    /// The faults of a target that blocks the move, as reported by the first few agents that see them.
-    private func faults(behind found: [FoundObstacle], in target: RegionID?, _ state: ApplicationState) -> [String] {
-        guard let target, found.contains(where: { $0.regions.contains(target) }) else { return [] }
-        let faults = monitoring.agents.all(in: target, where: \.isConnected).flatMap { agent in
-            agent.reports(on: state.plan.application, subject: target).filter { state.plan.holdsMoves(by: $0) }
-                .map { LocalEvidence.down($0.check, by: agent.id, summary: $0.latest.summary).text(at: now.instant) }
-        }
-        return faults.prefix(3).map { "in \(target): \($0)" }
-    }
-
     private func notes(about state: ApplicationState) -> [String] {
+        let store: String? = cluster.openIncident(about: .store).flatMap {
+            $0.facts.contains(.storeFillingUp) ? "\($0.headline): holdfast incidents show \($0.id)" : nil
+        }
         let older = context.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state) + fencingNotes(state)
-            + alerting.hostProblems(of: state) + alerting.configurationProblems(of: state)
+            + [store].compactMap(\.self) + alerting.configurationProblems(of: state)
             + monitoring.recordsThatStay(of: state) + state.rehearsalNotes + fileWarnings(of: state)
     }
 

@@ -1,0 +1,191 @@
+import Domain
+import OperatorAPI
+
+/// The alerts that this leader has added to the incidents of their root causes, instead of paging.
+struct CorrelatedAlerts: Sendable {
+    fileprivate struct Alert: Hashable {
+        var subject: IncidentSubject
+        var symptoms: [NodeID]?
+    }
+
+    /// When each is diagnosed again: it pages as soon as it has a cause that no open incident has reported.
+    fileprivate var dueAt: [Alert: Instant] = [:]
+
+    var dues: [Instant] { Array(dueAt.values) }
+
+    fileprivate static let interval: Duration = .seconds(5)
+}
+
+// One root cause is one incident.
+extension Alerting {
+    /// Adds an alert to the open incident that has reported its root cause, with a note instead of a page.
+    ///
+    /// The caller has to ask again for as long as the alert lasts. A loss of service always has an incident of its own.
+    ///
+    /// - Returns: `false` if the alert needs a page.
+    mutating func correlate(_ subject: IncidentSubject, _ title: String, symptoms: [NodeID]? = nil) -> Bool {
+        guard isLeader, !cluster.unresolved.isEmpty, cluster.openIncident(about: subject) == nil else { return false }
+        let alert: CorrelatedAlerts.Alert = CorrelatedAlerts.Alert(subject: subject, symptoms: symptoms)
+        if let due = correlated.dueAt[alert], now.instant < due { return true }
+        correlated.dueAt[alert] = nil
+        let recipients: [Channel] = channels(for: subject.application)
+        let parents: [Incident?] = states(concernedBy: subject).flatMap { state -> [Incident?] in
+            let graph: DependencyGraph = graph(of: state)
+            return graph.rootCauses(of: symptoms ?? self.symptoms(of: subject, in: graph, state)).map {
+                incident(reporting: $0, of: state.plan.application, to: recipients)
+            }
+        }
+        guard !parents.contains(where: { $0 == nil }), let parent = parents.compactMap(\.self).first else {
+            return false
+        }
+        correlated.dueAt[alert] = now.instant + CorrelatedAlerts.interval
+        guard !parent.facts.contains(.consequence(subject)) else { return true }
+        record(.incident(.noted(parent.id, [title], facts: [.consequence(subject)])))
+        notify(
+            .note,
+            parent.subject,
+            parent.id,
+            title,
+            ["this follows from \(parent.id): \(parent.headlineWithCause)"],
+            application: subject.application,
+            to: recipients
+        )
+        return true
+    }
+
+    /// The open incident that has reported a root cause to all of these channels.
+    func incident(reporting cause: Node, of application: ApplicationID, to recipients: [Channel]) -> Incident? {
+        cluster.openIncidents.first { incident in
+            incident.facts.contains(.cause(cause, of: application)) && !isMuted(incident)
+                && recipients.allSatisfy(channels(of: incident).contains)
+        }
+    }
+
+    private func states(concernedBy subject: IncidentSubject) -> [ApplicationState] {
+        (subject.application.map { [$0] } ?? cluster.applicationsByPriority).compactMap { cluster.applications[$0] }
+    }
+
+    /// The nodes whose faults raise an alert about the subject.
+    func symptoms(of subject: IncidentSubject, in graph: DependencyGraph, _ state: ApplicationState) -> [NodeID] {
+        switch subject {
+        case .region(let region, _), .verdict(let region, _):
+            let own: [NodeID] = graph.ids(of: .region, .fence, .database, .service, in: [region])
+            return graph.rootCauses(of: own).isEmpty ? graph.ids(of: .agent, in: [region]) : own
+        case .leases: return graph.ids(of: .controller).filter(graph.hasFailed)
+        case .guardians(let region): return graph.ids(of: .agent, in: [region])
+        case .check(let check, _): return graph.ids(failing: check)
+        case .exposure:
+            return graph.sourcesOfRecovery
+        case .verdicts: return graph.ids(of: .region, .controller, .agent)
+        case .quorum: return graph.causesOfOutage.map(\.id)
+        case .obstacles:
+            return graph.rootCauses.map(\.id).filter { id in
+                graph[id].map { cluster.hasReported(.cause($0, of: state.plan.application), about: .obstacles) } == true
+            }
+        case .store: return graph.ids(of: .etcdMember, .store)
+        case .certificates: return graph.ids(of: .certificate)
+        case .shortages: return graph.ids(of: .host).filter { graph[$0]?.state == .degraded }
+        case .dns(let group, _): return [.of(.dns, group)]
+        case .controller(let controller):
+            let shortfalls: [Shortfall] = snapshot.publications[controller]?.shortfalls ?? []
+            return [.of(.controller, controller)]
+                + shortfalls.filter { $0.application == state.plan.application }.compactMap(\.node)
+        case .dnsNeighbours, .execution, .fence, .fenceClosings, .drill, .restored, .configurations: return []
+        }
+    }
+
+    // MARK: Records
+
+    /// The root causes that a page about the subject names.
+    func causeFacts(of subject: IncidentSubject) -> [IncidentFact] {
+        states(concernedBy: subject).flatMap { state -> [IncidentFact] in
+            let graph: DependencyGraph = graph(of: state)
+            return graph.rootCauses(of: symptoms(of: subject, in: graph, state)).map {
+                .cause($0, of: state.plan.application)
+            }
+        }.unique
+    }
+
+    /// The map to record with a new incident. When many open at once, the first few get one, so that the transaction stays small.
+    func mapToRecord(of application: ApplicationID?) -> SystemMap? {
+        let opened: Int = context.outcome.records.count { if case .incident(.opened) = $0 { true } else { false } }
+        guard opened < 3, let name = application ?? cluster.applicationsByPriority.first else { return nil }
+        return cluster.applications[name].map(map)
+    }
+}
+
+extension Shortfall {
+    var node: NodeID? { dns.map { .of(.dns, $0) } ?? channel.map { .of(.channel, $0) } }
+}
+
+extension IncidentFact {
+    /// Applications share regions, hosts and the control plane, but their other nodes only have the same names.
+    static func cause(_ node: Node, of application: ApplicationID) -> IncidentFact {
+        switch node.kind {
+        case .region, .certificate, .host, .etcdMember, .controller, .store, .agent: .rootCause(node.id, owner: nil)
+        case .networkPath, .database, .fence, .service, .replication, .dns, .backup, .channel, .other:
+            .rootCause(node.id, owner: application)
+        }
+    }
+}
+
+extension Incident {
+    /// The root causes with which it was opened.
+    private var causes: [Node] {
+        guard let map else { return [] }
+        return map.rootCauses.compactMap { map[$0] }.filter { titleFacts.contains(.cause($0, of: map.application)) }
+    }
+
+    var headlineWithCause: String {
+        causes.unnamed(by: subject, in: headline).headline.map { "\(headline) (\($0))" } ?? headline
+    }
+
+    fileprivate func repeats(_ earlier: Incident) -> Bool {
+        guard earlier.resolvedBy == nil, let end = earlier.resolvedAt, end <= openedAt else { return false }
+        if let region = subject.lostRegion {
+            return earlier.subject.lostRegion == region && earlier.applications.contains(where: applications.contains)
+        }
+        return earlier.subject == subject
+            && (causes.isEmpty ? earlier.title == title : earlier.causes.first?.id == causes.first?.id)
+    }
+}
+
+extension [Node] {
+    /// The root causes that an alert's own title does not name already.
+    func unnamed(by subject: IncidentSubject, in title: String) -> [Node] {
+        filter { cause in
+            switch (subject, cause.kind) {
+            case (.region, .region), (.verdict, .region), (.guardians, .agent), (.store, .etcdMember), (.store, .store),
+                (.certificates, _), (.shortages, _), (.dns, _), (.check, .backup):
+                false
+            case _: !title.contains(cause.problem ?? "")
+            }
+        }
+    }
+}
+
+extension IncidentSubject {
+    fileprivate var lostRegion: RegionID? {
+        switch self {
+        case .region(let region, _), .verdict(let region, _): region
+        case _: nil
+        }
+    }
+}
+
+extension ClusterState {
+    /// Says how often the incident's fault has come and gone lately; empty the first time.
+    func flapping(of incident: Incident) -> String {
+        let window: Duration = .seconds(15 * 60)
+        var earlier: [Incident] = []
+        for number in stride(from: incidents.count, to: 0, by: -1) {
+            guard let other = incidents[IncidentID("INC-\(number)")], incident.openedAt - other.openedAt < window else {
+                break
+            }
+            if other.id != incident.id, incident.repeats(other) { earlier.append(other) }
+        }
+        return earlier.last.map {
+            " (flapping: \(earlier.count + 1) times in \(TimeText.short(incident.openedAt - $0.openedAt)))"
+        } ?? ""
+    }
+}

@@ -1,0 +1,259 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// The application's own parts: its databases and services, and the links between its regions.
+extension GraphBuilder {
+    mutating func addDatabases(in region: RegionID) {
+        let refusing: DatabaseName? =
+            region == active ? monitoring.refusingDatabase(of: application, in: region)?.database.name : nil
+        for name in (state.plan.checks.compactMap(\.database) + [refusing].compactMap(\.self)).unique {
+            addDatabase(name, in: region)
+        }
+    }
+
+    private mutating func addDatabase(_ name: DatabaseName, in region: RegionID) {
+        let title: String = "the database \(name) in \(region)"
+        let seen: [Result] = results(in: region) { $0.database == name }
+        // A gauge that fails with figures has reached the server: that is a fault of replication.
+        let down: [Result] = seen.filter { $0.isDown && !$0.isAboutLag }
+        let owners: [(agent: AgentID, database: DatabaseDescription)] = agents(in: region).heard.compactMap { agent in
+            monitoring.databases(of: application, on: agent).first { $0.name == name }.map { (agent.id, $0) }
+        }
+        let hosts: [NodeID] = owners.map { .of(.host, $0.agent) }
+        let lostOwners: [NodeID] = agents(in: region).silent.filter {
+            seen.isEmpty && owners.isEmpty || $0.hello?.hooks.contains(.rejoin, for: name.rawValue) == true
+        }.map { .of(.agent, $0.id) }
+        let fences: [NodeID] = region == active ? graph.ids(of: .fence, in: [region]) : []
+        var node: Node = Node(
+            .database,
+            region,
+            name,
+            in: region,
+            on: [.of(.region, region)] + hosts + lostOwners + fences
+        )
+        node.label = role(seenIn: seen) ?? (owners.contains { $0.database.takesWrites == true } ? "primary" : nil)
+        let remedy: Remedy = .manual("repair \(title); for the evidence", check: "holdfast explain \(region)")
+        if isInTransition(region) {
+            node.state = down.isEmpty && !seen.isEmpty ? .healthy : .unknown
+        } else if let owner = owners.first(where: { $0.database.startCommand != nil }),
+            let command = owner.database.startCommand
+        {
+            (node.label, node.dependsOn) = ("down", hosts)
+            node.mark(
+                .failed,
+                "\(title) is stopped",
+                evidence: down.prefix(1).map(\.text),
+                remedy: .run(command, onHostOf: owner.agent)
+            )
+        } else if let divergence = divergence(of: name, in: region) {
+            node.label = divergence.isPromoted ? "promoted" : "old primary"
+            node.dependsOn = lostOwners
+            let what: String = divergence.isPromoted ? "was promoted, and" : "is the old primary, and"
+            node.mark(
+                .failed,
+                "\(title) \(what) is not a standby",
+                evidence: [divergence.summary],
+                remedy: divergence.remedy
+            )
+        } else if !down.isEmpty {
+            node.label = node.label ?? "down"
+            node.mark(.failed, "\(title) \(down.failure)", evidence: down.map(\.text), remedy: remedy)
+        } else if region == active, move == nil,
+            let refusing = monitoring.refusingDatabase(of: application, in: region), refusing.database.name == name
+        {
+            let reason: String = refusing.database.reason.map { ": \($0)" } ?? ""
+            node.mark(
+                .failed,
+                "\(title) takes no writes\(reason)",
+                evidence: ["agent \(refusing.agent): its test write failed"],
+                remedy: remedy
+            )
+        } else {
+            node.state = seen.isEmpty ? .unknown : .healthy
+            node.evidence = seen.prefix(2).map(\.text)
+        }
+        graph.add(node, impact(in: region), failing: down.map(\.check.id))
+    }
+
+    private func role(seenIn results: [Result]) -> String? {
+        func has(_ figure: ReplicationFigure) -> Bool { results.contains { $0.report.latest.figure(figure) != nil } }
+        return has(.fenced) ? "fenced" : has(.end) ? "primary" : has(.received) || has(.lag) ? "standby" : nil
+    }
+
+    /// A rejoin needs a working primary, and ends the chance of a rollback.
+    private func divergence(of name: DatabaseName, in region: RegionID) -> DivergenceView? {
+        guard move == nil, !state.isHeld, graph[.of(.database, active, name)]?.state == .healthy else { return nil }
+        return monitoring.divergences(of: state, at: now.instant).first {
+            $0.region == region && $0.database == name.rawValue
+        }
+    }
+
+    mutating func addService(in region: RegionID) {
+        let seen: [Result] = results(in: region) { $0.database == nil && $0.measures == nil && !$0.isAboutBackups }
+        let down: [Result] = seen.filter(\.isDown)
+        // A standby's application runs behind closed fences, and beside a database that is not a standby.
+        let databases: [NodeID] = graph.ids(of: .database, in: [region]).filter { id in
+            region == active || state.plan.checks.contains { graph.ids(failing: $0.id).contains(id) }
+        }
+        let fences: [NodeID] = region == active ? graph.ids(of: .fence, in: [region]) : []
+        var node: Node = Node(.service, region, in: region, on: [.of(.region, region)] + databases + fences)
+        node.name = application.rawValue
+        let remedy: Remedy = .manual(
+            "repair \(application) in \(region); for the evidence",
+            check: "holdfast explain \(region)"
+        )
+        let votes: [Assessment.VantageRegion] = votes(on: region)
+        let against: [String] = votes.filter { $0.vote == .down }.map(\.text)
+        let isSeenUp: Bool = votes.contains { $0.vote == .up }
+        if isInTransition(region) {
+            node.state = down.isEmpty && !seen.isEmpty ? .healthy : .unknown
+        } else if !down.isEmpty {
+            let hints: [String] = monitoring.assessment(of: region, for: application)?.hints(by: state.plan) ?? []
+            let hasFailed: Bool = down.contains(where: \.check.isCritical)
+            node.mark(
+                hasFailed ? .failed : .degraded,
+                "\(application) in \(region) \(down.failure)",
+                evidence: hints + down.map(\.text),
+                remedy: remedy
+            )
+        } else if against.count > votes.count / 2, !isSeenUp {
+            node.mark(
+                .failed,
+                "no other region reaches \(application) in \(region)",
+                evidence: against,
+                remedy: .manual(
+                    "check the load balancer and the network of \(region); for the evidence",
+                    check: "holdfast explain \(region)"
+                )
+            )
+        } else if seen.isEmpty, !isSeenUp {
+            node.state = .unknown
+        }
+        graph.add(
+            node,
+            node.state == .degraded ? max(.failover, impact(in: region)) : impact(in: region),
+            failing: down.map(\.check.id)
+        )
+    }
+
+    mutating func addPaths(to region: RegionID) {
+        guard state.plan.checks.contains(where: \.isVantageCritical) else { return }
+        for vote in votes(on: region) {
+            let observers: [NodeID] = vote.vote == .abstains ? graph.ids(of: .region, .agent, in: [vote.region]) : []
+            // A link that is cut in both directions is one fault.
+            let reverse: [NodeID] = [NodeID.of(.networkPath, region, vote.region)].filter {
+                graph.hasFailed($0) && graph[$0]?.causedBy == nil
+            }
+            var node: Node = Node(
+                .networkPath,
+                vote.region,
+                region,
+                in: region,
+                on: observers + [.of(.service, region)] + reverse
+            )
+            (node.from, node.evidence) = (vote.region, [vote.text])
+            node.state = vote.vote == .up ? .healthy : .unknown
+            if vote.vote == .down, !isInTransition(region) {
+                let isMutual: Bool =
+                    !graph.hasFailed(.of(.service, vote.region))
+                    && votes(on: vote.region).contains { $0.region == region && $0.vote == .down }
+                node.mark(
+                    .failed,
+                    isMutual
+                        ? "\(region) and \(vote.region) cannot reach each other"
+                        : "\(vote.region) cannot reach \(region)",
+                    remedy: .manual(
+                        "check the network between \(vote.region) and \(region); for the evidence",
+                        check: "holdfast explain \(region)"
+                    )
+                )
+            }
+            graph.add(node, .failover)
+        }
+    }
+
+    mutating func addReplication(to region: RegionID) {
+        guard state.plan.gauges(of: .replicationLag).contains(where: { !$0.isAboutBackups }) else { return }
+        let seen: [Result] = results(in: region) { $0.measures != nil && !$0.isAboutBackups }
+        let down: [Result] = seen.filter(\.isDown)
+        let stops: [StoppedStandby] = monitoring.stoppedStandbys(of: state, at: now.instant).filter {
+            $0.region == region
+        }
+        // Paths are probed through the service, so they say nothing of the network while that is down.
+        let paths: [NodeID] = [NodeID.of(.networkPath, region, active), .of(.networkPath, active, region)].filter {
+            graph[$0]?.causedBy == nil
+        }
+        let gauges: [NodeID] = seen.isEmpty && stops.isEmpty ? graph.ids(of: .agent, in: [region]) : []
+        let hooks: [NodeID] =
+            down.contains { $0.check.database == nil && !$0.isAboutLag } ? [.of(.service, region)] : []
+        var node: Node = Node(
+            .replication,
+            region,
+            in: region,
+            on: graph.ids(of: .region, .database, in: [active, region]) + paths + gauges + hooks
+        )
+        let loss: LossEstimate? = monitoring.loss(in: region, of: state, mayWriteFor: .zero, at: now.instant)
+        (node.from, node.lag) = (active, loss?.loss)
+        let exposure: [String] = loss.map { ["a failover would lose \($0.summary)"] } ?? []
+        let remedy: Remedy = .manual(
+            "repair the replication to \(region); to see its lag",
+            check: "holdfast objectives \(application)"
+        )
+        if move != nil {
+            (node.state, node.lag) = (.unknown, nil)
+        } else if !stops.isEmpty || graph.ids(of: .region, .database, in: [region]).contains(where: graph.hasFailed) {
+            node.mark(
+                .failed,
+                "\(region) gets no writes from \(active)",
+                evidence: stops.prefix(2).map(\.cause) + warningsOfSource + exposure,
+                remedy: remedy
+            )
+        } else if !down.isEmpty {
+            node.mark(
+                .failed,
+                "the replication to \(region) \(down.failure)",
+                evidence: down.map(\.text),
+                remedy: remedy
+            )
+        } else if let loss, loss.origin == nil, let limit = state.plan.failoverObjectives.rpo, loss.loss > limit {
+            node.mark(
+                .degraded,
+                "\(region) may be more than \(limit.text) behind \(active)",
+                evidence: exposure + seen.map(\.text),
+                remedy: remedy
+            )
+        } else if loss == nil || seen.isEmpty || graph.hasFailed(.of(.region, active)) {
+            node.state = .unknown
+        }
+        graph.add(node, impact(in: region), failing: stops.map(\.check) + down.map(\.check.id))
+    }
+
+    /// Only the source knows that a slot has lost its WAL.
+    private var warningsOfSource: [String] {
+        results(in: active) { $0.measures != nil }.compactMap { result in
+            result.report.latest.warningText.map { "agent \(result.agent): \($0)" }
+        }.atMost(2)
+    }
+}
+
+extension CheckDefinition {
+    /// The database that it probes or measures.
+    fileprivate var database: DatabaseName? {
+        guard uses.kind?.probesDatabase == true || measures != nil && !isAboutBackups else { return nil }
+        return with["database"]?.scalarText.map { DatabaseName($0) }
+    }
+}
+
+extension GraphBuilder.Result {
+    fileprivate var isAboutLag: Bool { check.measures != nil && !report.latest.figures.isEmpty }
+}
+
+extension [GraphBuilder.Result] {
+    /// What the subject of these failing checks does.
+    fileprivate var failure: String {
+        let names: [String] = map(\.check.id.rawValue).unique
+        let checks: String = "the check\(names.count == 1 ? "" : "s") \(names.joined(separator: ", "))"
+        return allSatisfy(\.isRecovering) ? "failed \(checks), and is recovering" : "fails \(checks)"
+    }
+}

@@ -1,0 +1,115 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// What a recovery needs from elsewhere: backups, DNS and notification channels.
+extension GraphBuilder {
+    mutating func addBackups(in region: RegionID) {
+        let seen: [Result] = results(in: region, where: \.isAboutBackups)
+        for check in seen.map(\.check.id).unique {
+            let own: [Result] = seen.filter { $0.check.id == check }
+            // Backups go stale while their source is down.
+            let sources: [NodeID] = graph.ids(of: .region, .database, in: [active]).filter {
+                graph[$0]?.state != .unknown
+            }
+            var node: Node = Node(.backup, region, check, in: region, on: sources)
+            node.evidence = own.map(\.text)
+            if own.contains(where: \.isDown) {
+                node.mark(
+                    .failed,
+                    "the backups in \(region) fail the check \(check)",
+                    remedy: .manual(
+                        "repair the backup job; to list the recovery points",
+                        check: "holdfast recovery-points \(application)"
+                    )
+                )
+            }
+            graph.add(node, .precaution, failing: node.state == .failed ? [check] : [])
+        }
+    }
+
+    mutating func addDNS(_ group: DNSGroupID) {
+        var node: Node = Node(.dns, group, in: target(of: group))
+        var impact: DependencyGraph.Impact = .failover
+        let lacks: [String] = shortfalls { $0.dns == group }
+        let incident: Incident? = cluster.openIncident(about: .dns(group, application))
+        let access: Remedy = .manual(
+            "check the DNS service, and the controllers' credentials and clocks; then",
+            check: "holdfast ready \(application)"
+        )
+        if let incident, let fault = incident.dnsFault, fault != .moveUnfinished {
+            if fault == .repairing || fault == .unmanaged { (node.region, impact) = (nil, .service) }
+            node.mark(
+                fault == .otherTTL ? .degraded : .failed,
+                "DNS \(group) \(fault.summary)",
+                evidence: [incident.cause].compactMap(\.self),
+                remedy: fault == .unreadable ? access : remedy(for: fault, of: group, in: incident)
+            )
+        } else if !lacks.isEmpty {
+            node.mark(.failed, "DNS \(group) could not be changed in a failover", evidence: lacks, remedy: access)
+        } else if !state.adoptedDNS.contains(group) {
+            (node.state, node.region, node.label) = (.unknown, nil, "not adopted")
+        }
+        graph.add(node, impact)
+    }
+
+    /// The records point to the source of a move until its step has changed them.
+    private func target(of group: DNSGroupID) -> RegionID {
+        guard let move, state.openProposal == nil else { return active }
+        let run: ExecutionState? = (cluster.openRecovery(of: application) ?? cluster.presentMove(of: state))?.state
+        let changes: [StepID] = (run?.header.runbook ?? []).filter {
+            $0.action.controllerStep == .dnsFailover && $0.action.with["record"]?.scalarText == group.rawValue
+        }.map(\.id)
+        return run?.succeeded.contains(where: changes.contains) == true ? move.target : move.source
+    }
+
+    private func remedy(for fault: IncidentFact.DNSFault, of group: DNSGroupID, in incident: Incident) -> Remedy {
+        if fault == .unmanaged, incident.facts.contains(.dnsAdoptable), state.assignment.isActivated, !state.isHeld,
+            state.openProposal == nil, !cluster.isBeingRecovered(application)
+        {
+            return .run(state.command(toAdopt: group), explanation: "to point the records at \(active) again")
+        }
+        return .manual(
+            "to keep a deliberate change, make it in the plan; for the records",
+            check: "holdfast incidents show \(incident.id)"
+        )
+    }
+
+    mutating func addChannel(_ channel: Channel) {
+        var node: Node = Node(.channel, channel.id, in: nil)
+        let lacks: [String] = shortfalls { $0.channel == channel.id }
+        let failure: [String] = cluster.failedDeliveries[channel.id].map { ["its last delivery failed: \($0)"] } ?? []
+        // With nothing left to retry, no delivery would show that it has been repaired.
+        if !lacks.isEmpty || !failure.isEmpty && !cluster.openIncidents(concerning: application).isEmpty {
+            let test: String =
+                state.plan.communications.isForCustomers(channel)
+                ? "holdfast status" : "holdfast notify test \(channel.id) --application \(application)"
+            node.mark(
+                .failed,
+                "the channel \(channel.id) does not take notifications",
+                evidence: failure + lacks,
+                remedy: .manual("correct the channel's address or secret; then", check: test)
+            )
+        } else if !failure.isEmpty {
+            (node.state, node.evidence) = (.unknown, failure)
+        }
+        graph.add(node, .precaution)
+    }
+
+    /// The dependency probes that fail on any controller.
+    private func shortfalls(where fits: (Shortfall) -> Bool) -> [String] {
+        snapshot.controllerSet.everyone.flatMap { controller in
+            (snapshot.publications[controller]?.shortfalls ?? []).filter { $0.application == application && fits($0) }
+                .map { "controller \(controller): \($0.reason)" }
+        }
+    }
+}
+
+extension Incident {
+    /// The fault that it has reported last.
+    fileprivate var dnsFault: IncidentFact.DNSFault? {
+        IncidentFact.DNSFault.allCases.compactMap { fault in facts.position(of: .dns(fault)).map { (fault, $0) } }.max {
+            $0.1 < $1.1
+        }?.0
+    }
+}

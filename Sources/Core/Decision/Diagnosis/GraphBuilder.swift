@@ -1,0 +1,154 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+/// Builds the ``DependencyGraph`` of one application from what a controller knows, whether it leads or not.
+///
+/// Each kind of node has one function, which looks only at that node's own evidence and names its dependencies. No verdict, lease or gate
+/// depends on the result.
+struct GraphBuilder {
+    /// The expected agents of one region.
+    struct Agents {
+        var heard: [AgentView] = []
+        var silent: [AgentView] = []
+        /// They have announced their absence, or are still connecting to a controller that has just started.
+        var awaited: [AgentView] = []
+
+        var count: Int { heard.count + silent.count + awaited.count }
+    }
+
+    let alerting: Alerting
+    let state: ApplicationState
+    let members: StoreMembers
+    let isBlind: Bool
+    let move: (source: RegionID, target: RegionID)?
+    var graph: DependencyGraph = DependencyGraph()
+    private var agents: [RegionID: Agents] = [:]
+
+    var monitoring: Monitoring { _read { yield alerting.monitoring } }
+    var cluster: ClusterState { _read { yield alerting.cluster } }
+    var snapshot: CoordinationSnapshot { _read { yield alerting.snapshot } }
+    var now: Moment { alerting.now }
+    var application: ApplicationID { state.plan.application }
+    var active: RegionID { state.assignment.region }
+
+    fileprivate init(of state: ApplicationState, by alerting: Alerting) {
+        (self.alerting, self.state) = (alerting, state)
+        members = alerting.monitoring.storeMembers(at: alerting.now)
+        isBlind = alerting.monitoring.isBlind(at: alerting.now.instant)
+        let header: ExecutionHeader? =
+            alerting.cluster.openRecovery(of: state.plan.application)?.state.header
+            ?? alerting.cluster.unfinishedMove(of: state)
+        move =
+            state.openProposal.map { (state.assignment.region, $0.target) }
+            ?? header.flatMap { $0.isMove ? ($0.source, $0.target) : nil }
+        // A standalone run watches nothing.
+        if !alerting.settings.isStandalone { build() }
+    }
+
+    private mutating func build() {
+        let planned: [RegionID] = state.plan.regions.map(\.id)
+        for region in (planned + snapshot.controllerSet.everyone.compactMap { snapshot.places[$0]?.region }).unique {
+            agents[region] = sortedAgents(in: region)
+            addRegion(region)
+        }
+        addControlPlane()
+        for region in planned { addHosts(in: region) }
+        let sites: [RegionID] = ([active] + state.plan.targets(from: active)).filter { !state.isDormant($0) }
+        for region in sites { addDatabases(in: region) }
+        for region in sites { addService(in: region) }
+        for region in sites { addPaths(to: region) }
+        for region in sites where region != active { addReplication(to: region) }
+        for region in planned { addBackups(in: region) }
+        for group in state.plan.dns { addDNS(group.id) }
+        for channel in state.plan.communications.channels { addChannel(channel) }
+    }
+
+    private func sortedAgents(in region: RegionID) -> Agents {
+        var sorted: Agents = Agents()
+        let (silence, now): (Duration, Instant) = (state.plan.detection.silenceAfter, now.instant)
+        for agent in monitoring.agents.all(in: region, where: { $0.isExpected(at: now) }) {
+            let isOverdue: Bool =
+                agent.isUnheard(for: silence, at: now) && (agent.hasReported || now >= agent.returnsBy)
+            if isOverdue || !agent.isConnected && alerting.isRefused(agent.id) {
+                sorted.silent.append(agent)
+            } else if agent.isHeard(within: silence, at: now) {
+                sorted.heard.append(agent)
+            } else {
+                sorted.awaited.append(agent)
+            }
+        }
+        return sorted
+    }
+
+    func agents(in region: RegionID) -> Agents { agents[region] ?? Agents() }
+
+    func impact(in region: RegionID) -> DependencyGraph.Impact {
+        if region == active || region == move?.source { return .service }
+        return cluster.openIncident(about: .region(region, application)) == nil ? .failover : .known
+    }
+
+    func votes(on region: RegionID) -> [Assessment.VantageRegion] {
+        monitoring.assessment(of: region, for: application)?.votes ?? []
+    }
+
+    /// Whether a move is stopping and starting things there, so that failures are expected.
+    func isInTransition(_ region: RegionID) -> Bool {
+        move != nil && monitoring.presentVerdict(on: region, of: state) ?? .healthy == .healthy
+    }
+
+    // MARK: Checks
+
+    /// One agent's report of a check of its own region.
+    struct Result {
+        var agent: AgentID
+        var check: CheckDefinition
+        var report: CheckReport
+
+        /// One that passes again still holds a move, until it counts as up.
+        var isDown: Bool { report.status == .down }
+        var isRecovering: Bool { report.latest.outcome == .passed }
+        var text: String { "agent \(agent): \(check.id) \(report.status.rawValue), \(report.latest.summary)" }
+    }
+
+    /// The first few results of each check that counts in the region, failures first.
+    func results(in region: RegionID, where fits: (CheckDefinition) -> Bool) -> [Result] {
+        let heard: [AgentView] = agents(in: region).heard
+        let counted: [CheckDefinition] = state.plan.checks.filter {
+            fits($0) && (region == active || $0.isOnlyForActive != true)
+        }
+        return counted.flatMap { check -> [Result] in
+            func first(where isWanted: (CheckReport) -> Bool) -> [Result] {
+                var found: [Result] = []
+                for agent in heard where found.count < DependencyGraph.maxSimilar {
+                    let report: CheckReport? = agent.report(
+                        of: ReplicationView.Gauge(application: application, check: check.id)
+                    )
+                    if let report, isWanted(report) {
+                        found.append(Result(agent: agent.id, check: check, report: report))
+                    }
+                }
+                return found
+            }
+            let down: [Result] = heard.contains(where: \.hasFault) ? first { $0.status == .down } : []
+            return down + first { $0.status == .up }
+        }
+    }
+}
+
+extension Alerting {
+    func graph(of state: ApplicationState) -> DependencyGraph { GraphBuilder(of: state, by: self).graph }
+
+    func map(of state: ApplicationState) -> SystemMap {
+        let builder: GraphBuilder = GraphBuilder(of: state, by: self)
+        var map: SystemMap = SystemMap(
+            application: builder.application,
+            at: now.wall,
+            active: builder.active,
+            nodes: builder.graph.nodes,
+            rootCauses: builder.graph.rootCauses.map(\.id)
+        )
+        (map.movingFrom, map.movingTo) = (builder.move?.source, builder.move?.target)
+        return map
+    }
+}
