@@ -157,7 +157,7 @@ extension Cluster {
         let isSeen =
             serving.contains(check.subject) && !(blindTo[region]?.contains(check.subject) ?? false)
             && !(cutOff.contains(region) && check.subject != region)
-            && !(check.check == "ready" && unready.contains(check.subject))
+            && !failing.contains(check.check) && !(check.check == "ready" && unready.contains(check.subject))
         let observation = Observation(
             outcome: isSeen ? .passed : .failed,
             summary: isSeen ? "200" : "refused",

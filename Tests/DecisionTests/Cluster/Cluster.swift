@@ -38,6 +38,8 @@ final class Cluster {
     var logs: [RegionID: [ReplicationFigure: Double]] = [:]
     /// Checks that no agent can run.
     var unrunnable: Set<CheckID> = []
+    /// Checks that fail everywhere.
+    var failing: Set<CheckID> = []
     /// Checks that pass and warn.
     var warning: Set<CheckID> = []
     /// What checks of backups find.

@@ -41,6 +41,24 @@ import Testing
         #expect(cluster.briefing?.causes?.map(\.remedy?.command) == [Self.start])
     }
 
+    @Test func stoppedServerThatWasAPrimaryIsNotToBeStarted() {
+        let cluster = Cluster.withPostgres()
+        cluster.logs["b"] = [.end: 6000, .timeline: 2, .fork: 5000]
+        cluster.run(for: .seconds(2))
+        cluster.stopServer(of: "b1", startedBy: Self.start)
+        cluster.run(for: .seconds(2))
+        #expect(cluster.briefing?.causes?.map(\.remedy?.command) == ["holdfast agents"])
+    }
+
+    @Test func secondFailingCheckOfAServiceHasItsOwnPage() {
+        let cluster = Cluster.healthy(Plan.example().adding("queue", "hook"))
+        cluster.unready = ["a"]
+        cluster.run(for: .seconds(5))
+        cluster.failing = ["queue"]
+        cluster.run(for: .seconds(70))
+        #expect(cluster.shown.map(\.incident) == ["INC-1", "INC-2"])
+    }
+
     @Test func lostRegionWithItsControllerAndMemberIsOneIncident() throws {
         let cluster = Cluster.ofThree()
         cluster.loseStandbyRegion()
@@ -49,7 +67,7 @@ import Testing
         let cause = try #require(cluster.briefing?.causes?.first)
         #expect(
             cause.consequences.starts(with: [
-                "etcd member c2 in b does not answer", "controller c2 in b is down or cut off",
+                "controller c2 in b is down or cut off", "etcd member c2 in b does not answer",
             ])
         )
         cluster.restartController()
@@ -61,6 +79,7 @@ import Testing
         let cluster = Cluster.ofThree()
         cluster.loseStandbyRegion()
         cluster.revive("b")
+        cluster.peers["c2"] = Peer()
         cluster.run(for: .seconds(20))
         #expect(cluster.shown.last?.details.last == "systemctl start holdfast-etcd")
     }

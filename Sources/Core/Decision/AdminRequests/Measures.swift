@@ -135,7 +135,7 @@ extension AdminRequests {
         )
         for region in state.plan.regions.map(\.id) {
             let labels: Metrics.Labels = ["application": application.rawValue, "region": region.rawValue]
-            let isHealthy = recovery.presentVerdict(on: region, of: state).flatMap {
+            let isHealthy = monitoring.presentVerdict(on: region, of: state).flatMap {
                 $0 == .unknown ? nil : $0 == .healthy
             }
             metrics.gauge(

@@ -51,12 +51,8 @@ extension Alerting {
             guard case .check(let check, let application) = subject,
                 shouldPage(subject, afterMovesOf: application)
             else { continue }
-            raiseOnce(
-                .check(.notRun),
-                about: subject,
-                "\(application): the check \(check) cannot be run",
-                details: agents
-            )
+            let title: String = "\(application): the check \(check) cannot be run"
+            if !correlate(subject, title) { raiseOnce(.check(.notRun), about: subject, title, details: agents) }
         }
         let stopped = pageAboutStoppedStandbys()
         for (subject, agents) in lastingWarnings(at: now.instant).inOrder where !stopped.contains(subject) {

@@ -31,13 +31,17 @@ extension Alerting {
         let recipients: [Channel] = channels(for: subject.application)
         let parents: [Incident?] = states(concernedBy: subject).flatMap { state -> [Incident?] in
             let graph: DependencyGraph = graph(of: state)
-            return graph.rootCauses(of: symptoms ?? self.symptoms(of: subject, in: graph, state)).map {
-                incident(reporting: $0, of: state.plan.application, to: recipients)
+            return graph.rootCauses(of: symptoms ?? self.symptoms(of: subject, in: graph, state)).map { cause in
+                // Unrelated checks share the node of their service.
+                if case .check = subject, cause.kind == .service { return nil }
+                return incident(reporting: cause, of: state.plan.application, to: recipients)
             }
         }
         guard !parents.contains(where: { $0 == nil }), let parent = parents.compactMap(\.self).first else {
             return false
         }
+        // Closed fences are news, unless the page about a refused certificate has announced them.
+        if case .guardians = subject, parent.subject != .certificates, !parent.subject.isLossOfService { return false }
         correlated.dueAt[alert] = now.instant + CorrelatedAlerts.interval
         guard !parent.facts.contains(.consequence(subject)) else { return true }
         record(.incident(.noted(parent.id, [title], facts: [.consequence(subject)])))
@@ -56,13 +60,23 @@ extension Alerting {
     /// The open incident that has reported a root cause to all of these channels.
     func incident(reporting cause: Node, of application: ApplicationID, to recipients: [Channel]) -> Incident? {
         cluster.openIncidents.first { incident in
-            incident.facts.contains(.cause(cause, of: application)) && !isMuted(incident)
+            incident.reports(cause, of: application) && !isMuted(incident)
                 && recipients.allSatisfy(channels(of: incident).contains)
         }
     }
 
+    /// Applications in the same regions share their infrastructure, so one stands for all.
     private func states(concernedBy subject: IncidentSubject) -> [ApplicationState] {
-        (subject.application.map { [$0] } ?? cluster.applicationsByPriority).compactMap { cluster.applications[$0] }
+        let states: [ApplicationState] = (subject.application.map { [$0] } ?? cluster.applicationsByPriority).compactMap
+        { cluster.applications[$0] }
+        var lacking: Set<ApplicationID> = []
+        if case .controller(let id) = subject {
+            lacking = Set((snapshot.publications[id]?.shortfalls ?? []).map(\.application))
+        }
+        var seen: Set<Set<RegionID>> = []
+        return states.filter {
+            seen.insert(Set($0.plan.regions.map(\.id))).inserted || lacking.contains($0.plan.application)
+        }
     }
 
     /// The nodes whose faults raise an alert about the subject.
@@ -106,6 +120,26 @@ extension Alerting {
         }.unique
     }
 
+    /// An incident may outlast one of its causes, whose return then needs a page again.
+    mutating func noteRepairedCauses(of state: ApplicationState) {
+        let application: ApplicationID = state.plan.application
+        let incidents: [Incident] = cluster.openIncidents(concerning: application)
+        guard !incidents.isEmpty else { return }
+        for node in graph(of: state).nodes where node.state == .healthy {
+            for incident in incidents where incident.reports(node, of: application) {
+                record(
+                    .incident(
+                        .noted(
+                            incident.id,
+                            ["\(node.id) is healthy again"],
+                            facts: [.causeRepaired(node.id, owner: node.owner(application))]
+                        )
+                    )
+                )
+            }
+        }
+    }
+
     /// The map to record with a new incident. When many open at once, the first few get one, so that the transaction stays small.
     func mapToRecord(of application: ApplicationID?) -> SystemMap? {
         let opened: Int = context.outcome.records.count { if case .incident(.opened) = $0 { true } else { false } }
@@ -119,17 +153,31 @@ extension Shortfall {
 }
 
 extension IncidentFact {
-    /// Applications share regions, hosts and the control plane, but their other nodes only have the same names.
     static func cause(_ node: Node, of application: ApplicationID) -> IncidentFact {
-        switch node.kind {
-        case .region, .certificate, .host, .etcdMember, .controller, .store, .agent: .rootCause(node.id, owner: nil)
-        case .networkPath, .database, .fence, .service, .replication, .dns, .backup, .channel, .other:
-            .rootCause(node.id, owner: application)
+        .rootCause(node.id, owner: node.owner(application), isDegraded: node.state == .degraded)
+    }
+}
+
+extension Node {
+    /// Applications share regions, hosts and the control plane, but their other nodes only have the same names.
+    fileprivate func owner(_ application: ApplicationID) -> ApplicationID? {
+        switch kind {
+        case .region, .certificate, .host, .etcdMember, .controller, .store, .agent: nil
+        case .networkPath, .database, .fence, .service, .replication, .dns, .backup, .channel, .other: application
         }
     }
 }
 
 extension Incident {
+    /// Whether it has reported the node as a root cause, in no better state, and not its repair since.
+    fileprivate func reports(_ node: Node, of application: ApplicationID) -> Bool {
+        let owner: ApplicationID? = node.owner(application)
+        let repair: Int = facts.position(of: .causeRepaired(node.id, owner: owner)) ?? -1
+        return (node.state == .failed ? [false] : [false, true]).contains {
+            facts.position(of: .rootCause(node.id, owner: owner, isDegraded: $0)) ?? -1 > repair
+        }
+    }
+
     /// The root causes with which it was opened.
     private var causes: [Node] {
         guard let map else { return [] }

@@ -20,6 +20,7 @@ extension GraphBuilder {
         let owners: [(agent: AgentID, database: DatabaseDescription)] = agents(in: region).heard.compactMap { agent in
             monitoring.databases(of: application, on: agent).first { $0.name == name }.map { (agent.id, $0) }
         }
+        let idle: [Result] = seen.isEmpty ? unrunnableChecks(of: name, by: owners.map(\.agent)) : []
         let hosts: [NodeID] = owners.map { .of(.host, $0.agent) }
         let lostOwners: [NodeID] = agents(in: region).silent.filter {
             seen.isEmpty && owners.isEmpty || $0.hello?.hooks.contains(.rejoin, for: name.rawValue) == true
@@ -37,14 +38,23 @@ extension GraphBuilder {
         if isInTransition(region) {
             node.state = down.isEmpty && !seen.isEmpty ? .healthy : .unknown
         } else if let owner = owners.first(where: { $0.database.startCommand != nil }),
-            let command = owner.database.startCommand
+            let command = owner.database.startCommand, !owners.contains(where: { $0.database.takesWrites == true })
         {
             (node.label, node.dependsOn) = ("down", hosts)
             node.mark(
                 .failed,
                 "\(title) is stopped",
                 evidence: down.prefix(1).map(\.text),
-                remedy: .run(command, onHostOf: owner.agent)
+                remedy: mayStart(name, in: region)
+                    ? .run(
+                        command,
+                        onHostOf: owner.agent,
+                        effect: graph[.of(.host, owner.agent)]?.state == .degraded ? "after adding capacity there" : nil
+                    )
+                    : .manual(
+                        "start it only if no other server has taken over, and otherwise rejoin it; to see the others",
+                        check: "holdfast agents"
+                    )
             )
         } else if let divergence = divergence(of: name, in: region) {
             node.label = divergence.isPromoted ? "promoted" : "old primary"
@@ -69,16 +79,56 @@ extension GraphBuilder {
                 evidence: ["agent \(refusing.agent): its test write failed"],
                 remedy: remedy
             )
+        } else if seen.isEmpty, lostOwners.isEmpty, !idle.isEmpty {
+            node.mark(
+                .unknown,
+                "\(title) cannot be checked",
+                evidence: idle.map(\.text),
+                remedy: .manual("repair the agents' access to it; for their reports", check: "holdfast agents")
+            )
         } else {
             node.state = seen.isEmpty ? .unknown : .healthy
             node.evidence = seen.prefix(2).map(\.text)
         }
-        graph.add(node, impact(in: region), failing: down.map(\.check.id))
+        graph.add(node, impact(in: region), failing: (down + idle).map(\.check.id))
+    }
+
+    /// Whether starting a stopped server can neither add a second writer nor disturb a runbook.
+    private func mayStart(_ name: DatabaseName, in region: RegionID) -> Bool {
+        guard !state.isHeld, move == nil, cluster.openRecovery(of: application) == nil else { return false }
+        let gauges: [ReplicationView.Gauge] = state.plan.checks.filter { $0.database == name }.map {
+            ReplicationView.Gauge(application: application, check: $0.id)
+        }
+        func wasPrimary(in region: RegionID) -> Bool {
+            agents(in: region).heard.contains { agent in
+                gauges.contains { agent.replication.primaries[$0]?.isFenced == false }
+            }
+        }
+        let isFenced: Bool =
+            state.plan.fencing != .none && !state.plan.isWatchOnly
+            && !graph.ids(of: .fence).contains { graph[$0]?.state == .degraded }
+        guard region != active else { return isFenced || !state.plan.targets(from: active).contains(where: wasPrimary) }
+        let wasStandby: Bool = agents(in: region).heard.contains { agent in
+            gauges.contains { agent.replication.received[$0] != nil }
+        }
+        return !wasPrimary(in: region) && (wasStandby || state.movedBy == nil)
     }
 
     private func role(seenIn results: [Result]) -> String? {
         func has(_ figure: ReplicationFigure) -> Bool { results.contains { $0.report.latest.figure(figure) != nil } }
         return has(.fenced) ? "fenced" : has(.end) ? "primary" : has(.received) || has(.lag) ? "standby" : nil
+    }
+
+    /// The checks that these agents cannot run, as with a password that has changed.
+    private func unrunnableChecks(of name: DatabaseName, by owners: [AgentID]) -> [Result] {
+        owners.prefix(DependencyGraph.maxSimilar).compactMap { monitoring.agents[$0] }.flatMap { agent in
+            agent.reports(on: application, subject: agent.region).compactMap { report -> Result? in
+                guard report.latest.outcome == .notRun, report.latest.figures.isEmpty,
+                    let check = state.plan.check(report.check), check.database == name
+                else { return nil }
+                return Result(agent: agent.id, check: check, report: report)
+            }
+        }
     }
 
     /// A rejoin needs a working primary, and ends the chance of a rollback.

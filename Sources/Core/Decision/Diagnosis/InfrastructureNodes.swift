@@ -12,7 +12,10 @@ extension GraphBuilder {
             : state.isDormant(region) ? "cold" : planned?.role ?? .witness == .witness ? "witness" : "standby"
         node.evidence = own.count == 0 ? [] : ["\(own.heard.count) of \(own.count) agents report"]
         let check: String = planned == nil ? "holdfast controllers" : "holdfast explain \(region)"
-        let remedy: Remedy = .manual("bring back the hosts or the network of \(region); for the evidence", check: check)
+        let remedy: Remedy = .manual(
+            "bring back the \(votes(on: region).contains { $0.vote == .down } ? "" : "agents, the ")hosts or the network of \(region); for the evidence",
+            check: check
+        )
         let against: [String] = votes(on: region).filter { $0.vote == .down }.map(\.text)
         if own.count == 0 {
             node.state = hasLiveControlPlane(in: region) ? .healthy : .unknown
@@ -66,6 +69,7 @@ extension GraphBuilder {
     // MARK: The control plane
 
     mutating func addControlPlane() {
+        for controller in snapshot.controllerSet.everyone { addController(controller) }
         for member in members.all {
             var node: Node = Node(
                 .etcdMember,
@@ -74,6 +78,9 @@ extension GraphBuilder {
                 on: member.region.map { [.of(.region, $0)] } ?? []
             )
             node.state = member.works ? .healthy : .unknown
+            // They share a host, which is probably what is down.
+            let controller: NodeID = .of(.controller, member.probed.name)
+            if member.probed.state == .unreachable, graph.hasFailed(controller) { node.dependsOn.append(controller) }
             if let fault = members.fault(of: member) {
                 node.mark(
                     member.probed.state == .almostFull ? .degraded : .failed,
@@ -84,7 +91,7 @@ extension GraphBuilder {
             }
             graph.add(node, .failover)
         }
-        for controller in snapshot.controllerSet.everyone { addController(controller) }
+
         var store: Node = Node(.store, in: nil, on: graph.ids(of: .etcdMember))
         if let undecided = monitoring.undecided(at: now) {
             let lacksQuorum: Bool = !members.all.isEmpty && !members.hasQuorum
@@ -144,6 +151,7 @@ extension GraphBuilder {
         let guarding: [AgentView] = own.heard.filter { $0.lease(of: application) != nil }
         let groups: [[AgentView]] = [
             own.silent.filter { $0.lease(of: application) != nil },
+            own.silent.filter { alerting.isRefused($0.id) },
             guarding.filter {
                 mustBeOpen(in: region) && !$0.isOpen(for: application, at: now.instant) || gap(of: $0) != nil
             },

@@ -158,6 +158,8 @@ extension Recovery {
         alerting.raise(about: region, of: application, what, details: details, fact: fact)
     }
 
+    mutating func noteRepairedCauses(of state: ApplicationState) { alerting.noteRepairedCauses(of: state) }
+
     mutating func settle(_ subject: IncidentSubject, _ reason: String) { alerting.settle(subject, reason) }
 
     mutating func put(_ subject: Question.Subject, _ title: String, cost: String? = nil, for state: ApplicationState) {

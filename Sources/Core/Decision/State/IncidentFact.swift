@@ -48,7 +48,8 @@ enum IncidentFact: Hashable, Sendable {
     /// A certificate or a resource on a host, by its name.
     case hostFault(String)
     case certificateExpires(holder: String, at: Timestamp)
-    case rootCause(NodeID, owner: ApplicationID?)
+    case rootCause(NodeID, owner: ApplicationID?, isDegraded: Bool)
+    case causeRepaired(NodeID, owner: ApplicationID?)
     /// An alert that has the same root cause.
     case consequence(IncidentSubject)
 
@@ -60,7 +61,9 @@ enum IncidentFact: Hashable, Sendable {
             IncidentKey("missingHook", application, scenario, region, hook)
         case .loss(let application, let target, let clause): IncidentKey("loss", application, target, clause)
         case .restoreHeld(let application, let scenario): IncidentKey("restoreHeld", application, scenario)
-        case .rootCause(let node, let owner): IncidentKey("rootCause", node, owner?.rawValue ?? "")
+        case .rootCause(let node, let owner, let isDegraded):
+            IncidentKey("rootCause", node, owner?.rawValue ?? "", isDegraded)
+        case .causeRepaired(let node, let owner): IncidentKey("causeRepaired", node, owner?.rawValue ?? "")
         case .consequence(let subject): IncidentKey("consequence", subject.deduplicationKey)
         case .dnsAdoptable: IncidentKey("dnsAdoptable")
         case .progress: IncidentKey("progress")

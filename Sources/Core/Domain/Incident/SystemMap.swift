@@ -39,6 +39,8 @@ package struct SystemMap: Hashable, Codable, Sendable {
         /// It could not be asked. It is a root cause only if it has a ``Node/problem``.
         case unknown
 
+        package init(from decoder: any Decoder) throws { self = State(rawValue: try String(from: decoder)) ?? .unknown }
+
         package var isFaulty: Bool { self == .degraded || self == .failed }
     }
 

@@ -90,7 +90,11 @@ extension AdminRequests {
             return diagnosis.map { explanation($0, of: body, ending: ending) } ?? lines
         }
         guard builders.count == 1 else {
-            return body.atMost(Self.maxDetailLines) + Self.overview(of: concerned.map(\.briefing))
+            let causes: [Briefing.Cause] = diagnosis.map { $0.builder.causes($0.causes) } ?? []
+            let known: [String] = causes.flatMap(\.lines)
+            return Self.text(Briefing.rows(of: causes.flatMap { $0.groups(before: nil) }))
+                + body.filter { !known.contains($0) }.atMost(Self.maxDetailLines)
+                + Self.overview(of: concerned.map(\.briefing))
         }
         var briefing = builder.briefing
         let commands = briefing.choices.compactMap(\.command)

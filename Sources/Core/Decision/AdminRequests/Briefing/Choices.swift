@@ -13,7 +13,7 @@ extension BriefingBuilder {
         if needsStatement { request.stoppedRegion = active }
         let cause = FailoverCause.failover(request)
         let judged = targets.map { target in
-            let intent = Recovery.Intent(application: application, cause: cause, target: target)
+            let intent = Recovery.Intent(application: application, cause: cause, target: target, offersOverrides: false)
             return (target: target, denials: recovery.judge(intent, state).denials)
         }
         let open = judged.filter { $0.denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) } }
@@ -28,7 +28,8 @@ extension BriefingBuilder {
         }
         guard let (target, denials) = open.first(where: { $0.target == best }) else {
             guard let (target, denials) = judged.first else { return }
-            briefing.wrong += denials.map { isHeld ? "held: \($0)" : "it cannot move: \($0)" }
+            let held: [Denial.Gate] = isHeld ? recovery.moves.denials(of: state).map(\.gate) : []
+            briefing.wrong += denials.filter { !held.contains($0.gate) }.map { "it cannot move: \($0)" }
             briefing.waitsFor = "a repair of \(active), or of what keeps \(target) from taking over"
             briefing.next =
                 graph.rootCauses.repair
@@ -92,8 +93,11 @@ extension BriefingBuilder {
             ?? "--override \(GateOverride.unknownLoss.rawValue)"
     }
 
-    /// The command that repairs the cause of the outage. It loses nothing, so it is recommended before any move.
-    var repair: Briefing.Next? { graph.causesOfOutage.repair }
+    /// The first repair, if every cause of the outage has one. It loses nothing, so it is recommended before any move.
+    var repair: Briefing.Next? {
+        let causes: [Node] = graph.causesOfOutage
+        return causes.allSatisfy { $0.remedy?.isRepair == true } ? causes.repair : nil
+    }
 
     // MARK: Costs
 

@@ -47,6 +47,7 @@ extension Recovery {
         }
         obstacleWatch.dueAt = now.instant + Self.interval / max(cluster.applications.count, 1)
         if let next = obstacleWatch.round.popLast(), let state = cluster.applications[next] {
+            if monitoring.isKnownHealthy(state) { noteRepairedCauses(of: state) }
             checkObstacles(at: state)
         }
     }
