@@ -6,6 +6,7 @@ import AgentState
 import CertificateRenewal
 import ConfigurationFile
 import Domain
+import FoundationEssentials
 import Host
 import LineTransport
 import Logging
@@ -60,7 +61,8 @@ struct WorkingAgent {
             hooks: hooks.hooks,
             fences: fences.map(\.description),
             ledger: hooks.ledger,
-            configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place)
+            configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place),
+            configurationFile: URL(filePath: path).path
         )
         let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
         logger.warn(of: tls)

@@ -273,5 +273,6 @@ extension DivergenceView {
             isManaged: isManaged,
             isAgentSilent: isAgentSilent
         )
+        agentFile = agent.hello?.configurationFile
     }
 }

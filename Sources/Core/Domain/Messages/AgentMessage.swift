@@ -26,6 +26,8 @@ package struct AgentHello: Hashable, Sendable {
     package var shortages: [Shortage]
     /// The file, with the line if known, whose error makes it run on its last good configuration.
     package var configurationDefect: String?
+    /// The absolute path of its agent.yaml; `nil` if the agent does not report it.
+    package var configurationFile: String?
 
     package init(
         process: ProcessNumber,
@@ -37,7 +39,8 @@ package struct AgentHello: Hashable, Sendable {
         mostChecks: Int = AgentReport.mostChecks,
         databases: [DatabaseDescription] = [],
         shortages: [Shortage] = [],
-        configurationDefect: String? = nil
+        configurationDefect: String? = nil,
+        configurationFile: String? = nil
     ) {
         self.process = process
         self.version = version
@@ -49,6 +52,7 @@ package struct AgentHello: Hashable, Sendable {
         self.databases = databases
         self.shortages = shortages
         self.configurationDefect = configurationDefect
+        self.configurationFile = configurationFile
     }
 
     /// The longest interval between an agent's attempts to reconnect to a controller.

@@ -160,6 +160,8 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     package var isManaged: Bool?
     /// Whether the agent is silent, so that its host may be down; `nil` if it reports.
     package var isAgentSilent: Bool?
+    /// The path of that agent's agent.yaml; `nil` if the agent does not report it.
+    package var agentFile: String?
 
     package init(
         region: RegionID,
@@ -202,8 +204,9 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     package var remedy: Remedy {
         if isManaged == true { return .manual("replace the database in \(region) by a new replica of the active one") }
         guard let database else { return .manual("make the database in \(region) a standby of the active one") }
+        let file: String = ShellText.word(agentFile ?? "/etc/holdfast/agent.yaml")
         return .run(
-            "holdfast-agent database rejoin \(database) --config /etc/holdfast/agent.yaml",
+            "holdfast-agent database rejoin \(database) --config \(file)",
             onHostOf: agent,
             explanation: isAgentSilent == true ? "first bring back the host of \(agent); then there" : nil,
             effect: "to make it a standby; writes that only it has are kept"

@@ -70,12 +70,23 @@ nonisolated struct WireHello: Sendable {
   /// Clears the value of `configurationDefect`. Subsequent reads from it will return its default value.
   mutating func clearConfigurationDefect() {self._configurationDefect = nil}
 
+  /// The absolute path of its agent.yaml, for the commands that are recommended on its host.
+  var configurationFile: String {
+    get {_configurationFile ?? String()}
+    set {_configurationFile = newValue}
+  }
+  /// Returns true if `configurationFile` has been explicitly set.
+  var hasConfigurationFile: Bool {self._configurationFile != nil}
+  /// Clears the value of `configurationFile`. Subsequent reads from it will return its default value.
+  mutating func clearConfigurationFile() {self._configurationFile = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
   fileprivate var _ledger: String? = nil
   fileprivate var _configurationDefect: String? = nil
+  fileprivate var _configurationFile: String? = nil
 }
 
 /// What an agent can say about the fence it has for one application.
@@ -880,7 +891,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Hello"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -898,6 +909,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.databases) }()
       case 9: try { try decoder.decodeRepeatedMessageField(value: &self.shortages) }()
       case 15: try { try decoder.decodeSingularStringField(value: &self._configurationDefect) }()
+      case 16: try { try decoder.decodeSingularStringField(value: &self._configurationFile) }()
       default: break
       }
     }
@@ -938,6 +950,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     try { if let v = self._configurationDefect {
       try visitor.visitSingularStringField(value: v, fieldNumber: 15)
     } }()
+    try { if let v = self._configurationFile {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 16)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -952,6 +967,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.databases != rhs.databases {return false}
     if lhs.shortages != rhs.shortages {return false}
     if lhs._configurationDefect != rhs._configurationDefect {return false}
+    if lhs._configurationFile != rhs._configurationFile {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -14,6 +14,7 @@ extension WireHello: WireReadable {
         databases = hello.databases.map(WireDatabaseDescription.init)
         shortages = hello.shortages.map(WireShortage.init)
         if let place = hello.configurationDefect { configurationDefect = place.oneLine() }
+        if let file = hello.configurationFile, file.oneLine() == file { configurationFile = file }
     }
 
     func read() throws(FieldFault) -> AgentHello {
@@ -31,7 +32,8 @@ extension WireHello: WireReadable {
             databases: try Field.list(databases, "databases", atMost: ProtocolLimits.maxNames, key: \.name),
             shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.maxNames, key: \.subject),
             configurationDefect: hasConfigurationDefect
-                ? try Field.text(configurationDefect, "configurationDefect") : nil
+                ? try Field.text(configurationDefect, "configurationDefect") : nil,
+            configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil
         )
     }
 }
