@@ -6,10 +6,13 @@ const slowPeriod = 2500
 const staleAfter = 6000
 // A button that has only just appeared was not the one that the finger aimed at.
 const armedAfter = 700
+// The browser owns these attributes, so a refresh leaves them alone.
+const localAttributes = ['open', 'data-result']
 
 let newsAt = Date.now()
 let isLeaving = false
 let isAlarmed = false
+let isLive = true
 
 function patch(old, fresh) {
   if (old.nodeType !== Node.ELEMENT_NODE) {
@@ -18,7 +21,7 @@ function patch(old, fresh) {
   }
   // A press counts for the cost that stood there when its button came, not for one that has changed unnoticed.
   if (old.isEqualNode(fresh) || old.matches('input[name=seen]')) return
-  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name) && name !== 'open') old.removeAttribute(name)
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name) && !localAttributes.includes(name)) old.removeAttribute(name)
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value)
   patchChildren(old, fresh)
 }
@@ -40,15 +43,49 @@ function patchChildren(old, fresh) {
 }
 
 function arm(part) {
-  for (const button of part.querySelectorAll?.('button:enabled') ?? []) {
+  for (const button of part.querySelectorAll?.('button:enabled:not(.copy)') ?? []) {
     button.disabled = true
     setTimeout(() => { button.disabled = isAlarmed && button.matches('form[method=post] button') }, armedAfter)
   }
 }
 
+// Adds what only works with a script: copy buttons, and times in the browser's zone.
+function enhance(page) {
+  for (const code of page.querySelectorAll('code')) {
+    if (!code.matches('.command') && !/^holdfast(-[a-z]+)? /.test(code.textContent)) continue
+    const button = Object.assign(page.createElement('button'), { type: 'button', className: 'copy', title: 'Copy the command' })
+    button.setAttribute('aria-label', `Copy ${code.textContent}`)
+    code.after(button)
+  }
+  for (const time of page.querySelectorAll('time[datetime]')) addLocalTime(time, new Date(time.dateTime))
+  return page
+}
+
+const clockOptions = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23', timeZoneName: 'short' }
+const localClock = new Intl.DateTimeFormat('en', clockOptions)
+const localDate = new Intl.DateTimeFormat('en', { ...clockOptions, month: 'short', day: 'numeric' })
+
+function addLocalTime(element, date) {
+  if (!date.getTimezoneOffset()) return
+  element.dataset.local = (date.toDateString() === new Date().toDateString() ? localClock : localDate).format(date)
+}
+
+async function copy(button) {
+  const code = button.previousElementSibling
+  try {
+    await navigator.clipboard.writeText(code.textContent)
+    button.dataset.result = 'Copied'
+  } catch {
+    getSelection().selectAllChildren(code)
+    button.dataset.result = 'Press Ctrl-C'
+  }
+  await pause(2 * period)
+  delete button.dataset.result
+}
+
 async function load(place) {
   const answer = await fetch(place, { signal: AbortSignal.timeout(staleAfter) })
-  return [answer, new DOMParser().parseFromString(await answer.text(), 'text/html')]
+  return [answer, enhance(new DOMParser().parseFromString(await answer.text(), 'text/html'))]
 }
 
 async function refresh() {
@@ -60,25 +97,28 @@ async function refresh() {
     newsAt = began
     return
   }
-  // Without its facts a page still says on top why it has none.
-  for (const id of answer.ok ? ['top', 'main'] : ['alarm']) {
+  // While its data are late (202) or missing, a page keeps its content and says so on top.
+  const isReplaced = answer.status === 200 || document.getElementById('placeholder')
+  for (const id of isReplaced ? ['top', 'main'] : ['top']) {
     const fresh = page.getElementById(id)
     if (!fresh) return
     patch(document.getElementById(id), fresh)
   }
   if (!answer.ok) switchOff()
-  document.title = page.title
+  if (isReplaced || !answer.ok) document.title = page.title
   newsAt = began
+  // A placeholder may have stood in for a page that does not change.
+  isLive = Boolean(page.getElementById('gone'))
 }
 
 // A page can take seconds, most of all when controllers are in trouble. The alarm does not wait for it.
 async function listen(place) {
-  for (;;) {
+  while (isLive) {
     await pause(period / 2)
     const [, page] = document.hidden ? [] : await load(place).catch(() => [])
     const alarm = page?.getElementById('alarm')
     isAlarmed = Boolean(alarm)
-    if (!isAlarmed || isLeaving) continue
+    if (!isAlarmed || isLeaving || !isLive) continue
     patch(document.getElementById('alarm'), alarm)
     switchOff()
   }
@@ -95,10 +135,11 @@ function switchOff() {
 function showAge() {
   const seconds = Math.floor((Date.now() - newsAt) / 1000)
   const gone = document.getElementById('gone')
-  gone.hidden = Date.now() - newsAt < staleAfter
+  gone.hidden = !isLive || Date.now() - newsAt < staleAfter
   if (gone.hidden) return
   gone.querySelector('.age').textContent = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m`
   gone.querySelector('time').textContent = `${new Date(newsAt).toISOString().slice(11, 19)}Z`
+  addLocalTime(gone.querySelector('time'), new Date(newsAt))
   document.title = 'No updates – Holdfast'
   switchOff()
 }
@@ -107,7 +148,7 @@ async function follow() {
   setInterval(showAge, period / 4)
   document.addEventListener('visibilitychange', showAge)
   listen(document.getElementById('gone').dataset.alarm)
-  for (let began = performance.now(); ;) {
+  for (let began = performance.now(); isLive;) {
     const due = began + (document.querySelector('main[data-slow]') ? slowPeriod : period)
     await pause(Math.max(due - performance.now(), period / 2))
     began = performance.now()
@@ -128,7 +169,7 @@ function signIn(form) {
 function takeKeys() {
   let before = ''
   document.addEventListener('keydown', event => {
-    if (event.target.matches('input, textarea') || event.ctrlKey || event.metaKey || event.altKey) return
+    if (event.target.matches('input, textarea, select') || event.ctrlKey || event.metaKey || event.altKey) return
     const target = document.querySelector(`[data-keys="${CSS.escape(before === 'g' ? `g ${event.key}` : event.key)}"]`)
     before = event.key
     if (!target) return
@@ -141,6 +182,8 @@ function takeKeys() {
 // A second press sends the same form again, which the console carries out once.
 document.addEventListener('submit', () => { isLeaving = true })
 addEventListener('pageshow', () => { isLeaving = false })
+document.addEventListener('click', event => { if (event.target.matches('button.copy')) copy(event.target) })
+enhance(document)
 takeKeys()
 const entrance = document.getElementById('sign-in')
 if (entrance) {

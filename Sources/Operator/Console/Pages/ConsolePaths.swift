@@ -28,6 +28,10 @@ struct ConsolePaths: Sendable {
         place(["regions", region.rawValue]) + "?application=\(PercentEncoding.encode(application.rawValue))"
     }
 
+    func details(of node: SystemMap.NodeID, for application: ApplicationID) -> String {
+        place(of: application) + "/map?node=\(PercentEncoding.encode(node.rawValue))"
+    }
+
     /// The confirmation page of an action.
     func confirmation(of action: String, inputs: [String: String], back: String, written: String? = nil) -> String {
         var fields: [(String, String)] = [("order", action), ("back", back)] + InputFields.encoded(inputs)
@@ -42,6 +46,8 @@ struct ConsolePaths: Sendable {
         switch (words.dropLast(), words.last ?? "") {
         case (["ready"], _): return place(of: .readiness)
         case ([], "agents"): return place(of: .agents)
+        case ([], "controllers"): return place(of: .controllers)
+        case (["recovery-points"], let id): return place(of: .backups, ApplicationID(id))
         case (["explain"], let region): return place(of: RegionID(region), for: application)
         case (["executions", "show"], let id), (["executions", "follow"], let id): return place(of: ExecutionID(id))
         case (["incidents", "show"], let id): return place(of: IncidentID(id))

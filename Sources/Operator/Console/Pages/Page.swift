@@ -23,8 +23,11 @@ struct Page {
     var refreshesSlowly = false
     /// Why the page's data could not be loaded.
     var failure: String?
+    /// How long its data have been loading, if they have not arrived.
+    var delay: Duration?
 
     func reply(_ status: Int, _ view: RenderContext) -> PageReply {
+        let isPending: Bool = if case .pending? = view.submission?.outcome { true } else { false }
         let gone: HTML = """
             <p id="gone" class="alarm" role="alert" data-alarm="\(text: view.places.place(["alarm"]))" hidden>\
             <b>No update for <span class="age" aria-hidden="true"></span>.</b> \
@@ -34,7 +37,7 @@ struct Page {
         let top: HTML = """
             <a class="skip" href="#main">To the content</a>
             <div id="top">\(bar(view))<div id="alarm" role="alert">\(maybe: alarm(view))</div>\
-            <div role="status">\(maybe: view.submission.map(Self.outcome))</div></div>\(gone, if: isLive)
+            <div role="status">\(maybe: view.submission.map { Self.outcome($0, view) })</div></div>\(gone, if: isLive || isPending)
             """
         let warning = view.polled.acceptsActions ? "" : view.polled.isStale ? "No updates: " : "No quorum: "
         return reply(status, view.places, top: top, warning: warning)
@@ -53,7 +56,7 @@ struct Page {
             <link rel="icon" href="data:,">
             <link rel="stylesheet" href="\(text: places.place(["console.css"]))">
             <script type="module" src="\(text: places.place(["live.js"]))"></script>
-            \(#"<noscript><meta http-equiv="refresh" content="5"></noscript>"#, if: isLive && !hasFields)
+            \(#"<noscript><meta http-equiv="refresh" content="\#(text: delay == nil ? 5 : 1)"></noscript>"#, if: isLive && !hasFields)
             <body>
             \(Mark.shapes)
             \(maybe: top.map { "<header>\($0)</header>" })
@@ -71,7 +74,7 @@ struct Page {
             <div class="bar"><a href="\(text: view.places.overview)">Holdfast</a><nav aria-label="Pages">\
             <a href="\(text: view.places.overview)" data-keys="g a">Applications</a>\
             <a href="\(text: view.places.incidents)" data-keys="g i">Incidents\(" (\(text: open))", if: open > 0)</a>\
-            \(each: ConsoleSection.allCases.map { #"<a class="day" href="\#(text: view.places.place(of: $0))">\#(text: $0.rawValue.asSentence)</a>"# })\
+            \(each: ConsoleSection.allCases.map { #"<a class="day" href="\#(text: view.places.place(of: $0))">\#(text: $0.title)</a>"# })\
             <a class="more" href="\(text: view.places.place(["more"]))">More</a></nav>\
             \(age(view))</div>
             """
@@ -80,9 +83,10 @@ struct Page {
     /// Always an absolute time, because a page without scripts does not update.
     private func age(_ view: RenderContext) -> HTML {
         guard let status = view.polled.status else { return #"<p class="fresh bad">No updates</p>"# }
+        if let delay { return #"<p class="fresh soft">Waiting \#(text: delay.brief.text)</p>"# }
         let style: HTML = !view.polled.acceptsActions ? "bad" : isLive ? "" : "soft"
         let who: HTML = #" <span class="soft who">· from \#(text: status.controller)</span>"#
-        return #"<p class="fresh \#(style)"><time>\#(text: view.times.clock(status.at))</time>\#(who)</p>"#
+        return #"<p class="fresh \#(style)">\#(view.clock(status.at))\#(who)</p>"#
     }
 
     /// Its numbers change every second, so screen readers announce only its appearance.
@@ -92,33 +96,39 @@ struct Page {
             return failure.map { #"<p class="alarm"><b>This page is not up to date:</b> \#(text: $0)</p>"# }
         }
         guard let status = polled.status, !polled.isStale else {
-            let since: HTML? = polled.status.map { " This is how it was at \(text: view.times.clock($0.at))." }
+            let since: HTML? = polled.status.map { " This is how it was at \(view.clock($0.at))." }
             let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(polled.age))</span>"#
             return """
                 <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: polled.status != nil).</b>\(maybe: since) \
                 If most controllers are down, the fences close within seconds, and nothing moves. If your own network is working, \
-                run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(polled.failures))</div>
+                run \(HTML.command("systemctl start holdfast-controller")) on their hosts.\(Self.why(polled.failures))</div>
                 """
         }
-        let since = status.outage.map { " since \(view.times.clock($0.since))" } ?? ""
+        let since: HTML? = status.outage.map { " since \(view.clock($0.since))" }
         return """
-            <div class="alarm" id="alone"><b>No decisions are possible\(text: since).</b> \
-            Nothing moves, and no command is accepted, until most controllers and their store answer. To see which are there: \
-            <code>holdfast controllers</code>\(Self.why([status.outage?.reason ?? "no controller leads"]))</div>
+            <div class="alarm" id="alone"><b>No decisions are possible\(maybe: since).</b> \
+            Nothing moves, and no command is accepted, until most controllers and their store answer. \
+            \(view.link("See which are down", to: view.places.place(of: .controllers))).\(Self.why([status.outage?.reason ?? "no controller leads"]))</div>
             """
     }
 
     /// Collapsed, because the reasons would fill a phone's screen.
-    private static func why(_ reasons: [String]) -> HTML {
+    static func why(_ reasons: [String]) -> HTML {
         "\("<details><summary>Why</summary>\(HTML.list(reasons))</details>", if: !reasons.isEmpty)"
     }
 
-    private static func outcome(_ submission: ActionDispatcher.Submission) -> HTML {
-        let line: HTML = "<code>\(text: submission.action.line)</code>"
+    private static func outcome(_ submission: ActionDispatcher.Submission, _ view: RenderContext) -> HTML {
+        let line: HTML = .command(submission.action.line)
+        let journal: String = view.places.place(of: .journal, query: ["topic": "operators"])
         return switch submission.outcome {
-        case .pending: #"<p class="said taken">\#(Mark.go.html()) <b>In progress:</b> \#(line)</p>"#
+        case .pending: #"<p class="said taken">\#(Mark.go.html()) <b>In progress:</b> \#(line) · <a href="">Refresh</a></p>"#
         case .done(let message, let time):
-            #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(text: TimeText(now: time).clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
+            #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(view.clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
+        case .inDoubt(let message):
+            """
+            <p class="said">\(Mark.ask.html()) <b>Outcome unknown:</b> \(text: message)<br>\
+            \(view.link("Check the journal", to: journal)) before you repeat \(line)</p>
+            """
         case .failed(let message), .withheld(let message):
             #"<p class="said">\#(Mark.no.html()) <b>\#(text: message)</b><br>You had pressed: \#(line)</p>"#
         }
@@ -141,13 +151,5 @@ extension Page {
         let kept: HTML = #"<p class="lines">You had written: \#(text: written)</p>"#
         let main: HTML = "<h1>Nothing was done</h1><p>\(text: reason).</p>\(kept, if: !written.isEmpty)<p>\(way)</p>"
         return Page(title: "Nothing was done", layout: .narrow, main: main, isLive: false)
-    }
-
-    /// A placeholder for a page that cannot be rendered now. It is replaced as soon as possible; a page that is already
-    /// open takes only its alert.
-    static func missing(_ reason: String, _ view: RenderContext) -> Page {
-        let title = "This cannot be shown now"
-        let main: HTML = "<h1>\(text: title)</h1><p>\(view.link("To the applications", to: view.places.overview))</p>"
-        return Page(title: title, main: main, failure: reason)
     }
 }

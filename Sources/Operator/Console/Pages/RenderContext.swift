@@ -71,7 +71,7 @@ struct RenderContext: Sendable {
         return #"<a \#(#"class="button" "#, if: isButton)href="\#(text: place)">\#(text: label) …</a>"#
     }
 
-    func typed(_ command: String) -> HTML { #"<p class="soft typed">or type <code>\#(text: command)</code></p>"# }
+    func typed(_ command: String) -> HTML { #"<p class="soft typed">or type \#(HTML.command(command))</p>"# }
 
     /// Explains why the buttons are disabled.
     var off: HTML {

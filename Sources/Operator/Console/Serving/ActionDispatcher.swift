@@ -9,8 +9,10 @@ actor ActionDispatcher {
     enum Outcome: Sendable {
         case pending
         case done(String, at: Timestamp)
-        /// The controllers refused it, or the outcome is unknown.
+        /// The controllers refused it, or could not be reached.
         case failed(String)
+        /// It was sent, but no response came.
+        case inDoubt(String)
         /// It was not sent.
         case withheld(String)
     }
@@ -58,11 +60,15 @@ actor ActionDispatcher {
     private func execute(_ action: ConsoleAction, seen: ConfirmedCost?) async -> Outcome {
         do throws(CommandFailure) {
             if let seen, let objection = try await objection(to: action, seen: seen) { return .withheld(objection) }
+        } catch {
+            return .withheld("Its dry run has failed: \(error.message)")
+        }
+        do throws(CommandFailure) {
             let answer = try await cluster.send(action.command)
             _ = await poller.latest(isRenewed: true)
             return .done(answer.message, at: environment.now)
         } catch {
-            return .failed(error.message)
+            return error.detail == .inDoubt ? .inDoubt(error.message) : .failed(error.message)
         }
     }
 

@@ -14,6 +14,7 @@ final class Console: Sendable {
     private let environment: CommandEnvironment
     let poller: StatusPoller
     private let dispatcher: ActionDispatcher
+    private let loader: PageLoader
 
     init(_ cluster: Cluster, root: any ParsableCommand.Type, in environment: CommandEnvironment) {
         self.cluster = cluster
@@ -22,6 +23,7 @@ final class Console: Sendable {
         auth = ConsoleAuth(time: environment.time)
         poller = StatusPoller(cluster, in: environment)
         dispatcher = ActionDispatcher(cluster, poller, in: environment)
+        loader = PageLoader(in: environment)
     }
 
     func answer(_ request: PageRequest) async -> PageReply {
@@ -75,28 +77,46 @@ final class Console: Sendable {
     // MARK: Pages
 
     private func show(_ path: [String], _ fields: [String: String], _ view: RenderContext) async -> PageReply {
-        // A page that is polled every second should report a delay rather than hang.
-        let limit = Duration.seconds(path.count > 2 || path.first.flatMap(ConsoleSection.init) != nil ? 20 : 3)
-        let reply = await environment.result(within: limit) { [self] in
-            do throws(CommandFailure) { return try await find(path, fields, view) } catch {
-                let status =
-                    switch error.outcome {
-                    case .usage: 404
-                    case .refused: 409
-                    case .noQuorumOrLeader: 503
-                    case .done, .failed: 502
-                    }
-                return Page.missing(error.message, view).reply(status, view)
+        let placeholder: PlaceholderPage = PlaceholderPage(path: path, fields: fields, view: view)
+        do throws(CommandFailure) {
+            if let file = try await download(path) { return file }
+        } catch {
+            return placeholder.failed(error, retries: false)
+        }
+        let key: PageLoader.Key = PageLoader.Key(
+            session: view.token, path: path, fields: fields, controller: view.polled.status?.controller)
+        let progress: PageLoader.Progress = await loader.load(key) { [self] in
+            do throws(CommandFailure) { return .success(try await find(path, fields, view)) } catch {
+                return .failure(error)
             }
         }
-        return reply ?? Page.missing("the controllers take long to answer", view).reply(503, view)
+        return switch progress {
+        case .finished(.success(let page)): page.reply(200, view)
+        case .finished(.failure(let failure)): placeholder.failed(failure, retries: true)
+        case .waiting(let delay): placeholder.waiting(for: delay)
+        }
+    }
+
+    /// `nil` if the path names no file. A file has no placeholder, because the browser shows that it is waiting.
+    private func download(_ path: [String]) async throws(CommandFailure) -> PageReply? {
+        guard path.count == 3 else { return nil }
+        let text: String
+        switch (path[0], path[2]) {
+        case ("incidents", "report.md"): text = try await report(IncidentID(path[1])).markdown
+        case ("incidents", "report.html"): text = try await report(IncidentID(path[1])).html
+        case ("objectives", "days.csv"): text = try await cluster.ask(.objectivesHistory(ApplicationID(path[1]))).csv
+        case _: return nil
+        }
+        var reply: PageReply = Self.file(text, "text/plain")
+        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode("\(path[1])-\(path[2])"))"
+        return reply
     }
 
     private func find(
         _ path: [String],
         _ fields: [String: String],
         _ view: RenderContext
-    ) async throws(CommandFailure) -> PageReply {
+    ) async throws(CommandFailure) -> Page {
         guard let status = view.polled.status else {
             throw CommandFailure(.noQuorumOrLeader, "no controller has answered yet")
         }
@@ -109,24 +129,19 @@ final class Console: Sendable {
             let application = try status.applications.only(path.isEmpty ? nil : ApplicationID(name))[0]
             page = ApplicationPage(application: application, status: status, view: view).page
         case ("regions", 2):
-            let explanation = try await cluster.ask(.explain(RegionID(name)))
-            page = .region(explanation, of: fields["application"].map { ApplicationID($0) }, view)
+            let application: ApplicationID? = fields["application"].map { ApplicationID($0) }
+            page = try await RegionPage(RegionID(name), of: application, cluster, view).page
         case ("executions", 2):
             page = .execution(try await cluster.ask(.execution(ExecutionID(name), outputFrom: 0)), view)
         case ("incidents", 1): page = .incidents(try await cluster.ask(.incidents(includeResolved: true)), view)
         case ("incidents", 2): page = .incident(try await cluster.ask(.incident(IncidentID(name))), view)
-        case ("incidents", 3) where ["report", "report.md", "report.html"].contains(path[2]):
-            return try await report(IncidentID(name), as: path[2], view)
+        case ("incidents", 3) where path[2] == "report":
+            page = .report(try await report(IncidentID(name)), of: IncidentID(name), view)
         case ("more", 1): page = .more(view)
-        case ("objectives", 3) where path[2] == "days.csv":
-            return Self.download(
-                try await cluster.ask(.objectivesHistory(ApplicationID(name))).csv,
-                as: "\(name)-days.csv"
-            )
         case ("confirm", 1):
             let action = try view.action(fields["order"] ?? "", inputs: InputFields.values(in: fields))
             if let form = try await InputPage(action, back: fields["back"], cluster, view) {
-                return form.page.reply(200, view)
+                return form.page
             }
             let inPlace = try await cluster.dryRun(inPlace: action.command)
             var dryRun: MoveView?
@@ -147,7 +162,7 @@ final class Console: Sendable {
             }
             page = try await section.page(path.dropFirst().first, fields, from: cluster, view)
         }
-        return page.reply(200, view)
+        return page
     }
 
     /// What a drill changes, and how that is undone.
@@ -156,13 +171,9 @@ final class Console: Sendable {
         return try await cluster.ask(.drills).first { $0.drill == id && $0.application == application }?.changes ?? []
     }
 
-    private func report(_ id: IncidentID, as file: String, _ view: RenderContext) async throws(CommandFailure)
-        -> PageReply
-    {
+    private func report(_ id: IncidentID) async throws(CommandFailure) -> Document {
         let incident = try await cluster.ask(.incident(id))
-        let document = try await IncidentReport(of: incident, from: cluster, at: environment.now).document
-        guard file != "report" else { return Page.report(document, of: id, view).reply(200, view) }
-        return Self.download(file == "report.md" ? document.markdown : document.html, as: "\(id)-\(file)")
+        return try await IncidentReport(of: incident, from: cluster, at: environment.now).document
     }
 
     // MARK: Actions
@@ -172,6 +183,7 @@ final class Console: Sendable {
         view.here = view.places.own(fields["back"])
         let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
         var (status, problem, again) = (400, "The form is incomplete", view.here)
+        var dryRun: HTML?
         do throws(CommandFailure) {
             let action = try ConsoleAction(
                 fields["order"] ?? "",
@@ -185,6 +197,7 @@ final class Console: Sendable {
                     return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
                 }
                 (status, problem) = (409, why)
+                dryRun = action.dryRunLine.map { ", or type \(HTML.command($0))" }
                 if action.move != nil {
                     again = view.places.confirmation(
                         of: action.text,
@@ -199,17 +212,12 @@ final class Console: Sendable {
         }
         view.polled = await poller.latest()
         let kept = written == RenderContext.oneClickReason ? "" : written
-        return Page.undone(problem, written: kept, way: view.link("Look again", to: again)).reply(status, view)
+        let way: HTML = "\(view.link("Look again", to: again))\(maybe: dryRun)"
+        return Page.undone(problem, written: kept, way: way).reply(status, view)
     }
 
     private static func file(_ text: String, _ type: String) -> PageReply {
         PageReply(status: 200, type: "\(type); charset=utf-8", body: text)
-    }
-
-    private static func download(_ text: String, as name: String) -> PageReply {
-        var reply = file(text, "text/plain")
-        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode(name))"
-        return reply
     }
 
     /// The referrer policy is not `no-referrer`, because browsers would then omit a form's origin.

@@ -66,6 +66,14 @@ struct ConsoleAction: Sendable {
 
     var text: String { words.joined(separator: " ") }
 
+    /// `nil` if the command has no dry run.
+    var dryRunLine: String? {
+        switch command {
+        case .move, .run, .runWithOptions, .undo: "\(line) --dry-run"
+        case _: nil
+        }
+    }
+
     var move: MoveRequest? { if case .move(let request) = command { request } else { nil } }
 
     /// The open choices that this action selects. Ending a cluster-wide freeze is a choice of several applications.

@@ -5,7 +5,9 @@ import Reports
 
 /// The pages for routine work outside incidents. The raw value is the first segment of the page's path.
 enum ConsoleSection: String, CaseIterable {
-    case readiness, objectives, drills, agents, plans, journal, actions
+    case readiness, objectives, drills, agents, controllers, dns, backups, plans, journal, actions
+
+    var title: String { self == .dns ? "DNS" : rawValue.asSentence }
 
     var question: String {
         switch self {
@@ -13,9 +15,29 @@ enum ConsoleSection: String, CaseIterable {
         case .objectives: "How much data and time would it cost, and how much may it?"
         case .drills: "When was it last tested, and when is the next drill?"
         case .agents: "Which hosts are unhealthy?"
+        case .controllers: "Are the controllers, etcd and the notification channels healthy?"
+        case .dns: "Where do the records point?"
+        case .backups: "What can be restored, and when was that last tested?"
         case .plans: "What does each plan say, and who has changed and reviewed it?"
         case .journal: "What was decided and done, and by whom?"
         case .actions: "Which post-incident action items are open?"
+        }
+    }
+
+    /// The command that prints the same, without `holdfast`.
+    func arguments(for application: String?) -> [String] {
+        let name: [String] = application.map { [$0] } ?? []
+        return switch self {
+        case .readiness: ["ready"]
+        case .objectives: ["objectives"] + (name.isEmpty ? [] : name + ["--history"])
+        case .drills: ["drill", "list"]
+        case .agents: ["agents"]
+        case .controllers: ["controllers"]
+        case .dns: name.isEmpty ? ["status"] : ["map"] + name
+        case .backups: ["recovery-points"] + name
+        case .plans: name.isEmpty ? ["actions", "list"] : ["plan", "show"] + name
+        case .journal: ["journal", "tail"]
+        case .actions: ["actions", "list", "--all"]
         }
     }
 
@@ -41,7 +63,10 @@ enum ConsoleSection: String, CaseIterable {
         case (.agents, nil): try await AgentsPage(fields, cluster, view).page
         case (.plans, nil): .plans(try await cluster.ask(.followUps(includeDone: false)).reviews, view)
         case (.plans, let id?): try await PlanPage(id, fields, cluster, view).page
-        case (.journal, nil): try await .journal(upTo: fields["to"].flatMap { UInt64($0) }, cluster, view)
+        case (.controllers, nil): try await ControllersPage(cluster, view).page
+        case (.dns, let id): try await DNSPage(id, cluster, view).page
+        case (.backups, let id): try await BackupsPage(id, cluster, view).page
+        case (.journal, nil): try await JournalPage(fields, cluster, view).page
         case (.actions, nil): .actions(try await cluster.ask(.followUps(includeDone: true)).actions, view)
         case _: throw CommandFailure(.usage, "there is no such page")
         }
@@ -52,7 +77,7 @@ extension Page {
     /// Lists the sections on phones, where the navigation bar has no room for them.
     static func more(_ view: RenderContext) -> Page {
         let rows = ConsoleSection.allCases.map { section -> HTML in
-            "<li>\(Mark.later.html())\(view.link(section.rawValue.asSentence, to: view.places.place(of: section)))<p>\(text: section.question)</p></li>"
+            "<li>\(Mark.later.html())\(view.link(section.title, to: view.places.place(of: section)))<p>\(text: section.question)</p></li>"
         }
         return Page(title: "More", main: #"<h1>More</h1><ul class="rows">\#(each: rows)</ul>"#, isLive: false)
     }

@@ -45,7 +45,7 @@ struct DrillsPage {
                 view.confirmationLink("Run now", "drill run \(one.application) \(one.drill)", isButton: false),
             ]
         }
-        return .table(["Drill", "Every", "Last", "Next", "Order"], rows)
+        return .table(["Drill", "Every", "Last", "Next", "Action"], rows)
     }
 
     // MARK: The calendar

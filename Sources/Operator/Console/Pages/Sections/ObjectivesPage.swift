@@ -16,11 +16,11 @@ extension Page {
             ]
         }
         let table = HTML.table(["Application", "Data lost", "Allowed (RPO)", "Recovery", "Allowed (RTO)"], rows)
-        return Page(section: "What a failover would cost now", "<p>Select a name to see its last 14 days.</p>\(table)")
+        return Page(section: "What a failover would cost now", "<p>Select a name to see its replication lag in the last hour, and its last 14 days.</p>\(table)")
     }
 }
 
-/// One application's history against its objectives: two charts with the plan's limits, each with a table.
+/// One application's history against its objectives: charts with the plan's limits, each with a table.
 struct ObjectivesPage {
     let history: ObjectivesHistoryView
     let view: RenderContext
@@ -30,11 +30,36 @@ struct ObjectivesPage {
     var page: Page {
         let file = view.places.place(of: .objectives, history.application) + "/days.csv"
         let main: HTML = """
-            <div class="pair"><section><h2>Data that a failover would have lost</h2>\(exposure)</section>\
+            <div class="pair">\(maybe: history.lastHour.map(lag))<section><h2>Data that a failover would have lost</h2>\(exposure)</section>\
             <section><h2>Time to recover</h2>\(recoveries)</section></div>\
             <div class="acts"><a class="button" href="\(text: file)">Save the days as CSV</a></div>
             """
-        return Page(section: "Objectives of \(history.application)", main, isLive: false)
+        return Page(section: "Objectives of \(history.application)", main)
+    }
+
+    private func lag(_ samples: [LagSample]) -> HTML {
+        let heading: HTML = "<h2>Replication lag in the last hour</h2>"
+        guard let first = samples.first, let latest = samples.last else {
+            return #"<section id="lag">\#(heading)<p>No samples. They need a check that measures the lag, and a healthy active region.</p></section>"#
+        }
+        let end: Timestamp = max(view.times.now.floored(to: LagSample.interval), latest.start)
+        let curve: Curve = Curve(
+            points: samples.map { Curve.Point(at: $0.start, value: $0.worst, isDoubtful: $0.wasUnknown) },
+            limit: history.objectives.rpo,
+            step: LagSample.interval,
+            window: min(end + .seconds(-3600), first.start)...end
+        )
+        func figure(_ sample: LagSample) -> String {
+            sample.worst.map { $0.roundedText + (sample.wasUnknown ? ", partly unknown" : "") } ?? "unknown"
+        }
+        let rows: [[HTML]] = samples.reversed().map { [view.clock($0.start), "\(text: figure($0))"] }
+        return """
+            <section id="lag">\(heading)<p>Peak: \(text: samples.compactMap(\.worst).max()?.roundedText ?? "unknown"). \
+            At \(view.clock(latest.start)): \(text: figure(latest)).</p>\(curve.html("Replication lag in the last hour"))\
+            <p class="soft">The worst of every \(text: LagSample.interval.text), for the most advanced standby or backup. \
+            Hatched: unknown. Empty: not sampled.</p>\
+            <details><summary>Figures</summary>\(HTML.table(["Time", "Lag"], rows))</details></section>
+            """
     }
 
     private var exposure: HTML {
@@ -53,7 +78,7 @@ struct ObjectivesPage {
         }
         return """
             <p>Above the objective for \(text: total(\.exceeded)), unknown for \(text: total(\.unknown)), monitored for \(text: total(\.watched)).</p>\
-            \(Curve(points: points, limit: history.objectives.rpo, isDaily: true).html("The worst of each day"))\
+            \(Curve(points: points, limit: history.objectives.rpo, step: .seconds(86_400)).html("The worst of each day"))\
             <p class="soft">The worst of each day. Hatched: unknown for a while.</p>\
             <details><summary>Figures</summary>\(HTML.table(["Day", "Worst", "Too much", "Unknown", "Watched"], rows))</details>
             """
@@ -66,12 +91,12 @@ struct ObjectivesPage {
         let points = history.recoveries.reversed().map { Curve.Point(at: $0.began, value: $0.took) }
         let rows = history.recoveries.map { one -> [HTML] in
             let kind = one.drill.map { "drill \($0)" } ?? one.kind.rawValue
-            return [view.link(one.execution, to: view.places.place(of: one.execution))]
-                + [one.began.text, "\(one.place) (\(kind))", TimeText.short(one.took)].map { "\(text: $0)" }
+            return [view.link(one.execution, to: view.places.place(of: one.execution)), view.clock(one.began)]
+                + ["\(one.place) (\(kind))", TimeText.short(one.took)].map { "\(text: $0)" }
         }
         return """
             <p>\(text: late) of \(text: points.count) took longer than the plan allows.</p>\
-            \(Curve(points: points, limit: history.objectives.rto, isDaily: false).html("How long each recovery took"))\
+            \(Curve(points: points, limit: history.objectives.rto, step: nil).html("How long each recovery took"))\
             <p class="soft">From the first symptom, or the command, until the region was healthy.</p>\
             <details><summary>Figures</summary>\(HTML.table(["Execution", "Began", "Where", "Took"], rows))</details>
             """

@@ -79,7 +79,7 @@ struct PlanPage {
             )
             return """
                 <li>\(view.link("Version \(one.version)", to: place(["version": one.version])))\(" <b>in force</b>", if: one.version == record.applied.version)\
-                \(" · \(changes)", if: one.version > 1)<br><span class="soft">\(text: one.by), \(text: one.at.text):</span> \(text: one.reason)</li>
+                \(" · \(changes)", if: one.version > 1)<br><span class="soft">\(text: one.by), \(view.clock(one.at)):</span> \(text: one.reason)</li>
                 """
         }
         func field(_ label: String, _ name: String, _ value: PlanVersion) -> HTML {

@@ -41,7 +41,8 @@ struct ReadinessPage {
             one.isReady
             ? Mark.ok.html("ready") : one.obstacles.isEmpty ? Mark.ask.html("not known") : Mark.no.html("not ready")
         let obstacles = one.obstacles.map { obstacle -> HTML in
-            "<p><b>\(text: obstacle.reason)</b>\(maybe: obstacle.remedy.map { "<br><code>\(text: $0)</code>" })</p>"
+            let fix: HTML? = obstacle.fix.map { HTML($0) } ?? obstacle.remedy.map { "\(text: $0)" }
+            return "<p><b>\(text: obstacle.reason)</b>\(maybe: fix.map { "<br>\($0)" })</p>"
         }
         let notes = ([one.doubt].compactMap(\.self) + (one.notes ?? [])).map { note -> HTML in
             #"<p class="soft">\#(text: note)</p>"#

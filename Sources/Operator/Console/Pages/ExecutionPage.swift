@@ -3,9 +3,8 @@ import Domain
 import OperatorAPI
 import Reports
 
-// The detail pages for one execution and for one region.
-
 extension Page {
+    /// One execution, with its steps and the output of its hooks.
     static func execution(_ progress: ExecutionProgress, _ view: RenderContext) -> Page {
         let execution = progress.view
         let title = "\(execution.id): \(ExecutionText.state(of: execution).plain)"
@@ -29,18 +28,5 @@ extension Page {
             <section><h2>What its hooks have printed</h2><pre>\(text: output.isEmpty ? "nothing" : output)</pre></section>
             """
         return Page(title: title, main: main)
-    }
-
-    /// The evidence for a region's verdict.
-    static func region(_ explanation: ExplanationView, of application: ApplicationID?, _ view: RenderContext) -> Page {
-        let title = "The evidence about \(explanation.region)"
-        let sections = explanation.judgements.filter { application == nil || $0.application == application }.map {
-            one -> HTML in
-            """
-            <section><h2>For \(view.link(one.application, to: view.places.place(of: one.application))): \
-            \(HTML(one.state.judgement))</h2>\(HTML.list(one.evidence + one.missing.map { "missing: \($0)" }))</section>
-            """
-        }
-        return Page(title: title, layout: .narrow, main: "<h1>\(text: title)</h1>\(each: sections)")
     }
 }
