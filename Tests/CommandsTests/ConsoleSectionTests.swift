@@ -27,7 +27,7 @@ struct ConsoleSectionTests {
     @Test func whatIsUnknownIsAGapAndNeverZero() {
         let values: [Duration?] = [.seconds(2), .seconds(30), nil, .seconds(3)]
         let points = values.enumerated().map { Curve.Point(at: Samples.now + .seconds($0 * 86_400), value: $1) }
-        let svg = Curve(points: points, limit: .seconds(15), isDaily: true).html("loss").markup
+        let svg = Curve(points: points, limit: .seconds(15), step: .seconds(86_400)).html("loss").markup
         #expect(svg.matches(of: /<circle class="(\w+)"/).map(\.1) == ["good", "bad", "good"])
         #expect(svg.matches(of: /class="(line|doubt)"/).map(\.1) == ["doubt", "line"])
     }
@@ -74,7 +74,7 @@ struct ConsoleSectionTests {
         let controller = Day.controller()
         let visit = try await Visit(controller)
         for value in ["", "0", "-1", "18446744073709551615", "9999-99", "%3Cscript%3E"] {
-            let query = ["month", "to", "from", "version", "find", "region", "state", "after"].map { "\($0)=\(value)" }
+            let query = ["month", "to", "from", "version", "find", "region", "state", "after", "topic"].map { "\($0)=\(value)" }
                 .joined(separator: "&")
             let reply = await visit.get(page + (page.contains("?") ? "&" : "?") + query)
             #expect(reply.status == 200 && !reply.body.contains("<script>"))

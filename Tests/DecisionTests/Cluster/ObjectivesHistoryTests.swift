@@ -47,6 +47,29 @@ import Testing
         #expect(reported.worst == seen.worst && reported.exceeded == seen.exceeded)
     }
 
+    @Test func lastHourShowsALagSpikeAndItsEnd() throws {
+        let cluster = Self.cluster()
+        cluster.gauges["b"] = 600
+        cluster.run(for: .seconds(10))
+        cluster.gauges["b"] = 1
+        cluster.run(for: .seconds(45))
+        let lags = try #require(try history(cluster).lastHour).compactMap(\.worst)
+        #expect(lags.contains { $0 >= .seconds(600) } && lags.last.map { $0 < .seconds(30) } == true)
+    }
+
+    @Test func lagHistoryIsBoundedAndSurvivesAClockStep() {
+        var history = LagHistory()
+        func add(_ lag: Duration?, at second: Int64) -> [LagSample] {
+            let time = Timestamp(milliseconds: second * 1000)
+            history.add([.init(application: "app", loss: lag)], at: time)
+            return history.samples(of: "app", at: time)
+        }
+        for second in stride(from: Int64(0), through: 7200, by: 15) { _ = add(.seconds(2), at: second) }
+        let hour = add(nil, at: 7205)
+        #expect(hour.count == 120 && hour.last?.worst == .seconds(2) && hour.count(where: \.wasUnknown) == 1)
+        #expect(add(nil, at: 60) == [LagSample(start: Timestamp(milliseconds: 60_000), wasUnknown: true)])
+    }
+
     /// It has looked all the time, as every controller does.
     @Test func theNextLeaderRecordsTheHour() throws {
         let cluster = Self.cluster()

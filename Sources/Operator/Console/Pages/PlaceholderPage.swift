@@ -60,7 +60,7 @@ struct PlaceholderPage {
     }
 
     /// The read-only command that prints what a page shows.
-    static func arguments(for path: [String]) -> [String]? {
+    private static func arguments(for path: [String]) -> [String]? {
         let name: [String] = Array(path.dropFirst().prefix(1))
         guard name.first?.hasPrefix("-") != true else { return nil }
         switch (path.first, path.count) {

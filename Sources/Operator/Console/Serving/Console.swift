@@ -36,7 +36,7 @@ final class Console: Sendable {
         let (path, isPost) = (Array(request.path.dropFirst()), request.method == "POST")
         let places = ConsolePaths(folder: auth.folder)
         switch path {
-        case ["console.css"]: return Self.file(String(cString: holdfast_console_style()), "text/css")
+        case ["console.css"]: return Self.file(String(cString: holdfast_console_style()) + MapPage.style, "text/css")
         case ["live.js"]: return Self.file(String(cString: holdfast_console_script()), "text/javascript")
         case ["sign-in"] where isPost: return await signIn(request, places)
         case _: break
@@ -126,8 +126,13 @@ final class Console: Sendable {
         case (nil, _) where status.applications.count != 1:
             page = OverviewPage(status: status, find: fields["find"] ?? "", view: view).page
         case (nil, _), ("applications", 2):
-            let application = try status.applications.only(path.isEmpty ? nil : ApplicationID(name))[0]
+            var application = try status.applications.only(path.isEmpty ? nil : ApplicationID(name))[0]
+            if view.polled.acceptsActions { application.map = try? await view.map(of: application.application, from: cluster) }
             page = ApplicationPage(application: application, status: status, view: view).page
+        case ("applications", 3) where path[2] == "map":
+            page = try await MapPage.current(of: ApplicationID(name), node: fields["node"], from: cluster, view).page
+        case ("incidents", 3) where path[2] == "map":
+            page = try MapPage.recorded(in: try await cluster.ask(.incident(IncidentID(name))), node: fields["node"], view).page
         case ("regions", 2):
             let application: ApplicationID? = fields["application"].map { ApplicationID($0) }
             page = try await RegionPage(RegionID(name), of: application, cluster, view).page

@@ -47,7 +47,9 @@ def run(world: World) -> None:
     browser.expect_usable()
     for story in (
         readiness_has_the_problem_first, objectives_have_their_curve, a_drill_is_run_from_the_calendar, two_versions_are_compared,
-        an_action_is_done_and_the_journal_has_it, a_region_opens_to_what_is_not_well, a_viewer_can_press_nothing,
+        an_action_is_done_and_the_journal_has_it, a_region_opens_to_what_is_not_well,
+        the_infrastructure_has_its_pages, commands_are_copied_and_times_are_local, a_slow_dry_run_arrives_by_itself,
+        a_viewer_can_press_nothing,
     ):
         world.prove(story, browser)
     browser.end()
@@ -117,6 +119,9 @@ def an_action_is_done_and_the_journal_has_it(world: World, browser: Browser) -> 
     browser.read("No action is open", "h1")
     browser.press("Journal")
     browser.read("it is repaired", "#records .strong")
+    browser.write("REPAIRED a-1", "find")
+    browser.press("Filter")
+    browser.read("1 found", "#records")
     browser.expect_usable()
 
 
@@ -131,6 +136,35 @@ def a_region_opens_to_what_is_not_well(world: World, browser: Browser) -> None:
     browser.expect_usable()
     world.cluster.start_agent(agent)
     browser.read("None.", "#chosen")
+
+
+def the_infrastructure_has_its_pages(world: World, browser: Browser) -> None:
+    for link, words in ("Backups", "No backups are reported"), ("DNS", f"points to {WEST.name}"), ("Controllers", "controllers online"):
+        browser.press(link)
+        browser.read(words, "main")
+    browser.expect_usable()
+
+
+def commands_are_copied_and_times_are_local(world: World, browser: Browser) -> None:
+    browser.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "Asia/Tokyo"})
+    browser.driver.set_permissions("clipboard-read", "granted")
+    browser.driver.refresh()
+    browser.wait_for("a copy button", lambda: browser.driver.find_element("css selector", "#channels > p .copy")).click()
+    browser.wait_for("the command in the clipboard",
+                     lambda: browser.script("return navigator.clipboard.readText()") == "holdfast notify test CHANNEL")
+    utc, local = browser.script("const time = document.querySelector('#controllers time'); return [time.dateTime, time.dataset.local]")
+    expect(f"{(int(utc[11:13]) + 9) % 24:02}{utc[13:16]}" in local, f"{utc} is also shown in Tokyo's time: {local}")
+
+
+def a_slow_dry_run_arrives_by_itself(world: World, browser: Browser) -> None:
+    overview = browser.driver.current_url.removesuffix("controllers")
+    for seat in world.cluster.seats:
+        world.cluster.units.pause(seat.id)
+    browser.open(f"{overview}confirm?order=failback+{APPLICATION}")
+    browser.read(f"holdfast failback {APPLICATION} --reason WHY --dry-run")
+    for seat in world.cluster.seats:
+        world.cluster.units.resume(seat.id)
+    browser.read("Dry run: it is", "#dry-run")
 
 
 def a_viewer_can_press_nothing(world: World, browser: Browser) -> None:

@@ -81,10 +81,17 @@ def a_lost_quorum_is_said_and_over_when_it_is_back(lab, browser):
     lost = time.time()
     browser.read("No decisions are possible", ".alarm")
     print(f"the lost quorum was said after {time.time() - lost:.1f} s")
-    expect(not browser.script("return document.querySelector('button:enabled')"), "nothing can be pressed")
+    expect(not browser.script("return document.querySelector('form button:enabled')"), "nothing can be pressed")
+    browser.expect_usable()
+    incident = browser.driver.current_url
+    browser.press("See which are down")
+    browser.read("etcd members", "h2")
+    browser.read("failed", ".rows")
     browser.expect_usable()
     for member in members:
         lab.units.start(member)
+    browser.read("3 of 3 etcd members healthy", "h1")
+    browser.open(incident)
     wait_until_fresh(browser)
     browser.control("Add the note")
 
