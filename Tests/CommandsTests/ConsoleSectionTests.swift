@@ -74,8 +74,10 @@ struct ConsoleSectionTests {
         let controller = Day.controller()
         let visit = try await Visit(controller)
         for value in ["", "0", "-1", "18446744073709551615", "9999-99", "%3Cscript%3E"] {
-            let query = ["month", "to", "from", "version", "find", "region", "state", "after", "topic"].map { "\($0)=\(value)" }
-                .joined(separator: "&")
+            let query = ["month", "to", "from", "version", "find", "region", "state", "after", "topic"].map {
+                "\($0)=\(value)"
+            }
+            .joined(separator: "&")
             let reply = await visit.get(page + (page.contains("?") ? "&" : "?") + query)
             #expect(reply.status == 200 && !reply.body.contains("<script>"))
         }

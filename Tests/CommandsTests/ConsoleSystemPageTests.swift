@@ -10,14 +10,25 @@ struct ConsoleSystemPageTests {
     private static var map: SystemMap {
         func failed(_ kind: SystemMap.Kind, _ name: String, in region: RegionID?) -> SystemMap.Node {
             var node = SystemMap.Node(.init(kind, named: [name]), kind, name: name, in: region)
-            (node.state, node.problem, node.remedy) = (.failed, "<\(name)> is down", .run("repair \(name)", onHostOf: "h1"))
+            (node.state, node.problem, node.remedy) = (
+                .failed, "<\(name)> is down", .run("repair \(name)", onHostOf: "h1")
+            )
             return node
         }
         let database = failed(.database, "main", in: "us-east-1")
         var link = failed(.replication, "link", in: "us-east-1")
         (link.from, link.causedBy) = ("us-west-2", database.id)
-        let others = [failed(.etcdMember, "m3", in: "eu-west-1"), failed(.channel, "pager", in: nil), failed(.dns, "public", in: nil)]
-        return SystemMap(application: "printapp", at: Samples.now, active: "us-west-2", nodes: [database, link] + others, rootCauses: [database.id])
+        let others = [
+            failed(.etcdMember, "m3", in: "eu-west-1"), failed(.channel, "pager", in: nil),
+            failed(.dns, "public", in: nil),
+        ]
+        return SystemMap(
+            application: "printapp",
+            at: Samples.now,
+            active: "us-west-2",
+            nodes: [database, link] + others,
+            rootCauses: [database.id]
+        )
     }
 
     private func controller(hasQuorum: Bool = true, unmapped: ApplicationID? = nil) -> FakeController {
@@ -69,12 +80,19 @@ struct ConsoleSystemPageTests {
 
     @Test func backupsShowAgeSizeAndTheLastRestoreTest() async throws {
         let page = try await Visit(Day.controller()).get("backups").body
-        for part in ["(40s ago)", "5.2 GB", "&lt;tuesday&gt;", "executions/printapp-3", "3 more"] { #expect(page.contains(part)) }
+        for part in ["(40s ago)", "5.2 GB", "&lt;tuesday&gt;", "executions/printapp-3", "3 more"] {
+            #expect(page.contains(part))
+        }
     }
 
     @Test func lagChartLeavesAGapWhereNothingWasSampled() async throws {
-        var history = ObjectivesHistoryView(application: "printapp", objectives: Samples.plan.objectives, days: [], recoveries: [])
-        history.lastHour = [300, 270, 30].map { LagSample(start: Samples.ago($0), worst: .milliseconds(79_973)) }
+        var history = ObjectivesHistoryView(
+            application: "printapp",
+            objectives: Samples.plan.objectives,
+            days: [],
+            recoveries: []
+        )
+        history.lastHour = [300, 270, 30].map { LagInterval(start: Samples.ago($0), worst: .milliseconds(79_973)) }
         let controller = FakeController { [history] in
             $0 == .status ? Day.answer($0) : OperatorAnswer(.done, "", body: .objectivesHistory(history))
         }
@@ -90,8 +108,18 @@ struct ConsoleSystemPageTests {
             guard case .journal(let after, let limit, _) = command else { return Day.answer(command) }
             let records = (0..<UInt64(limit)).map { offset in
                 let position = after.rawValue + offset + 1
-                let note = IncidentEvent.noted(id: "INC-1", text: position % 4 == 0 ? "Disk full" : "disk fine", by: position % 8 == 0 ? "ann" : nil)
-                return JournalRecord(position: JournalPosition(position), term: 1, controller: "c1", at: Samples.now, event: .incident(note))
+                let note = IncidentEvent.noted(
+                    id: "INC-1",
+                    text: position % 4 == 0 ? "Disk full" : "disk fine",
+                    by: position % 8 == 0 ? "ann" : nil
+                )
+                return JournalRecord(
+                    position: JournalPosition(position),
+                    term: 1,
+                    controller: "c1",
+                    at: Samples.now,
+                    event: .incident(note)
+                )
             }
             return OperatorAnswer(.done, "", body: .journal(records))
         }

@@ -59,7 +59,7 @@ import Testing
 
     @Test func lagHistoryIsBoundedAndSurvivesAClockStep() {
         var history = LagHistory()
-        func add(_ lag: Duration?, at second: Int64) -> [LagSample] {
+        func add(_ lag: Duration?, at second: Int64) -> [LagInterval] {
             let time = Timestamp(milliseconds: second * 1000)
             history.add([.init(application: "app", loss: lag)], at: time)
             return history.samples(of: "app", at: time)
@@ -67,7 +67,7 @@ import Testing
         for second in stride(from: Int64(0), through: 7200, by: 15) { _ = add(.seconds(2), at: second) }
         let hour = add(nil, at: 7205)
         #expect(hour.count == 120 && hour.last?.worst == .seconds(2) && hour.count(where: \.wasUnknown) == 1)
-        #expect(add(nil, at: 60) == [LagSample(start: Timestamp(milliseconds: 60_000), wasUnknown: true)])
+        #expect(add(nil, at: 60) == [LagInterval(start: Timestamp(milliseconds: 60_000), wasUnknown: true)])
     }
 
     /// It has looked all the time, as every controller does.

@@ -5,28 +5,28 @@ import OperatorAPI
 struct LagHistory: Sendable {
     private struct Interval: Sendable {
         let start: Timestamp
-        var samples: [ApplicationID: LagSample] = [:]
+        var samples: [ApplicationID: LagInterval] = [:]
     }
 
     /// The oldest first. All start within one hour, which bounds their number.
     private var intervals: [Interval] = []
 
     mutating func add(_ measured: [ExposureWatch.Sample], at time: Timestamp) {
-        let start: Timestamp = time.floored(to: LagSample.interval)
+        let start: Timestamp = time.floored(to: LagInterval.length)
         // If the clock was set back, the newest intervals lie in the future.
         intervals.removeAll { $0.start > start || start - $0.start >= .hour }
         if intervals.last?.start != start { intervals.append(Interval(start: start)) }
         for one in measured {
-            intervals[intervals.count - 1].samples[one.application, default: LagSample(start: start)].add(one.loss)
+            intervals[intervals.count - 1].samples[one.application, default: LagInterval(start: start)].add(one.loss)
         }
     }
 
-    func samples(of application: ApplicationID, at time: Timestamp) -> [LagSample] {
+    func samples(of application: ApplicationID, at time: Timestamp) -> [LagInterval] {
         intervals.filter { time - $0.start < .hour }.compactMap { $0.samples[application] }
     }
 }
 
-extension LagSample {
+extension LagInterval {
     fileprivate mutating func add(_ lag: Duration?) {
         if let lag { worst = max(worst ?? .zero, lag) } else { wasUnknown = true }
     }

@@ -19,6 +19,7 @@ package struct ObjectivesView: Hashable, Codable, Sendable {
     package var objectives: Objectives
     /// Whether anything measures what would be lost.
     package var isLossMeasured: Bool
+    /// The regions that it could move to, each with its data loss.
     package var targets: [Target]
     /// From the loss of the region until clients are directed to the other; `nil` if there is no upper bound.
     package var recovery: RecoveryView?
@@ -85,19 +86,19 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
 
     package var application: ApplicationID
     package var objectives: Objectives
-    /// The newest first.
+    /// The exposure of each day, the newest first.
     package var days: [ExposureDay]
-    /// The newest first.
+    /// Past recoveries, the newest first.
     package var recoveries: [Recovery]
     /// The last hour as the answering controller has sampled it, the oldest first; `nil` from controllers that predate this field.
-    package var lastHour: [LagSample]?
+    package var lastHour: [LagInterval]?
 
     package init(
         application: ApplicationID,
         objectives: Objectives,
         days: [ExposureDay],
         recoveries: [Recovery],
-        lastHour: [LagSample]? = nil
+        lastHour: [LagInterval]? = nil
     ) {
         self.application = application
         self.objectives = objectives
@@ -110,7 +111,8 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
 /// How far the most advanced standby, or else the newest backup, was behind the active region during one interval.
 ///
 /// An interval has no sample if the active region was never healthy in it, or the controller was not running.
-package struct LagSample: Hashable, Codable, Sendable {
+package struct LagInterval: Hashable, Codable, Sendable {
+    /// When the sampled interval began.
     package var start: Timestamp
     /// The largest lag; `nil` if it was never known.
     package var worst: Duration?
@@ -121,7 +123,7 @@ package struct LagSample: Hashable, Codable, Sendable {
         (self.start, self.worst, self.wasUnknown) = (start, worst, wasUnknown)
     }
 
-    package static var interval: Duration { .seconds(30) }
+    package static var length: Duration { .seconds(30) }
 }
 
 /// The data loss that a failure of one application's active region would have caused on one day of UTC.
@@ -137,12 +139,15 @@ package struct ExposureDay: Hashable, Codable, Sendable {
         case unwatched
     }
 
+    /// When the day began, in UTC.
     package var start: Timestamp
-    /// All 24.
+    /// The state of each of its 24 hours.
     package var hours: [Hour]
     /// The largest possible loss of writes, in time; `nil` if it was never known.
     package var worst: Duration?
+    /// For how long the loss would have exceeded the RPO.
     package var exceeded: Duration
+    /// For how long the loss was unknown.
     package var unknown: Duration
     /// How long it was monitored.
     package var watched: Duration
@@ -170,6 +175,7 @@ package struct RecoveryView: Hashable, Codable, Sendable {
     /// A step on the runbook's critical path.
     package struct Step: Hashable, Codable, Sendable {
         package var step: StepID
+        /// How long it is expected to take.
         package var takes: Duration
         /// Whether this is the duration of its last success; otherwise it has never run, and this is its upper bound.
         package var isMeasured: Bool
@@ -185,12 +191,13 @@ package struct RecoveryView: Hashable, Codable, Sendable {
     package var expected: Duration
     /// The longest time until the loss is certain and the old side cannot write any more.
     package var detection: Duration
-    /// In the order in which they run.
+    /// The steps on the critical path, in the order in which they run.
     package var steps: [Step]
     /// How long resolvers may cache the old address.
     package var cached: Duration
     /// An upper bound, with every attempt of every step.
     package var longest: Duration
+    /// Whether it also waits for an operator.
     package var waitsForPeople: Bool
 
     package init(

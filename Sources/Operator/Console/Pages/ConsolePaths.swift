@@ -28,10 +28,6 @@ struct ConsolePaths: Sendable {
         place(["regions", region.rawValue]) + "?application=\(PercentEncoding.encode(application.rawValue))"
     }
 
-    func details(of node: SystemMap.NodeID, for application: ApplicationID) -> String {
-        place(of: application) + "/map?node=\(PercentEncoding.encode(node.rawValue))"
-    }
-
     /// The confirmation page of an action.
     func confirmation(of action: String, inputs: [String: String], back: String, written: String? = nil) -> String {
         var fields: [(String, String)] = [("order", action), ("back", back)] + InputFields.encoded(inputs)

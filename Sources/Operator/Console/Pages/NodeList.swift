@@ -1,6 +1,7 @@
 import Client
 import Domain
 import OperatorAPI
+import Reports
 
 /// Nodes of system maps as rows, each with its evidence and with its fix or its root cause.
 struct NodeList {
@@ -28,22 +29,21 @@ struct NodeList {
     }
 
     private func row(_ node: SystemMap.Node, in map: SystemMap) -> HTML {
-        let place: String? =
-            node.from == nil ? node.region.map { "\(node.kind == .dns ? "points to" : "in") \($0)" } : nil
-        let facts: [String?] = [node.label, place, node.lag.map { "lag \($0.roundedText)" }]
-        let summary: String = facts.compactMap(\.self).joined(separator: " · ")
-        let name: String = node.from.flatMap { from in node.region.map { "\(from) → \($0)" } } ?? node.name
+        let place: String? = node.from == nil && node.kind != .dns ? node.region.map { "in \($0)" } : nil
+        let summary: String = [node.detail, place].compactMap(\.self).joined(separator: " · ")
+        let name: String = node.from == nil ? node.localTitle : node.title
+        let paths: MapPage = MapPage(map: map, view: view)
         var lines: [HTML] = summary.isEmpty ? [] : ["\(text: summary)"]
         if let problem = node.problem { lines.append("<b>\(text: problem)</b>") }
         lines += node.evidence.map { #"<span class="soft">\#(text: $0)</span>"# }
         if let cause = node.causedBy.flatMap({ map[$0] }) {
-            let place: String = view.places.details(of: cause.id, for: map.application)
+            let place: String = paths.place(of: cause.id)
             lines.append("Root cause: \(view.link(cause.problem ?? cause.name, to: place))")
         } else if let remedy = node.remedy, node.state.isFaulty {
-            lines.append("\(text: remedy.isRepair ? "Fix" : "Details"): \(HTML(remedy))")
+            lines.append("\(text: remedy.isRepair ? "Fix" : "Inspect"): \(HTML(remedy))")
         }
         return """
-            <li>\(node.state.mark.html())\(view.link(name, to: view.places.details(of: node.id, for: map.application)))\
+            <li>\(node.state.mark.html())\(view.link(name, to: paths.place(of: node.id)))\
             <div>\(each: lines.map { "<p>\($0)</p>" })</div>\
             <span class="\(node.state.mark.ink.style)">\(text: node.state.rawValue)</span></li>
             """

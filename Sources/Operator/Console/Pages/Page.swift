@@ -121,7 +121,8 @@ struct Page {
         let line: HTML = .command(submission.action.line)
         let journal: String = view.places.place(of: .journal, query: ["topic": "operators"])
         return switch submission.outcome {
-        case .pending: #"<p class="said taken">\#(Mark.go.html()) <b>In progress:</b> \#(line) · <a href="">Refresh</a></p>"#
+        case .pending:
+            #"<p class="said taken">\#(Mark.go.html()) <b>In progress:</b> \#(line) · <a href="">Refresh</a></p>"#
         case .done(let message, let time):
             #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(view.clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
         case .inDoubt(let message):

@@ -78,13 +78,25 @@ final class Console: Sendable {
 
     private func show(_ path: [String], _ fields: [String: String], _ view: RenderContext) async -> PageReply {
         let placeholder: PlaceholderPage = PlaceholderPage(path: path, fields: fields, view: view)
-        do throws(CommandFailure) {
-            if let file = try await download(path) { return file }
-        } catch {
-            return placeholder.failed(error, retries: false)
+        if path.count == 3, Self.files.contains([path[0], path[2]]) {
+            // A placeholder cannot turn into a file, so this waits almost until the web server's limit of 30 s.
+            let reply: PageReply? = await environment.result(within: .seconds(25)) { [self] in
+                do throws(CommandFailure) { return try await download(path[2], of: path[1]) } catch {
+                    return placeholder.failed(error, retries: false)
+                }
+            }
+            return reply
+                ?? placeholder.failed(
+                    CommandFailure(.noQuorumOrLeader, "the controllers are slow to respond"),
+                    retries: false
+                )
         }
         let key: PageLoader.Key = PageLoader.Key(
-            session: view.token, path: path, fields: fields, controller: view.polled.status?.controller)
+            session: view.token,
+            path: path,
+            fields: fields,
+            controller: view.polled.status?.controller
+        )
         let progress: PageLoader.Progress = await loader.load(key) { [self] in
             do throws(CommandFailure) { return .success(try await find(path, fields, view)) } catch {
                 return .failure(error)
@@ -97,18 +109,19 @@ final class Console: Sendable {
         }
     }
 
-    /// `nil` if the path names no file. A file has no placeholder, because the browser shows that it is waiting.
-    private func download(_ path: [String]) async throws(CommandFailure) -> PageReply? {
-        guard path.count == 3 else { return nil }
-        let text: String
-        switch (path[0], path[2]) {
-        case ("incidents", "report.md"): text = try await report(IncidentID(path[1])).markdown
-        case ("incidents", "report.html"): text = try await report(IncidentID(path[1])).html
-        case ("objectives", "days.csv"): text = try await cluster.ask(.objectivesHistory(ApplicationID(path[1]))).csv
-        case _: return nil
-        }
+    private static let files: [[String]] = [
+        ["incidents", "report.md"], ["incidents", "report.html"], ["objectives", "days.csv"],
+    ]
+
+    private func download(_ file: String, of name: String) async throws(CommandFailure) -> PageReply {
+        let text: String =
+            switch file {
+            case "report.md": try await report(IncidentID(name)).markdown
+            case "report.html": try await report(IncidentID(name)).html
+            case _: try await cluster.ask(.objectivesHistory(ApplicationID(name))).csv
+            }
         var reply: PageReply = Self.file(text, "text/plain")
-        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode("\(path[1])-\(path[2])"))"
+        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode("\(name)-\(file)"))"
         return reply
     }
 
@@ -127,12 +140,18 @@ final class Console: Sendable {
             page = OverviewPage(status: status, find: fields["find"] ?? "", view: view).page
         case (nil, _), ("applications", 2):
             var application = try status.applications.only(path.isEmpty ? nil : ApplicationID(name))[0]
-            if view.polled.acceptsActions { application.map = try? await view.map(of: application.application, from: cluster) }
+            if view.polled.acceptsActions {
+                application.map = try? await view.map(of: application.application, from: cluster)
+            }
             page = ApplicationPage(application: application, status: status, view: view).page
         case ("applications", 3) where path[2] == "map":
             page = try await MapPage.current(of: ApplicationID(name), node: fields["node"], from: cluster, view).page
         case ("incidents", 3) where path[2] == "map":
-            page = try MapPage.recorded(in: try await cluster.ask(.incident(IncidentID(name))), node: fields["node"], view).page
+            page = try MapPage.recorded(
+                in: try await cluster.ask(.incident(IncidentID(name))),
+                node: fields["node"],
+                view
+            ).page
         case ("regions", 2):
             let application: ApplicationID? = fields["application"].map { ApplicationID($0) }
             page = try await RegionPage(RegionID(name), of: application, cluster, view).page

@@ -24,7 +24,8 @@ struct Curve {
     /// - Parameter label: a description for screen readers.
     /// - Returns: its SVG.
     func html(_ label: String) -> HTML {
-        guard let first = window?.lowerBound ?? points.first?.at, let last = window?.upperBound ?? points.last?.at else { return "" }
+        guard let first = window?.lowerBound ?? points.first?.at, let last = window?.upperBound ?? points.last?.at
+        else { return "" }
         let worst = points.compactMap(\.value).max() ?? .zero
         let top = max(worst, limit ?? .zero, .seconds(1))
         let span = last - first

@@ -24,7 +24,9 @@ struct JournalPage {
         repeat {
             let count: UInt64 = min(before, isFiltered ? Self.batchSize : Self.maxShown)
             before -= count
-            let batch: [JournalRecord] = try await cluster.ask(.journal(after: JournalPosition(before), limit: Int(count)))
+            let batch: [JournalRecord] = try await cluster.ask(
+                .journal(after: JournalPosition(before), limit: Int(count))
+            )
             records += batch.reversed().filter(matches)
         } while isFiltered && before > 0 && records.count < Self.maxShown && last - before < Self.maxSearched
         guard records.count > Self.maxShown else { return }

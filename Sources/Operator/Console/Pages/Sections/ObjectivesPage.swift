@@ -16,7 +16,10 @@ extension Page {
             ]
         }
         let table = HTML.table(["Application", "Data lost", "Allowed (RPO)", "Recovery", "Allowed (RTO)"], rows)
-        return Page(section: "What a failover would cost now", "<p>Select a name to see its replication lag in the last hour, and its last 14 days.</p>\(table)")
+        return Page(
+            section: "What a failover would cost now",
+            "<p>Select a name to see its replication lag in the last hour, and its last 14 days.</p>\(table)"
+        )
     }
 }
 
@@ -37,26 +40,27 @@ struct ObjectivesPage {
         return Page(section: "Objectives of \(history.application)", main)
     }
 
-    private func lag(_ samples: [LagSample]) -> HTML {
+    private func lag(_ samples: [LagInterval]) -> HTML {
         let heading: HTML = "<h2>Replication lag in the last hour</h2>"
         guard let first = samples.first, let latest = samples.last else {
-            return #"<section id="lag">\#(heading)<p>No samples. They need a check that measures the lag, and a healthy active region.</p></section>"#
+            return
+                #"<section id="lag">\#(heading)<p>No samples. They need a check that measures the lag, and a healthy active region.</p></section>"#
         }
-        let end: Timestamp = max(view.times.now.floored(to: LagSample.interval), latest.start)
+        let end: Timestamp = max(view.times.now.floored(to: LagInterval.length), latest.start)
         let curve: Curve = Curve(
             points: samples.map { Curve.Point(at: $0.start, value: $0.worst, isDoubtful: $0.wasUnknown) },
             limit: history.objectives.rpo,
-            step: LagSample.interval,
+            step: LagInterval.length,
             window: min(end + .seconds(-3600), first.start)...end
         )
-        func figure(_ sample: LagSample) -> String {
+        func figure(_ sample: LagInterval) -> String {
             sample.worst.map { $0.roundedText + (sample.wasUnknown ? ", partly unknown" : "") } ?? "unknown"
         }
         let rows: [[HTML]] = samples.reversed().map { [view.clock($0.start), "\(text: figure($0))"] }
         return """
             <section id="lag">\(heading)<p>Peak: \(text: samples.compactMap(\.worst).max()?.roundedText ?? "unknown"). \
             At \(view.clock(latest.start)): \(text: figure(latest)).</p>\(curve.html("Replication lag in the last hour"))\
-            <p class="soft">The worst of every \(text: LagSample.interval.text), for the most advanced standby or backup. \
+            <p class="soft">The worst of every \(text: LagInterval.length.text), for the most advanced standby or backup. \
             Hatched: unknown. Empty: not sampled.</p>\
             <details><summary>Figures</summary>\(HTML.table(["Time", "Lag"], rows))</details></section>
             """
