@@ -8,6 +8,14 @@ import Testing
 struct ConnectionTests {
     static let empty = OperatorAnswer(.done, "", body: .status(Samples.status([])))
 
+    @Test func anExpiredCertificateNamesItsOperatorAndWhereToRenewIt() async throws {
+        let time = FakeTime()
+        try await time.sleep(until: time.now.instant + .seconds(86_400 * 301))
+        let run = try await Bench().runAsOperator(["status"], time: time)
+        #expect(run.code == 1 && run.error.contains("on the machine that holds the CA"))
+        #expect(run.error.hasSuffix(": holdfast pki issue operator ann --renew\n"))
+    }
+
     @Test func theNextControllerIsAskedWhenOneIsAway() async throws {
         let away = FakeController("a:7420") { _ throws(PortError) in throw PortError(.unavailable, "a is away") }
         let there = FakeController("b:7420") { _ in Self.empty }

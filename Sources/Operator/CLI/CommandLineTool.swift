@@ -130,7 +130,7 @@ struct HoldfastCommand: ParsableCommand {
                 name: "See",
                 subcommands: [
                     StatusCommand.self, ConsoleCommand<HoldfastCommand>.self, ReadyCommand.self, ExplainCommand.self,
-                    AgentsCommand.self,
+                    MapCommand.self, AgentsCommand.self,
                     ObjectivesCommand.self, RecoveryPointsCommand.self,
                     ControllersCommand.self, JournalCommand.self,
                 ]

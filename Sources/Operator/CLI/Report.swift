@@ -17,7 +17,7 @@ struct ReportCommand: StandaloneCommand {
             The report of an execution is for an auditor. It has the result, the measured RTO and RPO against the objectives, \
             the steps, and who started and approved it.
 
-            The report of an incident is for its review. It has the summary, the impact, the timeline, each step of the recovery \
+            The report of an incident is for its review. It has the summary, the impact, the map, the timeline, each step of the recovery \
             with the last lines that it printed, and what was slow or failed. The cause and the actions are yours to write. With \
             --invitation it is a proposal for the time of the review, as a calendar's file for the contacts of the plan.
             """

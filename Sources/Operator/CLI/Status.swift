@@ -11,8 +11,8 @@ struct StatusCommand: RunnableCommand {
         abstract: "Shows whether customers can use the applications, what is wrong, and what to type.",
         discussion: """
             Start here. The output begins with whether customers can use the applications, and the last line is the \
-            command to type next. Between them are the leader, the regions, and what is open. An arrow in the column \
-            VERDICT announces the next verdict. It ends with exit code 4 if there is no leader.
+            command to type next. Between them are the leader, the regions, the map, and what is open. An arrow in \
+            the column VERDICT announces the next verdict. It ends with exit code 4 if there is no leader.
             """
     )
 
@@ -37,7 +37,12 @@ struct StatusCommand: RunnableCommand {
         let cluster = try connection.cluster(in: environment)
         if watch { return try await StatusWatch(cluster, in: environment).run() }
         var (view, failure) = try await answer(of: cluster, in: environment)
+        let hasMaps: Bool = view.applications.contains { $0.map != nil }
         view.applications = try view.applications.only(application)
+        // The status has only the maps of the most urgent applications, and is useful without one.
+        if let application, hasMaps, failure == nil, view.applications[0].map == nil {
+            view.applications[0].map = try? await cluster.ask(.map(application))
+        }
         try output.show(view, in: environment, as: StatusText.lines(view))
         if let failure { throw failure }
     }
@@ -64,7 +69,9 @@ enum StatusText {
         let briefing = BriefingText(view)
         var blocks = briefing.beginning + [heading(view, times)]
         if view.controllers.count > 1 { blocks.append(controllers(view.controllers)) }
-        blocks += view.applications.map { application($0, times).filter { !briefing.says($0) } }
+        blocks += view.applications.map {
+            application($0, times).filter { !briefing.says($0) } + map(of: $0, isAlone: view.applications.count == 1)
+        }
         if view.applications.isEmpty, view.leader != nil {
             blocks.append([StyledText("no plan is applied; next: holdfast plan apply FILE --reason WHY", .faint)])
         }
@@ -137,6 +144,12 @@ enum StatusText {
         let onCall = view.onCall.map { [StyledText("  on call: ", .faint) + StyledText($0)] } ?? []
         return [title] + onCall + lastMove(view, times) + regions(view).lines(indent: 2) + problems(view, times)
             + watched(view, times)
+    }
+
+    /// Among several applications, only those with a fault or a move show their map.
+    private static func map(of view: ApplicationView, isAlone: Bool) -> [StyledText] {
+        guard let map = view.map, isAlone || !map.rootCauses.isEmpty || map.movingTo != nil else { return [] }
+        return [StyledText()] + MapText(map).compact.map { StyledText("  ") + $0 }
     }
 
     private static func watched(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {

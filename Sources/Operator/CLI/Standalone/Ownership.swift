@@ -31,7 +31,9 @@ struct Ownership {
         }
     }
 
-    var obstacles: [ReadinessView.Obstacle] { (guards + otherMoves + doubts).map { ReadinessView.Obstacle($0) } }
+    var obstacles: [ReadinessView.Obstacle] {
+        (guards + otherMoves + doubts).map { ReadinessView.Obstacle($0, code: .ownershipUnclear) }
+    }
 
     /// Refuses a runbook that may change production.
     ///

@@ -159,17 +159,21 @@ package struct ConnectionSettings: Hashable, Sendable {
             let advice = "make one with: holdfast pki issue operator NAME"
             throw CommandFailure(.usage, "\(path) is not the certificate of an operator; \(advice)")
         }
-        try checkTime(certificate, path, at: environment)
+        try checkTime(certificate, path, of: String(parts.dropFirst(3).first ?? "NAME"), at: environment)
         return (String(parts[1]), parts.dropFirst(4).first.flatMap { OperatorRole(rawValue: String($0)) } ?? .act)
     }
 
     private static func checkTime(
         _ certificate: Certificate,
         _ path: String,
+        of name: String,
         at environment: CommandEnvironment
     ) throws(CommandFailure) {
         let (now, end) = (environment.now, certificate.notAfter)
-        let advice = "renew it with: holdfast pki issue operator NAME --renew"
+        let advice: String = """
+            to renew it, run this on the machine that holds the CA, in the directory that contains pki/ (holdfast init \
+            made it), then copy the new certificate and key here: holdfast pki issue operator \(ShellText.word(name)) --renew
+            """
         guard now < end else {
             throw CommandFailure(.failed, "\(path) expired on \(environment.times.clock(end)); \(advice)")
         }

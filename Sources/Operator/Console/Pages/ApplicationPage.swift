@@ -3,28 +3,31 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// One application: what is wrong, what Holdfast did and why, what it waits for, and the available actions with their costs.
+/// One application: its map, what is wrong, what Holdfast did and why, what it waits for, and the available actions with their costs.
 struct ApplicationPage {
     let application: ApplicationView
     let status: StatusView
     let view: RenderContext
 
     private var id: ApplicationID { application.application }
+    private var map: MapPage? { application.map.map { MapPage(map: $0, view: view) } }
 
     var page: Page {
         let briefing = application.effectiveBriefing
         let executions = status.openExecutions.filter { $0.application == id }
+        let drawing: HTML? = map.map { #"<section id="map">\#($0.drawing)</section>"# }
         let main: HTML = """
             \(head(briefing))<div class="now">\(decision(briefing))\(each: otherQuestions)\(side)</div>\
-            <div class="story">\(did(briefing))\(each: executions.map { RunbookBars(execution: $0, view: view).html })\
-            \(watched)\(wrong(briefing))\(regions)</div>
+            <div class="story">\(maybe: drawing)\(wrong(briefing))\
+            \(did(briefing))\(each: executions.map { RunbookBars(execution: $0, view: view).html })\
+            \(watched)\(regions)</div>
             """
         return Page(title: briefing.headline, layout: .app, main: main)
     }
 
     private func head(_ briefing: Briefing) -> HTML {
         let since: HTML? = briefing.since.map {
-            #"<b class="bad">For \#(text: TimeText.short(status.at - $0))</b>, since \#(text: view.times.clock($0)). "#
+            #"<b class="bad">For \#(text: TimeText.short(status.at - $0))</b>, since \#(view.clock($0)). "#
         }
         let holds = application.heldBy.prefix(2).map { hold -> HTML in " <b>Not moved:</b> \(text: hold.reason)." }
         let first = briefing.wrong.first ?? "It is active in \(application.activeRegion)"
@@ -86,7 +89,7 @@ struct ApplicationPage {
         }
         let button = (try? view.action(next.command)).map { view.confirmationLink($0.label, $0.text) }
         return
-            #"<div class="choice"><p>\#(text: purpose): <code>\#(text: next.command)</code></p>\#(maybe: button)</div>"#
+            #"<div class="choice"><p>\#(text: purpose): \#(HTML.command(next.command))</p>\#(maybe: button)</div>"#
     }
 
     private var questions: [QuestionView] { status.questions.filter { $0.application == id } }
@@ -135,7 +138,7 @@ struct ApplicationPage {
     private func did(_ briefing: Briefing) -> HTML {
         guard !briefing.did.isEmpty || briefing.service != .served else { return "" }
         let rows = briefing.did.map { event -> HTML in
-            "<li><time>\(text: view.times.clock(event.at))</time><p>\(text: event.text)</p></li>"
+            "<li>\(view.clock(event.at))<p>\(text: event.text)</p></li>"
         }
         let none: HTML = "<p>No runbook is running.</p>"
         return
@@ -151,9 +154,13 @@ struct ApplicationPage {
 
     private func wrong(_ briefing: Briefing) -> HTML {
         let lines =
-            briefing.wrong + (status.channelTrouble ?? []).map { "the last notification was not delivered on \($0)" }
-        let section: HTML = #"<section id="wrong"><h2>What is wrong</h2>\#(HTML.list(lines))</section>"#
-        return "\(section, if: lines.count > min(1, briefing.wrong.count))"
+            briefing.otherProblems
+            + (status.channelTrouble ?? []).map { "the last notification was not delivered on \($0)" }
+        let causes: [HTML] = (briefing.causes ?? []).map {
+            MapPage.explanation(of: $0, details: map?.place(of: $0.node), view)
+        }
+        let section: HTML = #"<section id="wrong"><h2>What is wrong</h2>\#(each: causes)\#(HTML.list(lines))</section>"#
+        return "\(section, if: !causes.isEmpty || lines.count > min(1, briefing.wrong.count))"
     }
 
     private var regions: HTML {

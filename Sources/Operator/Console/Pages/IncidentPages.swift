@@ -35,19 +35,26 @@ extension Page {
             "\(view.confirmationLink("Hand over", "incidents hand-over \(id)"))\(view.confirmationLink("Resolve", "incidents resolve \(id)"))"
         let entries = incident.timeline.map { entry -> HTML in
             """
-            <li><time>\(text: view.times.clock(entry.at))</time>\
+            <li>\(view.clock(entry.at))\
             <p class="lines"><b>\(text: entry.by?.rawValue ?? "Holdfast")</b> \(text: entry.text)</p></li>
             """
         }
         let field: HTML =
             #"<label>A note: what you found, or did<textarea name="written" rows="3" required></textarea></label>"#
         let note = (try? view.action("incidents note \(id)")).map { view.form($0, fields: field) }
+        let map: HTML? = incident.map.map {
+            """
+            <section id="map"><h2>\(text: $0.application) at \(view.clock($0.at)), when the incident was opened</h2>\
+            \(MapPage(map: $0, incident: id, view: view).drawing)</section>
+            """
+        }
         let main: HTML = """
             <section id="head"><h1>\(text: title)</h1><p class="lead">\(HTML(IncidentText.state(of: incident))) · \
-            opened \(text: view.times.both(incident.openedAt))\(each: names)</p><div class="acts">\
+            opened \(view.clockAndAge(incident.openedAt))\(each: names)</p><div class="acts">\
             \(maybe: isOpen && incident.acknowledgedBy == nil ? acknowledge : nil)\(actions, if: isOpen)\
             <a class="button" href="\(text: view.places.place(of: id))/report">Report</a></div>\(view.off)</section>\
-            \(maybe: note)<section class="did" id="timeline"><h2>Timeline</h2><ol>\(each: entries)</ol></section>
+            \(maybe: note)<section class="did" id="timeline"><h2>Timeline</h2><ol>\(each: entries)</ol></section>\
+            \(maybe: map)
             """
         return Page(title: title, layout: .narrow, main: main, hasFields: true)
     }

@@ -19,6 +19,7 @@ package struct Document: Hashable, Sendable {
         /// What a program printed, line by line.
         case printed([String])
         case chart(StepChart)
+        case map(SystemMap)
     }
 
     package var title: String
@@ -44,6 +45,7 @@ extension Document {
                 .map { "| \($0.joined(separator: " | ")) |\n" }.joined()
         case .printed(let lines): printed(lines)
         case .chart(let chart): "```mermaid\n\(chart.mermaid)```\n"
+        case .map(let map): printed(MapText(map).tree.map(\.plain))
         }
     }
 
@@ -91,6 +93,7 @@ extension Document {
     /// A self-contained HTML page.
     package var html: String {
         let title = Self.inHTML(title)
+        let hasMap: Bool = blocks.contains { if case .map = $0 { true } else { false } }
         return """
             <!doctype html>
             <html lang="en">
@@ -106,7 +109,7 @@ extension Document {
             pre { overflow-x: auto }
             svg { max-width: 100%; height: auto }
             @media print { h2, h3, h4 { break-after: avoid } tr, svg { break-inside: avoid } }
-            </style>
+            \(hasMap ? MapStyle.css : "")</style>
             <h1>\(title)</h1>
             \(body)
             </html>
@@ -128,6 +131,7 @@ extension Document {
         // A line break after the tag is not part of the text.
         case .printed(let lines): "<pre>\n\(inHTML(lines.joined(separator: "\n")))</pre>"
         case .chart(let chart): chart.svg
+        case .map(let map): MapDrawing(map).html
         }
     }
 

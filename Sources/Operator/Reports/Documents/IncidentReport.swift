@@ -19,7 +19,7 @@ package struct IncidentReport {
     package var document: Document {
         Document(
             title: "\(incident.id): \(incident.title)",
-            blocks: summary + impact + timeline + recovery + problems + review + afterwards
+            blocks: summary + impact + system + timeline + recovery + problems + review + afterwards
         )
     }
 
@@ -60,6 +60,18 @@ package struct IncidentReport {
             .heading(2, "Impact"), (items + others).isEmpty ? none : .list(items + others),
             Self.gap("What customers saw, and which data was lost"),
         ]
+    }
+
+    private var system: [Document.Block] {
+        guard let map = incident.map else { return [] }
+        let rows: [[Document.Prose]] = map.causes.map { cause in
+            let effects: [String] = map.consequences(of: cause.id).compactMap(\.problem)
+            return [[cause.problem ?? cause.title], cause.evidence, effects].map { [.text($0.joined(separator: "\n"))] }
+        }
+        return [
+            .heading(2, "The system at the time of the failure"),
+            .paragraph([.text("\(map.application) was active in \(map.active) at \(map.at).")]), .map(map),
+        ] + (rows.isEmpty ? [] : [.table(["Diagnosed cause", "Evidence", "Effects"], rows: rows)])
     }
 
     private var timeline: [Document.Block] {

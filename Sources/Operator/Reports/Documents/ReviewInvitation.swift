@@ -1,3 +1,4 @@
+import Client
 import Domain
 import OperatorAPI
 
@@ -29,7 +30,8 @@ struct ReviewInvitation {
             let answer = guest == host ? "PARTSTAT=ACCEPTED" : "PARTSTAT=NEEDS-ACTION;RSVP=TRUE"
             return "ATTENDEE;ROLE=REQ-PARTICIPANT;\(answer);\(Self.address(of: guest))"
         }
-        let report = "The report: holdfast report \(incident.id)"
+        let map: [String] = incident.map.map { ["", "When it was opened:"] + MapText($0).tree.map(\.plain) } ?? []
+        let report: String = (["The report: holdfast report \(incident.id)"] + map).joined(separator: "\n")
         let lines =
             [
                 "BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//EN",

@@ -37,7 +37,9 @@ package enum IncidentText {
             let who = entry.by.map { StyledText($0.rawValue, .accent) } ?? StyledText("holdfast", .faint)
             table.add(lines: [[StyledText(times.clock(entry.at), .faint)], [who], StyledText.lines(of: entry.text)])
         }
-        return heading + [StyledText()] + table.lines()
+        let map: [StyledText] =
+            incident.map.map { ["", StyledText("when it was opened:", .faint)] + MapText($0).compact } ?? []
+        return heading + map + [StyledText()] + table.lines()
     }
 
     private static func subject(of incident: IncidentView) -> String? {

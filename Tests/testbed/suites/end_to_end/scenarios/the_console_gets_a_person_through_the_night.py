@@ -25,7 +25,8 @@ HOSTILE = '<script>document.title="run"</script><img src=x onerror="document.tit
 
 def run(world: World) -> None:
     repaired = world.directory / "repaired"
-    deploy = hooks.Hook(world.directory, "deploy", f"""sleep 2; [ -e {repaired} ] && exit
+    deploy = hooks.Hook(world.directory, "deploy", f"""until [ -e {world.directory}/go-on ]; do sleep 0.2; done
+        [ -e {repaired} ] && exit
         [ $HOLDFAST_ATTEMPT = 1 ] || printf '%s\\033[2J\\n' '{HOSTILE}'
         echo 'the registry does not answer'; exit 1""")
     steps = f"{PROMOTE_STEP}{HOOK_STEP.format(hook='deploy')}        needs: promote\n"
@@ -37,9 +38,11 @@ def run(world: World) -> None:
     world.watch_until_ready()
     console, browser = Console(world), Browser(world)
     world.prove(the_address_lets_one_browser_in, console, browser)
-    killed = world.prove(a_phone_has_the_five_answers_in_sight, browser)
+    world.prove(a_node_of_the_map_leads_to_its_details, browser)
+    killed = world.prove(a_phone_has_the_cause_and_the_decision_in_sight, browser)
     world.prove(other_sites_get_nowhere, console, browser)
     world.prove(one_press_says_yes, browser, killed)
+    world.prove(the_map_shows_the_failover_in_progress, console, browser)
     world.prove(a_failed_step_is_read_and_retried_by_keyboard, browser, repaired, killed)
     world.prove(the_incident_gets_a_note_and_a_report, browser)
     world.prove(the_failback_needs_no_script, browser)
@@ -58,17 +61,37 @@ def the_address_lets_one_browser_in(world: World, console: Console, browser: Bro
     expect(browser.script("return document.cookie") == "", "no script can read the cookie")
 
 
-def a_phone_has_the_five_answers_in_sight(world: World, browser: Browser) -> float:
+def wait_for_node(browser: Browser, node: str, words: str) -> None:
+    """Until the visible drawing says so about a node whose ID begins with `node`."""
+    code = """return [...document.querySelectorAll('.map')].filter(one => one.checkVisibility())
+        .flatMap(one => [...one.querySelectorAll(`[id*=":${arguments[0]}"]`)]).map(one => one.ariaLabel).join()"""
+    browser.wait_for(f"the map to say '{words}' of {node}", lambda: words in browser.script(code, node))
+
+
+def a_node_of_the_map_leads_to_its_details(world: World, browser: Browser) -> None:
+    wait_for_node(browser, f"database/{EAST.name}", "(primary): healthy")
+    wait_for_node(browser, f"replication/{WEST.name}", "(lag ")
+    browser.driver.find_element("id", f"desktop:database/{WEST.name}/main").click()
+    browser.read(f"database main in {WEST.name}: healthy", "h1")
+    browser.read(f"replication from {EAST.name}", ".node-facts")
+    browser.expect_usable()
+    browser.keys("g", "a")
+    browser.read("Customers can use printapp")
+
+
+def a_phone_has_the_cause_and_the_decision_in_sight(world: World, browser: Browser) -> float:
     browser.show(PHONE)
     killed = time.time()
     world.cluster.kill_region(EAST)
     browser.control("Yes")
     print(f"the question was on the page {time.time() - killed:.1f} s after the region had died")
-    answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} has failed", "#did": "No runbook",
-               "#decision": "of writes", "#decision button": "Yes"}
+    answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} is down",
+               "#decision": "of writes", "#decision form button": "Yes"}
     for selector, words in answers.items():
         browser.read(words, selector)
     browser.wait_for("all answers to be in sight", lambda: all(map(browser.is_in_sight, answers)))
+    browser.read("No runbook", "#did")
+    wait_for_node(browser, f"region/{EAST.name}", "failed, root cause")
     browser.picture("console-phone")
     browser.expect_usable()
     return killed
@@ -120,8 +143,19 @@ def one_press_says_yes(world: World, browser: Browser, killed: float) -> None:
     expect((answer["isApproved"], answer["by"]) == (True, OPERATOR), f"who said yes: {answer}")
 
 
+def the_map_shows_the_failover_in_progress(world: World, console: Console, browser: Browser) -> None:
+    browser.show((DESK[0], 740))
+    browser.open(console.overview)
+    wait_for_node(browser, f"database/{WEST.name}", "(primary)")
+    wait_for_node(browser, f"region/{EAST.name}", "root cause")
+    expect(browser.is_in_sight(".desktop .move"), "the page opens with the arrow of the move")
+    browser.picture("console-map")
+    (world.directory / "go-on").touch()
+
+
 def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser, repaired, killed: float) -> None:
     browser.control("Retry deploy")
+    wait_for_node(browser, "dns/", f"points to {EAST.name}")
     for words in "the step runs again", "the rest runs without what deploy does", "does not go back":
         browser.read(words, "#decision")
     browser.keys("g", "a")
@@ -142,6 +176,7 @@ def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser
     browser.press_by_keyboard("Retry deploy")
     world.expect_move(WEST, killed)
     browser.read("Customers can use printapp", "h1")
+    wait_for_node(browser, "dns/", f"points to {WEST.name}")
 
 
 def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> None:
@@ -149,6 +184,7 @@ def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> Non
     browser.read("incident", "h1")
     browser.expect_usable()
     browser.press("INC-1")
+    wait_for_node(browser, "dns/", f"points to {EAST.name}")
     note = f"-- Zoë has called: 50% & more\n{HOSTILE}"
     browser.write(note)
     browser.press("Add the note")
@@ -164,7 +200,7 @@ def the_failback_needs_no_script(world: World, browser: Browser) -> None:
     browser.keys("g", "a")
     browser.press("Fail back to it")
     browser.read("Dry run: it is denied")
-    expect(not browser.script("return document.querySelector('button:enabled')"), "a denied move cannot be pressed")
+    expect(not browser.script("return document.querySelector('form button:enabled')"), "a denied move cannot be pressed")
     browser.write("half a reason")
     browser.expect_usable()
     world.cluster.start_region(EAST)
@@ -188,7 +224,7 @@ def the_failback_needs_no_script(world: World, browser: Browser) -> None:
     plain.read("Customers can use printapp", "h1")
     plain.end()
     browser.wait_for("the other page to take no command for a move that is over",
-                     lambda: not browser.script("return document.querySelector('button:enabled')"))
+                     lambda: not browser.script("return document.querySelector('form button:enabled')"))
 
 
 def what_is_too_much_is_closed(world: World, console: Console, browser: Browser) -> None:
@@ -217,4 +253,4 @@ def a_page_without_its_console_says_so(world: World, console: Console, browser: 
     browser.control("Add the note")
     expect(console.program.stop() == 0, "the console ends with 0")
     browser.read("No update for", ".alarm")
-    expect(not browser.script("return document.querySelector('button:enabled')"), "nothing can be pressed")
+    expect(not browser.script("return document.querySelector('form button:enabled')"), "nothing can be pressed")
