@@ -31,6 +31,7 @@ enum Day {
             case .agents, .someAgents: .agents(Samples.agents)
             case .census: .census(CensusView(regions: [CensusView.Region("us-east-1")], checks: []))
             case .ready: .readiness(readiness)
+            case .map: .map(.stoppedStandby)
             case .objectives: .objectives(Samples.objectives)
             case .objectivesHistory: .objectivesHistory(Samples.objectivesHistory)
             case .showPlan, .pastPlan: .plan(Samples.planWithContacts)
