@@ -18,18 +18,20 @@ import Simulation
     @Option(help: "The first seed.") var seed: UInt64 = 1
     @Option(help: "How many seeds; with --minutes, the maximum.") var seeds: UInt64?
     @Option(help: "How many minutes to run.") var minutes: Int?
-    @Option(help: "How many seeds run at the same time.") var jobs = 1
+    @Option(help: "How many seeds or cases run at the same time.") var jobs = 1
     @Option(help: "How many simulated seconds faults occur.") var span: Int = 60
     @Option(help: "Only clusters of this many controllers and agents, and one application, such as 3x6.") var cluster:
         ClusterSize?
     @Option(help: "Only these faults of the first seed, by number, such as 1,4,7.") var only: String?
-    @Flag(help: "Print every event of the first seed, or of the scenario.") var trace = false
+    @Flag(help: "Print every event of the first seed, the scenario or the case.") var trace = false
     @Option(help: "Run one scenario instead: its file or its name.") var scenario: String?
     @Option(help: "Leave out one clause of the contract, to see whether the tests notice.") var bug: String?
     @Flag(help: "With --bug: the same faults, but keep the clause; no violation may be found then.") var control =
         false
     @Flag(help: "List the clauses that can be left out.") var listBugs = false
     @Option(help: "The folder of the scenarios.") var scenarios = "Tests/SimulationTests/Scenarios"
+    @Option(help: "Test the diagnosis instead: all, singles, list, or a case such as agent/a1:stopped+region/c:down.")
+    var failures: String?
 
     func validate() throws {
         guard let cluster, !cluster.isEverDrawn else { return }
@@ -39,6 +41,7 @@ import Simulation
     func run() throws {
         if listBugs { return PlantedBug.allCases.forEach { print($0.rawValue) } }
         if let bug { return try Hunt(bug, isControl: control).run(from: seed, seeds: seeds ?? 1, isTraced: trace) }
+        if let failures { return try FailureCampaign(failures).run(jobs: max(1, jobs), isTraced: trace) }
         if let scenario {
             guard try ScenarioFile(scenario, in: scenarios).play(isTraced: trace) else { throw ExitCode.failure }
             return

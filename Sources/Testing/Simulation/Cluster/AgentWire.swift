@@ -6,7 +6,9 @@ import Ports
 /// An agent process's connections to all controllers, each re-established after a pause when it breaks.
 final class AgentWire: ControllerLink, @unchecked Sendable {
     let events: AsyncStream<ControllerLinkEvent>
-    let hello: AgentHello
+    var hello: AgentHello {
+        didSet { if hello != oldValue { send(.hello(hello), to: nil) } }
+    }
     let host: AgentHost
     let process: SimulatedProcess
     private let input: AsyncStream<ControllerLinkEvent>.Continuation
@@ -34,6 +36,10 @@ final class AgentWire: ControllerLink, @unchecked Sendable {
             guard self.process.isRunning, self.world.network.canTalk(self.site, controller.site),
                 let gateway = controller.gateway
             else { return self.connect(to: controller) }
+            if self.world.infrastructure?.has(.certificateRevoked(self.host.id)) == true {
+                gateway.refuseCertificate(of: self.host)
+                return self.connect(to: controller)
+            }
             self.establish(Connection(self.world.nextConnection(), agent: self, gateway: gateway, world: self.world))
         }
     }
@@ -54,9 +60,14 @@ final class AgentWire: ControllerLink, @unchecked Sendable {
         connect(to: controller)
     }
 
+    /// Closes every connection; the agent tries again.
+    func disconnect() {
+        for controller in connections.keys.sorted() { connections[controller]?.agentGone() }
+    }
+
     /// The process is gone, and the other ends notice.
     func drop() {
-        for controller in connections.keys.sorted() { connections[controller]?.agentGone() }
+        disconnect()
         connections = [:]
         input.finish()
     }
@@ -183,6 +194,7 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
     private var connections: [AgentID: Connection] = [:]
     private var waiting: [OperatorRequest.ID: (OperatorAnswer?) -> Void] = [:]
     private var lastRequest: UInt64 = 0
+    private var refusedAt: [AgentID: Instant] = [:]
 
     init(of host: ControllerHost, process: SimulatedProcess, scheduler: Scheduler) {
         self.host = host
@@ -201,6 +213,13 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
         connections[connection.agent.host.id] = connection
         input.yield([.connected(connection.id, connection.identity)])
         receive(.hello(connection.agent.hello), on: connection)
+    }
+
+    /// Reports it once a minute, as the real gateway does.
+    func refuseCertificate(of agent: AgentHost) {
+        if let last = refusedAt[agent.id], scheduler.now - last < .seconds(60) { return }
+        refusedAt[agent.id] = scheduler.now
+        input.yield([.certificateShown(.agent(region: agent.region, id: agent.id), .revoked)])
     }
 
     func receive(_ message: AgentMessage, on connection: Connection) {

@@ -99,7 +99,9 @@ final class ControllerHost: @unchecked Sendable {
     }
 
     func startController() {
-        guard isPowered, !isUp, !isGone, world.controlPlaneLosses == 0 else { return }
+        guard isPowered, !isUp, !isGone, world.controlPlaneLosses == 0,
+            world.infrastructure?.has(.controllerStopped(id)) != true
+        else { return }
         let process = SimulatedProcess(world.scheduler)
         let gateway = SimulatedGateway(of: self, process: process, scheduler: world.scheduler)
         let store = StoreClient(
@@ -108,7 +110,8 @@ final class ControllerHost: @unchecked Sendable {
             world.network,
             from: site,
             process: process,
-            hidesItsPlace: world.setting.isMisplaced
+            hidesItsPlace: world.setting.isMisplaced,
+            lastProbe: { [weak world, id] in world?.infrastructure?.probes[id] }
         )
         self.process = process
         self.gateway = gateway

@@ -8,7 +8,12 @@ struct SimulatedNotifiers: NotifierFactory, Notifier {
     let site: Site
     let process: SimulatedProcess
 
-    func notifier(for channel: Channel) throws(PortError) -> any Notifier { self }
+    func notifier(for channel: Channel) throws(PortError) -> any Notifier {
+        if world.infrastructure?.has(.secretMissing(channel.id)) == true {
+            throw PortError(.rejected, "its secret file cannot be read")
+        }
+        return self
+    }
 
     func deliver(_ notification: Notification) async throws(PortError) {
         let gone = Result<Void, PortError>.failure(PortError(.unavailable, "the process is gone"))

@@ -10,6 +10,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     private let process: SimulatedProcess
     /// It reports another region than its own, as with an outdated file: lint refuses what it can see.
     private let hidesItsPlace: Bool
+    private let lastProbe: () -> StoreProbe?
     private let feed: SnapshotFeed
     private var newestSent: UInt64 = 0
     private var newestDelivered: UInt64 = 0
@@ -20,7 +21,8 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         _ network: Network,
         from site: Site,
         process: SimulatedProcess,
-        hidesItsPlace: Bool
+        hidesItsPlace: Bool,
+        lastProbe: @escaping () -> StoreProbe?
     ) {
         self.server = server
         self.scheduler = scheduler
@@ -28,6 +30,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         self.site = site
         self.process = process
         self.hidesItsPlace = hidesItsPlace
+        self.lastProbe = lastProbe
         feed = SnapshotFeed(server.state.snapshot)
         network.whenHealed { [weak self] in
             guard let self, self.process.isAlive else { return }
@@ -85,6 +88,8 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     private static var timeout: Duration { .seconds(2) }
 
     // MARK: CoordinationStore
+
+    var probe: StoreProbe? { lastProbe() }
 
     func register(_ controller: ControllerID, at place: ControllerPlace) async throws(PortError) -> Registration {
         let reported = hidesItsPlace ? ControllerPlace(region: RegionID("beside-\(controller)")) : place

@@ -19,6 +19,7 @@ extension Setting {
         if warm.fencing == .confirmed, hasFencingHook {
             (warm.fencingHook, warm.fencingHookTimeout) = (SimulatedHooks.powerOff, .seconds(5))
         }
+        if hasInfrastructure { return planWithDatabase(warm) }
         return coldStandby.map { plan(warm, withCold: $0) } ?? warm
     }
 

@@ -46,6 +46,8 @@ package struct Setting: Hashable, Sendable {
     package var signsOfLifeEvery: Duration?
     /// Probability that a hook fails.
     package var hookFailures = 0.0
+    /// Whether etcd's members, PostgreSQL servers and backups are simulated too (``Infrastructure``).
+    var hasInfrastructure: Bool = false
 
     package init(
         seed: UInt64,

@@ -101,7 +101,7 @@ final class AgentHost: @unchecked Sendable {
     // MARK: The agent
 
     func startAgent() {
-        guard isPowered, !isUp else { return }
+        guard isPowered, !isUp, world.infrastructure?.keepsStopped(id) != true else { return }
         // It reports the damage, and its supervisor tries again.
         guard let savedState = disk.loadSavedState(at: clock.now.wall) else { return supervise() }
         let process = SimulatedProcess(world.scheduler)
@@ -129,14 +129,23 @@ final class AgentHost: @unchecked Sendable {
         watch(process)
     }
 
+    var hooks: [HookName] { world.infrastructure?.hooks(of: id) ?? world.setting.hooks(in: region) }
+
+    /// Tells the controllers what has changed on the host.
+    func refreshHello() {
+        if let link { link.hello = hello(link.hello.process) }
+    }
+
     private func hello(_ process: ProcessNumber) -> AgentHello {
-        AgentHello(
+        var hello: AgentHello = AgentHello(
             process: process,
             version: "simulated",
-            hooks: world.setting.hooks(in: region),
+            hooks: hooks,
             fences: devices.map(\.description),
             ledger: disk.ledger
         )
+        world.infrastructure?.describe(self, in: &hello)
+        return hello
     }
 
     private func ports(
@@ -147,7 +156,7 @@ final class AgentHost: @unchecked Sendable {
         AgentPorts(
             time: ProcessTime(clock: clock, process: process),
             link: wire,
-            checks: SimulatedChecks(region: region, world: world, process: process),
+            checks: SimulatedChecks(agent: id, region: region, world: world, process: process),
             fences: devices.map { SimulatedFence(device: $0, scheduler: world.scheduler, process: process) },
             hooks: SimulatedHooks(host: self, world: world, process: process),
             memory: SimulatedMemory(host: self, savedState: savedState, process: process),
@@ -232,7 +241,7 @@ struct SimulatedHooks: HookRunner {
 
     static let powerOff: HookName = "power-off"
     static let names: [HookName] = ["deploy", "drain", "ready", "rehearse", powerOff]
-    var hooks: [HookName] { world.setting.hooks(in: host.region) }
+    var hooks: [HookName] { host.hooks }
     var ledger: HookLedgerID { host.disk.ledger }
 
     func carryOut(_ request: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {

@@ -11,6 +11,8 @@ final class FenceDevice: @unchecked Sendable {
     private let clock: SimulatedClock
     private var random: SeededRandom
     private(set) var isOpen = false
+    /// It accepts no opening and no renewal.
+    var isStuck: Bool = false
     /// While it is open: when the permission ends, on the host's clock.
     private(set) var deadline = Instant.boot
     /// It was open when its host was stopped.
@@ -48,7 +50,7 @@ final class FenceDevice: @unchecked Sendable {
 
     /// Lets writes in until the deadline. Writes may get through from now on.
     func open(until deadline: Instant) -> Bool {
-        guard clock.now.instant < deadline else { return false }
+        guard !isStuck, clock.now.instant < deadline else { return false }
         generation += 1
         self.deadline = deadline
         set(true)

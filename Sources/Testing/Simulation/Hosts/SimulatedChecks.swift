@@ -3,6 +3,7 @@ import Ports
 
 /// Checks as run by an agent in one region.
 struct SimulatedChecks: CheckRunner {
+    let agent: AgentID
     let region: RegionID
     let world: World
     let process: SimulatedProcess
@@ -10,7 +11,7 @@ struct SimulatedChecks: CheckRunner {
     func run(_ check: AssignedCheck) async -> Observation {
         let gone = Observation(outcome: .notRun, summary: "the process is gone", took: .zero)
         return await process.wait(orWhenGone: gone) { answer in
-            let result = world.probe(at: check, from: region)
+            let result = world.infrastructure?.observe(check, by: agent) ?? world.probe(at: check, from: region)
             world.scheduler.after(result.took) { answer(result) }
         }
     }

@@ -71,6 +71,9 @@ extension Setting {
 extension World {
     /// Applies the effect of a hook that has run to its end. A region that is not ready cannot be built.
     func finish(_ request: HookRequest, on agent: AgentID, as state: HookStatus.State) -> HookStatus.State {
+        if let infrastructure, request.hook == PostgresServers.hook(.promote), let host = self.agent(agent) {
+            return infrastructure.servers.promote(in: host.region)
+        }
         guard case .succeeded = state, let region = setting.coldStandby, request.parameters["target"] == region.rawValue
         else { return state }
         let place: Place = Place(application: request.application, region: region)

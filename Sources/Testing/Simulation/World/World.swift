@@ -13,6 +13,7 @@ final class World: @unchecked Sendable {
     let services = Services()
     let planCatalog = PlanCatalog()
     private(set) var outsideWatch: OutsideWatch?
+    private(set) var infrastructure: Infrastructure?
     /// Whether the agents' and controllers' logs are reported; it costs time.
     private let isTraced: Bool
     private(set) var agents: [AgentHost] = []
@@ -82,6 +83,7 @@ final class World: @unchecked Sendable {
             customers.append(Customers(of: application, record: record, world: self))
         }
         outsideWatch = setting.signsOfLifeEvery.map { OutsideWatch(every: $0, world: self) }
+        infrastructure = setting.hasInfrastructure ? Infrastructure(of: self) : nil
         store.observer = { [unowned self] in report($0) }
     }
 
@@ -144,6 +146,7 @@ final class World: @unchecked Sendable {
         for controller in controllers { controller.boot() }
         for agent in agents { agent.boot() }
         for customer in customers { customer.begin() }
+        infrastructure?.begin()
     }
 
     /// Shuts the simulation down: the processes' tasks unwind, and nothing more happens.

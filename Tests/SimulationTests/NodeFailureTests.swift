@@ -1,0 +1,26 @@
+import Domain
+import Testing
+
+@testable import Simulation
+
+/// `deploy/simulate` runs all pairs, and waits for late pages.
+@Suite("Node failures")
+struct NodeFailureTests {
+    @Test func everyNodeAndEveryKindHasAFailure() throws {
+        let map = try #require(FailureRun.healthyMap())
+        let failing = Set(FailureCase.singles.flatMap(\.faults).map(\.node))
+        #expect(map.nodes.filter { $0.state != .healthy || !failing.contains($0.id) }.map(\.id) == [])
+        let kinds = Set(failing.map { String($0.rawValue.prefix { $0 != "/" }) })
+        #expect(SystemMap.Kind.allCases.filter { !kinds.contains($0.rawValue) } == [.other])
+    }
+
+    @Test(arguments: FailureCase.singles + sampleOfPairs)
+    func theCauseIsNamedAndItsRemedyRestoresReadiness(failure: FailureCase) {
+        #expect(failure.run(awaitingLatePages: false).findings == [], "see: holdfast-simulate --failures \(failure)")
+    }
+
+    private static var sampleOfPairs: [FailureCase] {
+        var random = SeededRandom(seed: 1, stream: .faults)
+        return Array(FailureCase.pairs.shuffled(using: &random).prefix(10))
+    }
+}
