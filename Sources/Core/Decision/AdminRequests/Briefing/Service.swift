@@ -22,7 +22,7 @@ extension Recovery {
     }
 
     /// The agents of the active region that have a fence for it.
-    private func activeLeaseHolders(of state: ApplicationState) -> [AgentView] {
+    func activeLeaseHolders(of state: ApplicationState) -> [AgentView] {
         guard state.plan.fencing != .none else { return [] }
         let (region, application, now) = (state.assignment.region, state.plan.application, now.instant)
         return monitoring.agents.all(in: region) { $0.isExpected(at: now) && $0.lease(of: application) != nil }
