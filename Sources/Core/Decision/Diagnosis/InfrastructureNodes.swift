@@ -86,7 +86,8 @@ extension GraphBuilder {
                     member.probed.state == .almostFull ? .degraded : .failed,
                     fault.summary,
                     evidence: [fault.detail].compactMap(\.self),
-                    remedy: fault.remedy
+                    remedy: fault.remedy.command == nil
+                        ? .manual("\(fault.remedy.text); then", check: "holdfast controllers") : fault.remedy
                 )
             }
             graph.add(node, .failover)

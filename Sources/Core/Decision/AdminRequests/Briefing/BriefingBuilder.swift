@@ -62,7 +62,11 @@ struct BriefingBuilder {
     private func withoutQuorum() -> Briefing? {
         guard monitoring.undecided(at: now) != nil else { return nil }
         let causes: [Node] = graph.causesOfOutage.filter { $0.kind != .store }
-        var briefing = make(.action, causes.leading("no decisions are possible"), next: causes.repair ?? .controllers)
+        var briefing = make(
+            .action,
+            causes.leading("no decisions are possible"),
+            next: causes.repair ?? causes.first { $0.kind == .etcdMember }?.remedy?.next ?? .controllers
+        )
         briefing.waitsFor = "a leader, and a majority of the coordination store: nothing moves until then"
         return briefing
     }
