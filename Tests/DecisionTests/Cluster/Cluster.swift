@@ -113,7 +113,13 @@ final class Cluster {
         queue.insert((at, body), at: index)
     }
 
-    func run(for duration: Duration) { run(until: now + duration) }
+    /// The middle of a long run, in which ticks come only as often as reports.
+    private var longWait: Range<Instant>?
+
+    func run(for duration: Duration) {
+        longWait = duration > .seconds(60) ? now + .seconds(20)..<now + (duration - .seconds(2)) : nil
+        run(until: now + duration)
+    }
 
     /// Runs until something holds.
     ///
@@ -142,7 +148,7 @@ final class Cluster {
             if isStoreAnswering { handle(.storeAnswered(ago: .zero)) }
             handle(.ticked)
         }
-        after(.milliseconds(100)) { self.beat() }
+        after(.milliseconds(longWait?.contains(now) == true ? 500 : 100)) { self.beat() }
     }
 
     // MARK: The controller
