@@ -55,6 +55,8 @@ import Testing
             "doubtful_evidence_moves_nothing": "\(briefings)/the-controller-hears-no-other-region.txt",
             "lost_disks_cost_neither_orders_nor_a_failover": "\(stories)/f15-disk-of-store-full.story",
             "monitoring_has_no_gap_when_the_leader_dies": "\(stories)/f02-leader-dies-with-region.story",
+            "pages_name_the_cause_in_the_application": "\(briefings)/a-bad-release-answers-with-errors.txt",
+            "pages_name_the_cause_in_the_infrastructure": "\(briefings)/an-etcd-member-is-dead.txt",
             "planned_restarts_interrupt_no_orders": "\(briefings)/the-controller-is-restarted-by-plan.txt",
             "ready_says_no_where_etcd_would_lose_its_quorum": "\(briefings)/an-etcd-member-is-dead.txt",
             "the_api_goes_on_while_leaders_die": "\(stories)/f02-leader-dies-with-region.story",

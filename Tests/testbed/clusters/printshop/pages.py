@@ -15,13 +15,13 @@ WEBHOOK = f"""    pager:
 """
 
 
-def with_webhook(plan):
-    return changed(plan, LOG, LOG + WEBHOOK)
+def with_webhook(plan, address=PRIMARY):
+    return changed(plan, LOG, LOG + WEBHOOK.replace(PRIMARY, address))
 
 
-def make_pager(directory, listens=True):
+def make_pager(directory, listens=True, address=PRIMARY):
     (directory / SECRET_FILE).write_text(SECRET + "\n")
-    pager = Pager(PRIMARY, PORT, SECRET)
+    pager = Pager(address, PORT, SECRET)
     if listens:
         pager.listen()
     return pager

@@ -29,7 +29,7 @@ def the_regions_cannot_see_each_other(incident: Incident) -> None:
     incident.begin()
     incident.cut_link()
     incident.expect_page(CAN, "gets no writes", "cannot reach each other", "does not answer")
-    incident.expect_status(CAN, "cannot reach each other", "transactions", "nothing happens automatically")
+    incident.expect_status(CAN, "cannot reach each other", "transactions")
     incident.type_last_line()
     incident.mend_link()
     incident.expect_well()
@@ -81,8 +81,7 @@ def the_dns_key_was_exchanged(incident: Incident) -> None:
     incident.cluster.names.make_key()
     incident.cluster.names.host.do("systemctl reload named")
     incident.expect_page(CAN, "BADSIG")
-    incident.expect_status(CAN, "could not fail over", "BADSIG")
-    incident.type_last_line()
+    incident.expect_status(CAN, "could not fail over", "BADSIG", command="holdfast ready")
     incident.cluster.copy_dns_key()
     incident.expect_well()
 
@@ -91,10 +90,10 @@ def only_the_database_is_dead(incident: Incident) -> None:
     incident.begin()
     incident.home.do(f"systemctl stop {incident.servers.unit}")
     start = f"systemctl start {incident.servers.unit}"
-    incident.expect_page(CANNOT, "db down", incident.home.known, start, "nothing happens automatically")
-    incident.expect_status(CANNOT, "db down", "nothing happens automatically", command="holdfast failover")
-    incident.type_last_line()
-    incident.expect_served(incident.away)
+    incident.expect_page(CANNOT, "in us-east-1 is stopped", incident.home.known, start, "nothing happens automatically")
+    incident.expect_status(CANNOT, "in us-east-1 is stopped", "nothing happens automatically", "holdfast failover", command=start)
+    incident.type_last_line(incident.home)
+    incident.expect_served(incident.home)
 
 
 def the_disk_of_the_standby_is_full(incident: Incident) -> None:
@@ -106,9 +105,9 @@ def the_disk_of_the_standby_is_full(incident: Incident) -> None:
     incident.away.fill("/var/lib/postgresql")
     incident.servers.sql(incident.home, "CREATE TABLE large AS SELECT generate_series(1, 1000000)")
     incident.expect_page(CAN, "the disk of /var/lib/postgresql", incident.away.known)
-    incident.expect_status(CAN, "could not fail over", "the disk of /var/lib/postgresql")
-    incident.type_last_line()
-    incident.away.do(f"rm /var/lib/postgresql/other.log; mount -o remount,size=600m /var/lib/postgresql; systemctl start {incident.servers.unit}")
+    incident.expect_status(CAN, "could not fail over", "the disk of /var/lib/postgresql", command="systemctl start")
+    incident.away.do("rm /var/lib/postgresql/other.log; mount -o remount,size=600m /var/lib/postgresql")
+    incident.type_last_line(incident.away)
     incident.expect_well()
 
 
@@ -240,9 +239,9 @@ def the_standby_region_dies(incident: Incident) -> None:
     incident.cluster.plan["objectives"]["rpo"] = "15s"
     incident.begin()
     incident.lose(incident.cluster.west)
-    incident.expect_status(CAN, "could not fail over", "us-west-2 is failed")
+    incident.expect_status(CAN, "could not fail over", "us-west-2 is down or cut off")
     incident.type_last_line()
-    incident.expect_page(CAN, "the standby: us-west-2 has failed")
+    incident.expect_page(CAN, "us-west-2 is down or cut off")
 
 
 def a_failover_was_aborted(incident: Incident) -> None:

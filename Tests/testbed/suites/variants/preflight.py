@@ -95,8 +95,8 @@ class Preflight:
         # What stops only planned moves is a note.
         obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"]]
         obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
-        # A refused move says only that the target is not healthy.
-        faults = [note for note in view["notes"] if note.startswith(f"in {view.get('target')}: ")]
+        # A refused move says only that the target is not healthy. A note begins with the root cause, and its evidence follows.
+        faults = [note for note in view["notes"] if re.match(rf"[^:;]*\b{view.get('target')}\b[^:;]*; ", note)]
         for text in obstacles + faults:
             if named := self.named_in(text):
                 self.cluster.holdfast("ready")

@@ -63,7 +63,7 @@ def the_page_without_a_quorum_names_members_and_region(lab: Lab, pager: Pager) -
     lab.units.kill(lab.etcd.name(WITNESS))
     lab.kill(EAST)
     details = " ".join(lab.wait_for("the page", lambda: pager.find("no decisions possible")).details)
-    for words in f"in {WITNESS.name} does not answer", f"in {EAST.name} does not answer", f"the active region {EAST.name} is failed":
+    for words in f"in {WITNESS.name} does not answer", f"in {EAST.name} does not answer", f"{EAST.name} is down or cut off":
         expect(words in details, f"the page says that {words}: {details}")
     refusal = lab.cluster.tool.try_once("failover", APPLICATION, "--reason", "a scenario", "--no-follow")
     expect(refusal.code == NO_LEADER and "etcd has no quorum" in refusal.error, f"a failover is refused for the quorum: {refusal.error}")
