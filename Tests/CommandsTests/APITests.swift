@@ -179,6 +179,14 @@ struct APITests {
         #expect(controller.asked.isEmpty)
     }
 
+    @Test func applicationsAreListedAsInTheStatus() async throws {
+        let caller = try Caller(Day.controller())
+        let bodies = try await [caller.ask("/applications"), caller.ask("/status")].map {
+            try JSONDecoder().decode(JSON.self, from: Data($0.body.utf8))
+        }
+        #expect(bodies[0] == bodies[1]["applications"] && bodies[0] != [])
+    }
+
     @Test func guessingSlowsUnknownTokensDownAndLocksNoneOut() async throws {
         let isKnown = Mutex(true)
         let caller = try Caller(
@@ -328,12 +336,21 @@ struct APITests {
             IncidentEntry JournalRecord LastMove LeaseReport LeaseTerms LossEstimate Move Objectives ObjectivesHistory
             ObjectivesHistoryRecovery ObjectivesTarget Observation OutputLine Plan PlanChange PlanRevision Problem
             PromisedAction Proposal Question Readiness ReadinessObstacle Recovery RecoveryStep Region Run Status Step
-            Token TokenReport Undecided UnplannedClosings
+            Token TokenReport Undecided UnplannedClosings AskedQuestion BriefingCause DrillDefinition JournalEvent
+            LagInterval PlanDefinition ProblemRequestFields ReasonCode StepDefinition SystemMap SystemMapNode
+            WatchedDecision WatchedDecisionDetails
             """
         let document = try JSONDecoder().decode(JSON.self, from: Data(OpenAPI.reply.body.utf8))
         let schemas = try #require(document["components"]?["schemas"])
         let missing = published.split(whereSeparator: \.isWhitespace).filter { schemas[String($0)] == nil }
-        #expect(missing.isEmpty, "map the renamed types to these names in Schemas.describe")
+        #expect(missing.isEmpty, "map the renamed types to these names in Schemas.publishedNames")
+    }
+
+    /// Doc comments are reviewed where they are written.
+    private static func withoutProse(_ node: JSON) -> JSON {
+        guard case .object(var fields) = node else { return node }
+        if fields["operationId"] == nil { (fields["description"], fields["x-enum-descriptions"]) = (nil, nil) }
+        return .object(fields.mapValues(withoutProse))
     }
 
     /// Programs rely on it: a change shows here.
@@ -347,7 +364,7 @@ struct APITests {
             return
         }
         let lines = try (paths.sorted { $0.key < $1.key } + schemas.sorted { $0.key < $1.key }).map {
-            "\($0.key) \(try JSONText.line(of: $0.value))\n"
+            "\($0.key) \(try JSONText.line(of: Self.withoutProse($0.value)))\n"
         }
         try golden.check(lines.joined(), against: "openapi.txt")
     }

@@ -1,4 +1,5 @@
 import Client
+import Domain
 import OperatorAPI
 
 /// An error response in the format of RFC 9457.
@@ -60,12 +61,38 @@ struct Problem: Error, Sendable {
         }
     }
 
+    /// The fields to add to a refused request, once an operator has accepted the risks that its denials name.
+    struct RequestFields: Codable {
+        /// The gates to override, besides those that the request already overrides.
+        let overrides: [GateOverride]?
+        // Not a `Duration`, which would be printed with a `_seconds` key that requests reject.
+        /// The data loss to accept, such as `4m`.
+        let acceptedLoss: String?
+
+        /// `nil` if a denial would remain.
+        init?(passing view: OperatorView) {
+            let denials: [Denial] =
+                switch view {
+                case .move(let move): move.denials
+                case .run(let run): run.denials
+                case _: []
+                }
+            guard !denials.isEmpty, denials.allSatisfy({ $0.override != nil || $0.acceptLoss != nil }) else {
+                return nil
+            }
+            let gates: [GateOverride] = GateOverride.allCases.filter(denials.compactMap(\.override).contains)
+            overrides = gates.isEmpty ? nil : gates
+            acceptedLoss = denials.compactMap(\.acceptLoss).max()?.text
+        }
+    }
+
     private struct Body: Encodable {
         let type: String
         let title: String
         let status: Int
         let detail: String
         let view: UnwrappedView?
+        let requestFields: RequestFields?
     }
 
     let kind: Kind
@@ -104,7 +131,8 @@ struct Problem: Error, Sendable {
             title: title,
             status: status,
             detail: detail,
-            view: view.map(UnwrappedView.init)
+            view: view.map(UnwrappedView.init),
+            requestFields: view.flatMap(RequestFields.init(passing:))
         )
         var headers = headers
         if kind == .signIn { headers["www-authenticate"] = "Bearer" }

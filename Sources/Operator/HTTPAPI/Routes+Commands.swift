@@ -19,13 +19,16 @@ extension Field where Value == Duration {
     fileprivate static let freeze = duration("for", "For how long; by default until it is ended.", example: "2h")
     fileprivate static let acceptedLoss: Field = duration(
         "acceptedLoss",
-        "The greatest loss of data that you accept.",
+        "The greatest loss of data that you accept. Messages call it `--accept-loss`.",
         example: "22m"
     )
 }
 
 extension Field where Value == [GateOverride] {
-    fileprivate static let overrides: Field = Field<GateOverride>.choice("", "").list("overrides", "Gates to override.")
+    fileprivate static let overrides: Field = Field<GateOverride>.choice("", "").list(
+        "overrides",
+        "Gates to override. Messages call it `--override`."
+    )
 }
 
 extension Field where Value == ControllerID {
@@ -54,7 +57,9 @@ extension Route {
                 MoveRequest(
                     kind: try input.take(.choice("kind", "A failover leaves a failed region; the others are planned.")),
                     application: try input.take(.application),
-                    target: try input.maybe(.name("target", "By default the plan decides.", example: "us-west-2")),
+                    target: try input.maybe(
+                        .name("target", "By default the plan decides. Messages call it `--to`.", example: "us-west-2")
+                    ),
                     reason: try input.take(.reason),
                     acceptedLoss: try input.maybe(.acceptedLoss),
                     overrides: try input.maybe(.overrides) ?? [],
@@ -63,7 +68,7 @@ extension Route {
                     stoppedRegion: try input.maybe(
                         .name(
                             "sourceStopped",
-                            "With fail-open fences: the active region, whose hosts you have stopped.",
+                            "With fail-open fences: the active region, whose hosts you have stopped. Messages call it `--source-stopped`.",
                             example: "us-east-1"
                         )
                     )
@@ -303,7 +308,12 @@ extension Route {
                 fileName: "source",
                 reason: try input.take(.reason),
                 dryRun: try input.maybe(.dryRun) ?? false,
-                overrides: try input.maybe(Field<PlanOverride>.choice("", "").list("overrides", "What you accept."))
+                overrides: try input.maybe(
+                    Field<PlanOverride>.choice("", "").list(
+                        "overrides",
+                        "What you accept. Messages call it `--override`."
+                    )
+                )
             )
         },
         post(

@@ -32,6 +32,9 @@ extension Route {
         part("/questions", "listQuestions", "The questions that wait for an operator.", like: nil) { _ in
             Part(.status) { $0.questions }
         },
+        part("/applications", "listApplications", "Every application with its regions and briefing.", like: nil) { _ in
+            Part(.status) { $0.applications }
+        },
         part(
             "/applications/{application}",
             "getApplication",
@@ -57,6 +60,14 @@ extension Route {
             return Part(.status) { status throws(CommandFailure) in
                 try status.applications.only(application)[0].effectiveBriefing
             }
+        },
+        get(
+            "/applications/{application}/map",
+            "getMap",
+            "What it depends on, the state of each part, and the root causes.",
+            like: "map {application}"
+        ) {
+            input throws(CommandFailure) in .map(try input.take(.application))
         },
         get("/readiness", "listReadiness", "Whether a failover of each application would succeed now.", like: "ready") {
             _ in .ready

@@ -6,8 +6,11 @@ import OperatorAPI
 package struct Token: Sendable {
     /// The JSON output for a new token.
     package struct Report: Codable {
+        /// Always `done`.
         let outcome: String
+        /// What was done, as the command line says it.
         let message: String
+        /// The secret, which is shown only once.
         let token: String
     }
 

@@ -205,6 +205,31 @@ import Testing
         #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(blocker.gate)))
     }
 
+    @Test func eachHindranceKeepsItsPublishedCode() {
+        let codes = Self.hindrances.map { blocker in
+            var inputs = Self.open()
+            blocker.put(&inputs)
+            return Gates.denials(inputs).first?.code?.rawValue
+        }
+        let published = """
+            restored frozen no-scenario approval-required cool-down cool-down execution-open too-many-failovers
+            too-many-failovers target-unhealthy target-unhealthy target-seen-down target-unseen no-lease-holder
+            source-healthy loss-exceeds-rpo loss-unknown target-checks-down fence-gap source-unfenced
+            cold-build-would-fail target-not-standby source-unhealthy fence-unconfirmed
+            """
+        #expect(codes == published.split(whereSeparator: \.isWhitespace).map { String($0) })
+    }
+
+    @Test(arguments: hindrances, [false, true])
+    func reasonForAnObstacleOffersNoOverride(blocker: GateBlocker, isSourceLost: Bool) throws {
+        var inputs = Self.open()
+        blocker.put(&inputs)
+        inputs.rollback = Rollback(application: "shop", source: "a", target: "b", loss: nil, hasFenceGap: false)
+        (inputs.offersOverrides, inputs.isSourceLost) = (false, isSourceLost)
+        let reason = try #require(Gates.denials(inputs).first).reason
+        #expect(!reason.contains("--override") && !reason.contains("--accept-loss"), "\(reason)")
+    }
+
     /// The console offers the option as a link.
     @Test(arguments: hindrances) func denialCarriesTheOptionThatItsReasonOffers(blocker: GateBlocker) throws {
         var inputs = Self.open()

@@ -18,15 +18,17 @@ struct OpenAPI {
                 route.method.lowercased(): try operation(route)
             ])
         }
+        let problem: JSON = try problem()
+        let tags: [JSON] = Tag.all.map { ["name": .text($0.name), "description": .text($0.summary)] }
         let token: JSON = ["type": "http", "scheme": "bearer", "description": "From holdfast token add."]
         let about =
             "Answers are what holdfast prints with --output json. Keys are added over time, and never renamed or removed."
         return [
             "openapi": "3.1.0", "info": ["title": "Holdfast", "version": "1", "description": .text(about)],
-            "security": [["token": []]], "paths": .object(paths),
+            "security": [["token": []]], "tags": .list(tags), "paths": .object(paths),
             "components": [
                 "securitySchemes": ["token": token], "responses": .object(Self.problems),
-                "schemas": JSON.object(schemas.named).adding(["Problem": Self.problem]),
+                "schemas": JSON.object(schemas.named).adding(["Problem": problem]),
             ],
         ]
     }
@@ -52,7 +54,9 @@ struct OpenAPI {
             "description": .text(sentences.joined(separator: " ")),
             "parameters": .list(parameters + (command?.takesKey == true ? [Self.key] : [])), "responses": responses,
         ]
-        return operation.adding(["requestBody": inBody.isEmpty ? nil : Self.body(inBody)])
+        return operation.adding([
+            "tags": Tag.of(route).map { .texts([$0.name]) }, "requestBody": inBody.isEmpty ? nil : Self.body(inBody),
+        ])
     }
 
     private static func body(_ fields: [(about: FieldDescription, isRequired: Bool)]) -> JSON {
@@ -79,13 +83,21 @@ struct OpenAPI {
         case .events: return ["200": response("Events, for as long as you read.", ["text/event-stream": text])]
         case .document:
             let plain = Dictionary(ReportForm.allCases.map { ($0.rawValue, text) }) { $1 }
-            let wrapped: JSON = ["type": "object", "required": ["document"], "properties": ["document": text]]
+            let wrapped: JSON = [
+                "type": "object", "required": ["document"],
+                "properties": ["document": text.described("The report in Markdown.")],
+            ]
             return ["200": response("The document.", plain.merging(["application/json": wrapped]) { $1 })]
         case .report(let types):
             let views = try types.map { try $0.schema(in: schemas) }
-            let properties: JSON = ["outcome": ["const": "done"], "message": text]
+            let properties: JSON = [
+                "outcome": ["const": "done", "description": "Always `done`: a failure is a `Problem`."],
+                "message": text.described("What was done, as the command line says it."),
+            ]
             let view: JSON =
-                views.isEmpty ? ["description": "What it has changed, where that has a view."] : ["anyOf": .list(views)]
+                views.isEmpty
+                ? ["description": "What it has changed, where that has a view."]
+                : ["anyOf": .list(views), "description": "What it has started or changed, or would in a dry run."]
             let report: JSON = [
                 "type": "object", "required": ["outcome", "message"], "properties": properties.adding(["view": view]),
             ]
@@ -103,15 +115,28 @@ struct OpenAPI {
         "description": "A repetition with the same key gets the first answer and does nothing, also at a new leader.",
     ]
 
-    private static let problem: JSON = [
-        "type": "object", "required": ["type", "title", "status", "detail"],
-        "properties": [
-            "type": ["type": "string", "enum": .texts(Problem.Kind.allCases.map { "/problems/\($0.rawValue)" })],
-            "title": ["type": "string"], "status": ["type": "integer"],
+    private func problem() throws -> JSON {
+        let kinds: [Problem.Kind] = Problem.Kind.allCases
+        let type: JSON = [
+            "type": "string", "enum": .texts(kinds.map { "/problems/\($0.rawValue)" }),
+            "x-enum-varnames": .texts(kinds.map { $0.rawValue.uppercased().replacing("-", with: "_") }),
+            "x-enum-descriptions": .texts(kinds.map { "\($0.about.title). \($0.about.advice)" }),
+        ]
+        let view: JSON = ["anyOf": [try MoveView.schema(in: schemas), try RunView.schema(in: schemas)]]
+        let properties: JSON = [
+            "type": type.described("The kind of problem, and the path of a page about it."),
+            "title": ["type": "string", "description": "The kind of problem in a few words."],
+            "status": ["type": "integer", "description": "The HTTP status."],
             "detail": ["type": "string", "description": "What is wrong and what to do, as the command line says it."],
-            "view": ["description": "What was refused: a move has its denials here."],
-        ],
-    ]
+            "view": view.described("The move or scenario that was refused, with its `denials`."),
+            "requestFields": try Problem.RequestFields.schema(in: schemas)
+                .described("How to override the refusal; absent unless every denial offers an override."),
+        ]
+        return [
+            "type": "object", "description": "An error in the format of RFC 9457.",
+            "required": ["type", "title", "status", "detail"], "properties": properties,
+        ]
+    }
 
     /// Keyed by HTTP status.
     private static var problems: [String: JSON] {
