@@ -39,28 +39,24 @@ struct AddApplicationCommand: RunnableCommand {
     @Option(help: ArgumentHelp("The region that only watches; by default the remaining one.", valueName: "region"))
     var witness: String?
     @OptionGroup var settings: ApplicationOptions
-    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir: String?
     @Flag(help: "Show what would happen, and change nothing.") var dryRun: Bool = false
-    @OptionGroup var reason: ReasonOptions
-    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var options: ClusterOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let directory: ClusterDirectory = ClusterDirectory(named: dir)
-        try directory.requireTrust(connection, environment)
-        let edit: DirectoryEdit = try DirectoryEdit(directory)
-        let cluster: Cluster = try connection.cluster(in: environment)
+        let job: Maintenance = try Maintenance("add-application", options, skipping: [], output, environment)
+        let (edit, cluster): (DirectoryEdit, Cluster) = (try DirectoryEdit(job.directory), job.cluster)
         let status: StatusView = try await cluster.ask(.status)
         try await requireNew(status, edit, cluster)
         let outline: ApplicationOutline = try await outline(edit, status, try await cluster.ask(.agents), environment)
         let places: [ControllerID: RegionID] = status.controllers.reduce(into: [:]) { $0[$1.id] = $1.place?.region }
         let facts: LintFacts = LintFacts(controllers: places.count == status.controllers.count ? places : nil)
         let plan: FirstPlan = try FirstPlan(outline, facts: facts)
-        let addition: ApplicationAddition = try await ApplicationAddition(outline, plan, edit, cluster, environment)
-        let (file, isText): (String, Bool) = (directory.planFile(application), output.output == .text)
-        if isText { plan.cautions(in: file).forEach(environment.warn) }
+        let addition: ApplicationAddition = try await ApplicationAddition(outline, plan, edit, job)
+        let file: String = job.directory.planFile(application)
+        if output.output == .text { plan.cautions(in: file).forEach(environment.warn) }
         guard !dryRun else { return try output.confirm(OperatorAnswer(.done, addition.preview), in: environment) }
-        try await addition.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
+        try await addition.run(reason: options.reason.reason, report: job.report)
         let message: String =
             "\(application) is added, with the plan \(file). The bundles have changed: replace your copies of them\n"
             + "next: holdfast ready"

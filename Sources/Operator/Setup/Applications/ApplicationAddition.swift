@@ -35,11 +35,9 @@ struct ApplicationAddition {
         _ outline: ApplicationOutline,
         _ plan: FirstPlan,
         _ edit: DirectoryEdit,
-        _ cluster: Cluster,
-        _ environment: CommandEnvironment
+        _ job: Maintenance
     ) async throws(CommandFailure) {
-        (self.outline, self.plan, self.edit, self.cluster) = (outline, plan, edit, cluster)
-        remote = RemoteHosts(environment)
+        (self.outline, self.plan, self.edit, cluster, remote) = (outline, plan, edit, job.cluster, job.remote)
         if TextFile.exists(planFile), try TextFile.read(planFile) != plan.text {
             throw CommandFailure(.refused, "\(planFile) exists, and is never overwritten: move it away")
         }

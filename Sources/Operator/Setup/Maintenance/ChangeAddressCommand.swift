@@ -28,7 +28,7 @@ struct ChangeAddressCommand: RunnableCommand {
         let change: AddressChange = try AddressChange(from: old, to: new)
         let job: Maintenance = try Maintenance("change-address", options, output, environment)
         let work: Readdressing = Readdressing(change: change, job: job)
-        let operatorFile: String? = options.connection.file(in: environment)
+        let operatorFile: String? = options.cluster.connection.file(in: environment)
         job.report("checking the hosts")
         try await work.checkHosts()
         let controllers: [String] = try job.directory.bundles().filter(\.hasController).map {

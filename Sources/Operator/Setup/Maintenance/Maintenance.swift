@@ -4,8 +4,8 @@ import Cryptography
 import Domain
 import OperatorAPI
 
-/// The options of the commands that change every host of a running cluster.
-struct MaintenanceOptions: ParsableArguments, Sendable {
+/// The options of the commands that change the hosts of a running cluster.
+struct ClusterOptions: ParsableArguments, Sendable {
     @Option(
         help: ArgumentHelp(
             "The directory that holdfast init has made; by default this one, or the only one in it.",
@@ -13,10 +13,15 @@ struct MaintenanceOptions: ParsableArguments, Sendable {
         )
     )
     var dir: String?
-    @Option(help: ArgumentHelp("A host that is lost, or was never set up. May be repeated.", valueName: "host"))
-    var skip: [String] = []
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
+}
+
+/// The options of those that change every host.
+struct MaintenanceOptions: ParsableArguments, Sendable {
+    @Option(help: ArgumentHelp("A host that is lost, or was never set up. May be repeated.", valueName: "host"))
+    var skip: [String] = []
+    @OptionGroup var cluster: ClusterOptions
 }
 
 /// One run of such a command: the cluster, its directory and its hosts.
@@ -34,8 +39,18 @@ struct Maintenance: Sendable {
     init(_ command: String, _ options: MaintenanceOptions, _ output: OutputOptions, _ environment: CommandEnvironment)
         throws(CommandFailure)
     {
+        try self.init(command, options.cluster, skipping: options.skip, output, environment)
+    }
+
+    init(
+        _ command: String,
+        _ options: ClusterOptions,
+        skipping: [String],
+        _ output: OutputOptions,
+        _ environment: CommandEnvironment
+    ) throws(CommandFailure) {
         (self.command, self.environment) = ("holdfast \(command): ", environment)
-        (reason, skipped, isText) = (self.command + options.reason.reason, options.skip, output.output == .text)
+        (reason, skipped, isText) = (self.command + options.reason.reason, skipping, output.output == .text)
         directory = ClusterDirectory(named: options.dir)
         try directory.requireTrust(options.connection, environment)
         cluster = try options.connection.cluster(in: environment)
