@@ -82,6 +82,7 @@ private struct Survey {
         let own = try? ConnectionSettings(.only(config: nil), in: environment)
         progress.isOperatorSetUp = own.map(directory.isTrusted) ?? false
         if setUp.hosts.count(where: { $0.controller != nil }) == 1 { notes.append(setUp.singleController) }
+        notes += directory.bundleWarnings(environment.times)
     }
 
     /// Marker files that show a host's set-up progress.

@@ -86,7 +86,7 @@ private struct PKIListCommand: RunnableCommand {
         try output.show(view, in: environment, as: CertificateText.lines(view, times))
         let (end, listEnd) = (try directory.certificate().notAfter, try directory.listEnd())
         let warnings = CertificateText.warnings(view, directory, authorityEnd: end, listEnd: listEnd, times)
-        warnings.forEach(environment.warn)
+        (warnings + ClusterDirectory(containing: directory).bundleWarnings(times)).forEach(environment.warn)
     }
 }
 

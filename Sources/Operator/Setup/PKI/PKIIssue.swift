@@ -98,6 +98,8 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let role = if let given = self.role { given.role } else { try options.pki.directory.role(of: name) }
         try options.issue(.operator(name, may: role), in: environment)
+        // The first operator's certificate expires with the first bundles, and every command warns of that.
+        ClusterDirectory(containing: options.pki.directory).bundleWarnings(environment.times).forEach(environment.warn)
     }
 }
 

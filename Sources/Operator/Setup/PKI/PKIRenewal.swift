@@ -29,6 +29,11 @@ struct PKIEnableRenewalCommand: RunnableCommand {
             readable only by the user holdfast
             """
         try output.confirm(OperatorAnswer(.done, message), in: environment)
+        guard try directory.change({ _, authority in !authority.allowsIntermediates }) else { return }
+        environment.warn(
+            "an earlier release created this CA, and its agents refuse a controller's renewed certificate, which closes "
+                + "their fences. Nothing checks their release: upgrade and restart all of them before you copy the issuer"
+        )
     }
 }
 

@@ -1,0 +1,44 @@
+import Client
+import Cryptography
+import Domain
+import Foundation
+import OperatorAPI
+
+// Hosts renew their own certificates, but not the copies in their bundles, and controllers never see those.
+extension ClusterDirectory {
+    /// The directory that would contain this CA, had `holdfast init` created it.
+    init(containing pki: PKIDirectory) {
+        let parent: String = NSString(string: pki.path).deletingLastPathComponent
+        path = parent.isEmpty ? "." : parent
+    }
+
+    /// One warning for each region with bundles that expire within ``CertificateLifetime/warning``. A bundle that cannot be
+    /// read is reported by the commands that need it.
+    func bundleWarnings(_ times: TimeText) -> [String] {
+        var due: [String: (hosts: [String], end: Timestamp)] = [:]
+        for bundle in (try? bundles()) ?? [] {
+            guard let end = bundle.expiry, end < times.now + CertificateLifetime.warning,
+                let region = region(of: bundle)
+            else { continue }
+            due[region] = ((due[region]?.hosts ?? []) + [bundle.host], min(due[region]?.end ?? end, end))
+        }
+        return due.sorted { $0.key < $1.key }.map { region, group in
+            let hosts: String = ShellText.word("\(region)=\(group.hosts.joined(separator: ","))")
+            return "bundles in \(region) cannot set up a replacement host after \(times.both(group.end)): "
+                + "renew them with holdfast add-host \(hosts) --renew --dir \(ShellText.word(path))"
+        }
+    }
+
+    private func region(of bundle: StoredBundle) -> String? {
+        if let pem = bundle.file("agent.crt"), case .agent(let region, _)? = try? holder(of: pem, in: bundle.path) {
+            return region.rawValue
+        }
+        return bundle.file("controller.yaml")?.firstMatch(of: /(?m)^region: *["']?([\w.-]+)/).map { String($0.1) }
+    }
+}
+
+extension StoredBundle {
+    fileprivate var expiry: Timestamp? {
+        ["agent.crt", "controller.crt"].compactMap(file).compactMap { try? Certificate(pem: $0).notAfter }.min()
+    }
+}
