@@ -61,7 +61,8 @@ class Trial:
 
     def a_failback_loses_nothing_and_pages_no_one(self) -> None:
         for load in self.loads:
-            self.rejoin(load.application.database.cluster)
+            # The database of an added application has that application's name.
+            self.rejoin(load.application.database.cluster if load is self.loads[0] else load.application.name)
         self.wait_until_ready()
         for load in self.loads:
             began = self.begin()

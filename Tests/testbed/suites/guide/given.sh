@@ -96,7 +96,7 @@ used_again() {
 }
 
 # What `holdfast init` asks for; it offers an answer to the other questions itself.
-answers() { printf '%s\n' asked shop a=10.1.0.5,10.1.0.6 b=10.2.0.5,10.2.0.6 c=10.3.0.5,10.3.0.6 '' '' '' '' '' '' '' '' '' '' '' '' '' ''; }
+answers() { printf '%s\n' asked shop a=10.1.0.5,10.1.0.6 b=10.2.0.5,10.2.0.6 c=10.3.0.5,10.3.0.6 '' '' '' '' '' '' '' '' '' '' '' '' ''; }
 
 # An operator is asked something, which is an incident until it is answered.
 asked() {
