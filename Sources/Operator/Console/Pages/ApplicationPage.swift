@@ -33,7 +33,8 @@ struct ApplicationPage {
         let first = briefing.wrong.first ?? "It is active in \(application.activeRegion)"
         return """
             <section class="head"><h1 aria-live="polite">\(text: briefing.headline)</h1>\
-            <p class="lead">\(maybe: since)\(text: first)\(".", if: ![".", "?"].contains(first.last))\(each: holds)</p></section>
+            <p class="lead">\(maybe: since)\(text: first)\(".", if: ![".", "?"].contains(first.last))\(each: holds)\
+            \(" \(view.link("Evidence and fix", to: "#wrong"))", if: briefing.causes?.isEmpty == false)</p></section>
             """
     }
 

@@ -59,16 +59,19 @@ package struct MapDrawing {
         let header: MapFrame = MapFrame(x: box.x, y: box.y, width: box.width, height: MapLayout.headerHeight - 4)
         let role: String = MapFont.regular.fitting(node.label ?? "", in: 80)
         let roleWidth: Int = MapFont.regular.width(of: role) + 16
+        let room: Int = box.width - 34 - MapLayout.padding
+        // The role moves up onto the border if the name needs its place.
+        let isCrowded: Bool = MapFont.heading.width(of: node.name) + roleWidth + 4 > room
         let badge: MapFrame = MapFrame(
             x: box.right - MapLayout.padding - roleWidth,
-            y: box.y + 12,
+            y: box.y + (isCrowded ? -10 : 12),
             width: roleWidth,
             height: 20
         )
         let isActive: Bool = node.region == map.active
         let parts: [String] = [
             Self.rect(header, "target", radius: 12), Self.symbol(node.state, box.x + 21, box.y + 22),
-            Self.text(MapFont.heading.fitting(node.name, in: badge.x - box.x - 38), "heading", box.x + 34, box.y + 27),
+            Self.text(MapFont.heading.fitting(node.name, in: room), "heading", box.x + 34, box.y + 27),
             role.isEmpty ? "" : Self.pill(role, isActive ? "current" : "role", badge),
         ]
         return Self.rect(box, "box \(isActive ? "active " : "")\(classes(of: node))", radius: 12)
@@ -82,7 +85,7 @@ package struct MapDrawing {
         var parts: [String] = [Self.rect(frame, "tile \(classes(of: tile.node))", radius: 7)]
         switch tile.shape {
         case .card:
-            let room: Int = frame.width - 68
+            let room: Int = frame.width - MapTile.cardInset
             parts += [
                 #"<path class="icon" d="M\#(frame.x + 20) \#(frame.middle.y)\#(Self.icons[tile.node.kind] ?? "")"/>"#,
                 Self.text(MapFont.name.fitting(tile.text, in: room), "name", frame.x + 39, frame.y + 18),

@@ -75,17 +75,27 @@ struct MapLayout {
     private mutating func placeDNS() {
         let tiles: [MapTile] = MapLayer.traffic.select(from: map.nodes).map { MapTile($0, in: map) }
         let span: Int = isStacked ? right - left : min(right - left, tiles.count * Self.minColumnWidth)
-        trafficTiles = MapTile.flow([tiles], x: (left + right - span) / 2, y: height, width: span)
+        let targets: [MapFrame] = columns.filter { canServe($0.region) }.map(\.frame)
+        let centred: Int = ((targets.first?.x ?? left) + (targets.last?.right ?? right) - span) / 2
+        trafficTiles = MapTile.flow([tiles], x: min(max(left, centred), right - span), y: height, width: span)
         height = trafficTiles.last.map { $0.frame.bottom + (isStacked ? 18 : 40) } ?? height + MapTile.flagHeight
     }
 
+    /// The empty boxes of regions that stand side by side.
+    private var columns: [(region: SystemMap.Node, frame: MapFrame)] {
+        let gaps: [Int] = map.regions.indices.map(gap)
+        let column: Int = (right - left - gaps.reduce(0, +)) / max(1, gaps.count)
+        return map.regions.enumerated().map { index, region in
+            (region, MapFrame(x: left + index * column + gaps.prefix(index).reduce(0, +), y: height, width: column))
+        }
+    }
+
+    private func canServe(_ region: SystemMap.Node) -> Bool { map.members(of: region).contains { $0.kind == .service } }
+
     private mutating func alignRegions() {
-        let regions: [SystemMap.Node] = map.regions
-        let gaps: [Int] = regions.indices.map(gap)
-        let column: Int = (right - left - gaps.reduce(0, +)) / max(1, regions.count)
-        for (index, region) in regions.enumerated() {
-            let x: Int = left + index * column + gaps.prefix(index).reduce(0, +)
-            boxes.append((region, MapFrame(x: x, y: height, width: column, height: 0), []))
+        boxes = columns.map { ($0.region, $0.frame, []) }
+        for box in boxes where !canServe(box.region) && map.regions.contains(where: canServe) {
+            captions.append(("No service or database", MapPoint(x: box.frame.x + 34, y: height + Self.headerHeight)))
         }
         fill(boxes.indices)
         if !links.allSatisfy(\.isDirect) { height += Self.lane }
@@ -104,14 +114,13 @@ struct MapLayout {
         let pair: ArraySlice<SystemMap.Node> = map.regions.dropFirst(index).prefix(2)
         guard pair.count == 2 else { return 0 }
         if links.contains(where: { $0.gap == index }) { return isStacked ? 84 : Self.linkGap }
-        let canServe: Bool = pair.allSatisfy { map.members(of: $0).contains { $0.kind == .service } }
-        return canServe && !isStacked ? Self.linkGap : 20
+        return pair.allSatisfy(canServe) && !isStacked ? Self.linkGap : 20
     }
 
     /// Fills a row of boxes, with each layer at the same height in all of them.
     private mutating func fill(_ row: Range<Int>) {
         height += Self.headerHeight
-        for layer in MapLayer.allCases {
+        for layer in MapLayer.allCases where !isStacked || layer != .database {
             let top: Int = height
             if layer == .database { databaseLevel = top + MapTile.Shape.card.height / 2 }
             for index in row {
@@ -127,7 +136,11 @@ struct MapLayout {
     private mutating func place(_ layer: MapLayer, of region: SystemMap.Node, in box: MapFrame, at top: Int)
         -> [MapTile]
     {
-        let tiles: [MapTile] = layer.select(from: map.members(of: region)).filter(hasTile).map { MapTile($0, in: map) }
+        // In a stack, the databases share the row of the service.
+        let layers: [MapLayer] = isStacked && layer == .service ? [.service, .database] : [layer]
+        let tiles: [MapTile] = layers.flatMap { $0.select(from: map.members(of: region)) }.filter(hasTile).map {
+            MapTile($0, in: map)
+        }
         guard !tiles.isEmpty else { return [] }
         var (x, y): (Int, Int) = (box.x + Self.padding, top)
         if let caption = Self.captions[layer] {

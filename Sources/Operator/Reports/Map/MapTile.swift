@@ -77,7 +77,9 @@ struct MapTile {
     }
 
     private var naturalWidth: Int {
-        guard shape == .chip else { return 220 }
+        guard shape == .chip else {
+            return Self.cardInset + max(MapFont.name.width(of: text), MapFont.regular.width(of: detail ?? ""), 80)
+        }
         let width: Int = Self.chipInset + MapFont.regular.width(of: text + (detail.map { " \($0)" } ?? ""))
         return max(width, isRootCause ? Self.flagWidth + 16 : 0)
     }
@@ -115,7 +117,8 @@ struct MapTile {
     private static func span(of row: [MapTile]) -> Int { row.reduce(-spacing) { $0 + $1.naturalWidth + spacing } }
 
     static let spacing: Int = 5
-    /// The width of a chip that its text cannot use.
+    /// The width of a card or chip that its text cannot use.
+    static let cardInset: Int = 68
     static let chipInset: Int = 29
     /// The flag of a root cause, and how far it rises above its tile.
     static let flagWidth: Int = 84
