@@ -45,6 +45,22 @@ struct BundledCertificatesTests {
         #expect(try !changesHost(old))
     }
 
+    @Test(arguments: [["pki", "list"], ["pki", "issue", "operator", "grace", "--renew"]])
+    func expiringBundlesAreReportedUntilTheAdviceIsFollowed(command: [String]) async throws {
+        let time = FakeTime()
+        func advice(onDay day: Int) async throws -> [[String]] {
+            try await time.sleep(until: time.now.instant + (later + CertificateLifetime.day * day - time.now.wall))
+            let run = await bench.run(command + ["--dir", directory.pki.path], time: time)
+            try #require(run.code == 0, "\(run.error)")
+            return run.error.matches(of: /add-host.*/).map { $0.0.split { " '".contains($0) }.map(String.init) }
+        }
+        #expect(try await advice(onDay: 330).isEmpty)
+        let renewals = try await advice(onDay: 340)
+        #expect(renewals.count == 3)
+        for renewal in renewals { #expect(await bench.run(renewal, time: time).code == 0) }
+        #expect(try await advice(onDay: 370).isEmpty)
+    }
+
     @Test func revokingAnEtcdMemberRevokesAllItsIssuers() throws {
         var issuers: Set<CertificateSerial> = []
         for _ in 1...2 {
