@@ -18,7 +18,7 @@ from testbed.hosts.regions import EAST, REGIONS, WEST, Region, other
 from testbed.services.pager import Message
 from testbed.suites.lab.lab import CUSTOMER, Lab
 from testbed.suites.lab.wan import OFFICE
-from testbed.support.answer import DONE, REFUSED, Answer, expect
+from testbed.support.answer import DONE, REFUSED, Answer
 from testbed.support.programs import Failure
 
 REJOIN = "holdfast-agent database rejoin main"
