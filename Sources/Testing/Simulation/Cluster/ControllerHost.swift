@@ -120,7 +120,7 @@ final class ControllerHost: @unchecked Sendable {
         let controller = Controller(
             settings: ControllerSettings(id: id, region: region, deadMan: deadMan),
             ports: ControllerPorts(
-                time: ProcessTime(clock: clock, process: process),
+                time: ProcessTime(clock: clock, process: process, shortestSleep: world.setting.shortestControllerSleep),
                 store: store,
                 gateway: gateway,
                 plans: world.planCatalog,

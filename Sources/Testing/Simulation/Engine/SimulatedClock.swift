@@ -61,11 +61,15 @@ struct ClockRate: Hashable, Sendable {
 struct ProcessTime: TimeSource {
     let clock: SimulatedClock
     let process: SimulatedProcess
+    /// Shorter sleeps are extended to this, as by a coarse timer.
+    var shortestSleep: Duration = .zero
 
     var now: Moment { clock.now }
 
     func sleep(until instant: Instant) async throws {
-        while clock.now.instant < instant { try await process.sleep(until: clock.trueTime(of: instant)) }
+        while clock.now.instant < instant {
+            try await process.sleep(until: clock.trueTime(of: max(instant, clock.now.instant + shortestSleep)))
+        }
         // Even an expired wait yields to other tasks, and ends when the process does.
         try Task.checkCancellation()
     }

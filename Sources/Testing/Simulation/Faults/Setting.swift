@@ -48,6 +48,8 @@ package struct Setting: Hashable, Sendable {
     package var hookFailures = 0.0
     /// Whether etcd's members, PostgreSQL servers and backups are simulated too (``Infrastructure``).
     var hasInfrastructure: Bool = false
+    /// Controllers that wake less often are cheaper to simulate.
+    var shortestControllerSleep: Duration = .zero
 
     package init(
         seed: UInt64,

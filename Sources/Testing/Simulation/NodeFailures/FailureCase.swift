@@ -65,6 +65,7 @@ extension Setting {
             )
         )
         (setting.hasInfrastructure, setting.hookTakes) = (true, .milliseconds(300))
+        (setting.shortestControllerSleep, setting.store.leaderSilence) = (.milliseconds(900), .seconds(3))
         return setting
     }
 

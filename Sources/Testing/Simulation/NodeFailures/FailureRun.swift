@@ -42,7 +42,7 @@ final class FailureRun {
         defer { world.end() }
         guard setUp() else { return FailureReport(findings: ["the cluster does not become ready"]) }
         inject()
-        while time < delay { poll(after: time < .seconds(60) ? Self.pollInterval : Self.settlingTime) }
+        while time < delay { poll(after: time < .seconds(40) ? Self.pollInterval : .seconds(60)) }
         followRemedies()
         if faults.count == 1, paged.count > 1 { fail("one failure paged as \(paged.joined(separator: ", "))") }
         if let violation = checkers.violation { fail(violation.description) }
@@ -77,11 +77,13 @@ final class FailureRun {
             }
             note("status: \(briefing.headline)", briefing.lines(at: map.at))
             let cause: SystemMap.Node? = briefing.causes?.first.flatMap { map[$0.node] }
-            judge(cause, active: map.active, isFirst: round == 0)
-            act(on: briefing, cause)
+            judge(cause, on: map, isFirst: round == 0)
+            guard report.findings.isEmpty else { return }
+            act(on: briefing, cause, map)
             let end: Duration = time + Self.settlingTime
             while time < end {
-                guard poll(after: Self.pollInterval)?.need == .nothing, unrepaired.isEmpty, world.isWell, onCall.isReady
+                guard poll(after: Self.pollInterval * 2)?.need == .nothing, unrepaired.isEmpty, world.isWell,
+                    onCall.isReady
                 else { continue }
                 return note("ready")
             }
@@ -90,7 +92,7 @@ final class FailureRun {
     }
 
     /// Takes a failover that the last line recommends; otherwise repairs the first cause, or else types that line.
-    private func act(on briefing: Briefing, _ cause: SystemMap.Node?) {
+    private func act(on briefing: Briefing, _ cause: SystemMap.Node?, _ map: SystemMap) {
         let (next, failover): (String, String) = (briefing.next.command, "holdfast failover ")
         for offer in briefing.choices.compactMap(\.command) where offer.hasPrefix(failover) {
             if case .refused(let reason) = onCall.submit("\(offer) --dry-run") {
@@ -98,7 +100,7 @@ final class FailureRun {
             }
         }
         if let cause, !next.hasPrefix(failover),
-            record(onCall.follow(remedyOf: cause), of: cause.remedy?.text ?? "the remedy")
+            record(onCall.follow(remedyOf: cause, on: map), of: cause.remedy?.text ?? "the remedy")
         {
             return
         }
@@ -130,10 +132,10 @@ final class FailureRun {
     // MARK: Assertions
 
     /// Later in the repair there may be no cause, or the old primary that a failover has left behind.
-    private func judge(_ cause: SystemMap.Node?, active: RegionID, isFirst: Bool) {
+    private func judge(_ cause: SystemMap.Node?, on map: SystemMap, isFirst: Bool) {
         guard let cause else { return isFirst ? fail("no cause is named") : () }
-        if faults.contains(where: { $0.isNamed(by: cause, among: faults) }) { return }
-        if !isFirst, cause.kind == .database, let region = cause.region, region != active,
+        if faults.contains(where: { $0.isNamed(by: cause, on: map, among: faults) }) { return }
+        if !isFirst, cause.kind == .database, let region = cause.region, region != map.active,
             world.infrastructure?.servers.isPrimary(region) == true
         {
             return
@@ -160,7 +162,9 @@ final class FailureRun {
         checkers.see(event, in: world, at: time)
         if case .notified(let page, _, _) = event, page.severity == .page, !page.drill {
             let incident: String = page.incident?.rawValue ?? page.deduplicationKey
-            paged = (paged + [incident]).unique
+            // An old primary that returns with its region is a fault of its own, with its own repair.
+            let isAboutOldPrimary: Bool = unrepaired.isEmpty && page.title.contains("is the old primary")
+            if !isAboutOldPrimary { paged = (paged + [incident]).unique }
             note("page \(incident): \(page.title)", page.details)
             judge(page.details, isServed: page.title.hasPrefix(Briefing.Service.served.sentence(about: "")))
         }

@@ -93,7 +93,7 @@ enum NodeFault: Hashable, Sendable {
     }
 
     /// Whether naming the node is a correct diagnosis: it is the fault's own, or one whose failure gives the same evidence.
-    func isNamed(by named: SystemMap.Node, among faults: [NodeFault]) -> Bool {
+    func isNamed(by named: SystemMap.Node, on map: SystemMap, among faults: [NodeFault]) -> Bool {
         if named.id == node { return true }
         // A host is known only through its agent.
         if case .hostDown(let agent) = self { return named.kind == .agent && named.name == agent.rawValue }
@@ -102,8 +102,13 @@ enum NodeFault: Hashable, Sendable {
         guard case .pathCut(let from, let to) = self else { return false }
         // A connection needs both directions.
         if named.kind == .networkPath { return named.from == to && named.region == from }
-        // A region that has lost its links to both others is cut off.
         guard named.kind == .region, let region = named.region, [from, to].contains(region) else { return false }
+        // Without the store a controller has only its own view, in which the far end is lost unless a third region sees it up.
+        let isSeenUp: Bool = map.nodes.contains {
+            $0.kind == .networkPath && $0.region == region && $0.state == .healthy
+        }
+        if map["store"]?.state == .failed, !isSeenUp { return true }
+        // A region that has lost its links to both others is cut off.
         return faults.contains { other in
             guard case .pathCut(let start, let end) = other else { return false }
             return Set([start, end]).intersection([from, to]) == [region]

@@ -40,7 +40,7 @@ struct OnCallOperator {
 
     /// A command undoes only what it would on that host. Advice in words undoes the faults of the node that it is about, unless a known
     /// command is needed.
-    func follow(remedyOf node: SystemMap.Node) -> Result {
+    func follow(remedyOf node: SystemMap.Node, on map: SystemMap) -> Result {
         guard let infrastructure = world.infrastructure, let remedy = node.remedy else {
             return .refused("there is none")
         }
@@ -51,7 +51,7 @@ struct OnCallOperator {
             return rejoin(on: host, infrastructure)
         }
         let advised: [NodeFault] = infrastructure.faults.filter {
-            remedy.explanation != nil && !$0.needsCommand && $0.isNamed(by: node, among: infrastructure.faults)
+            remedy.explanation != nil && !$0.needsCommand && $0.isNamed(by: node, on: map, among: infrastructure.faults)
         }
         let repaired: [NodeFault] = (faults(undoneBy: remedy, of: node) ?? advised).filter(infrastructure.repair)
         let typed: Result = remedy.command.map { submit($0) } ?? .noEffect
