@@ -35,6 +35,7 @@ extension GraphBuilder {
         )
         node.label = role(seenIn: seen) ?? (owners.contains { $0.database.takesWrites == true } ? "primary" : nil)
         let remedy: Remedy = .manual("repair \(title); for the evidence", check: "holdfast explain \(region)")
+        var impact: DependencyGraph.Impact = impact(in: region)
         if isInTransition(region) {
             node.state = down.isEmpty && !seen.isEmpty ? .healthy : .unknown
         } else if let owner = owners.first(where: { $0.database.startCommand != nil }),
@@ -51,14 +52,16 @@ extension GraphBuilder {
                         onHostOf: owner.agent,
                         effect: graph[.of(.host, owner.agent)]?.state == .degraded ? "after adding capacity there" : nil
                     )
-                    : .manual(
-                        "start it only if no other server has taken over, and otherwise rejoin it; to see the others",
-                        check: "holdfast agents"
-                    )
+                    : divergence(of: name, in: region)?.remedy
+                        ?? .manual(
+                            "start it only if no other server has taken over, and otherwise rejoin it; to see the others",
+                            check: "holdfast agents"
+                        )
             )
         } else if let divergence = divergence(of: name, in: region) {
             node.label = divergence.isPromoted ? "promoted" : "old primary"
             node.dependsOn = lostOwners
+            if impact == .known, !divergence.isPromoted { impact = .aftermath }
             let what: String = divergence.isPromoted ? "was promoted, and" : "is the old primary, and"
             node.mark(
                 .failed,
@@ -90,7 +93,7 @@ extension GraphBuilder {
             node.state = seen.isEmpty ? .unknown : .healthy
             node.evidence = seen.prefix(2).map(\.text)
         }
-        graph.add(node, impact(in: region), failing: (down + idle).map(\.check.id))
+        graph.add(node, impact, failing: (down + idle).map(\.check.id))
     }
 
     /// Whether starting a stopped server can neither add a second writer nor disturb a runbook.
@@ -144,7 +147,8 @@ extension GraphBuilder {
         let down: [Result] = seen.filter(\.isDown)
         // A standby's application runs behind closed fences, and beside a database that is not a standby.
         let databases: [NodeID] = graph.ids(of: .database, in: [region]).filter { id in
-            region == active || state.plan.checks.contains { graph.ids(failing: $0.id).contains(id) }
+            region == active || graph[id]?.state == .unknown
+                || state.plan.checks.contains { graph.ids(failing: $0.id).contains(id) }
         }
         let fences: [NodeID] = region == active ? graph.ids(of: .fence, in: [region]) : []
         var node: Node = Node(.service, region, in: region, on: [.of(.region, region)] + databases + fences)
@@ -189,7 +193,7 @@ extension GraphBuilder {
 
     mutating func addPaths(to region: RegionID) {
         guard state.plan.checks.contains(where: \.isVantageCritical) else { return }
-        for vote in votes(on: region) {
+        for vote in votes(on: region) where graph[.of(.networkPath, vote.region, region)] == nil {
             let observers: [NodeID] = vote.vote == .abstains ? graph.ids(of: .region, .agent, in: [vote.region]) : []
             // A link that is cut in both directions is one fault.
             let reverse: [NodeID] = [NodeID.of(.networkPath, region, vote.region)].filter {
@@ -213,10 +217,7 @@ extension GraphBuilder {
                     isMutual
                         ? "\(region) and \(vote.region) cannot reach each other"
                         : "\(vote.region) cannot reach \(region)",
-                    remedy: .manual(
-                        "check the network between \(vote.region) and \(region); for the evidence",
-                        check: "holdfast explain \(region)"
-                    )
+                    remedy: .network(from: vote.region, to: region)
                 )
             }
             graph.add(node, .failover)

@@ -17,6 +17,8 @@ struct DependencyGraph {
         case precaution
         /// It is in the region that the last failover has left, which operators know about.
         case known
+        /// That failover has left it behind, so it is not why the region failed.
+        case aftermath
     }
 
     /// In the order in which they were added, so each comes after its dependencies.
@@ -42,7 +44,8 @@ struct DependencyGraph {
         if node.problem != nil {
             // A full disk beneath a failed database is as urgent as the database, although it may not be the reason.
             let strained: [NodeID] = node.dependsOn.filter { self[$0]?.kind == .host && self[$0]?.state == .degraded }
-            for root in roots[node.id, default: []] + strained where impacts[root] != .known || impact == .service {
+            for root in roots[node.id, default: []] + strained
+            where impacts[root] ?? .service < .known || impact == .service {
                 impacts[root] = min(impacts[root] ?? impact, impact)
             }
         }

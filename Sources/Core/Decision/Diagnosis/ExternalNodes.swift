@@ -31,7 +31,7 @@ extension GraphBuilder {
     mutating func addDNS(_ group: DNSGroupID) {
         var node: Node = Node(.dns, group, in: target(of: group))
         var impact: DependencyGraph.Impact = .failover
-        let lacks: [String] = shortfalls { $0.dns == group }
+        let lacks: [String] = shortfalls { $0.dns == group } + failedChange(of: group)
         let incident: Incident? = cluster.openIncident(about: .dns(group, application))
         let access: Remedy = .manual(
             "check the DNS service, and the controllers' credentials and clocks; then",
@@ -53,13 +53,17 @@ extension GraphBuilder {
         graph.add(node, impact)
     }
 
+    /// The records are not watched during a move, so only its step shows that they cannot be changed.
+    private func failedChange(of group: DNSGroupID) -> [String] {
+        guard let halt = cluster.openRecovery(of: application)?.halt, halt.step.changes(group) else { return [] }
+        return ["the step \(halt.step.id): \(halt.reason)"]
+    }
+
     /// The records point to the source of a move until its step has changed them.
     private func target(of group: DNSGroupID) -> RegionID {
         guard let move, state.openProposal == nil else { return active }
         let run: ExecutionState? = (cluster.openRecovery(of: application) ?? cluster.presentMove(of: state))?.state
-        let changes: [StepID] = (run?.header.runbook ?? []).filter {
-            $0.action.controllerStep == .dnsFailover && $0.action.with["record"]?.scalarText == group.rawValue
-        }.map(\.id)
+        let changes: [StepID] = (run?.header.runbook ?? []).filter { $0.changes(group) }.map(\.id)
         return run?.succeeded.contains(where: changes.contains) == true ? move.target : move.source
     }
 
@@ -102,6 +106,12 @@ extension GraphBuilder {
             (snapshot.publications[controller]?.shortfalls ?? []).filter { $0.application == application && fits($0) }
                 .map { "controller \(controller): \($0.reason)" }
         }
+    }
+}
+
+extension Step {
+    fileprivate func changes(_ group: DNSGroupID) -> Bool {
+        action.controllerStep == .dnsFailover && action.with["record"]?.scalarText == group.rawValue
     }
 }
 

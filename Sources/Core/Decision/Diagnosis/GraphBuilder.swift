@@ -52,9 +52,10 @@ struct GraphBuilder {
             agents[region] = sortedAgents(in: region)
             addRegion(region)
         }
+        let sites: [RegionID] = ([active] + state.plan.targets(from: active)).filter { !state.isDormant($0) }
+        addCutLinks(to: sites)
         addControlPlane()
         for region in planned { addHosts(in: region) }
-        let sites: [RegionID] = ([active] + state.plan.targets(from: active)).filter { !state.isDormant($0) }
         for region in sites { addDatabases(in: region) }
         for region in sites { addService(in: region) }
         for region in sites { addPaths(to: region) }

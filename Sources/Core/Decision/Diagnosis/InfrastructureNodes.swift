@@ -48,7 +48,7 @@ extension GraphBuilder {
     private func isLost(_ region: RegionID) -> Bool {
         let (own, votes): (Agents, [VantageVote]) = (agents(in: region), votes(on: region).map(\.vote))
         guard own.silent.count == own.count, !votes.contains(.up),
-            !own.silent.contains(where: { alerting.isRefused($0.id) })
+            !own.silent.contains(where: { alerting.isRefused($0.id) || isHeardElsewhere($0) })
         else { return false }
         return votes.contains(.down) || !hasLiveControlPlane(in: region)
     }
@@ -61,7 +61,7 @@ extension GraphBuilder {
     }
 
     /// Other controllers are known only through the store.
-    private func isOnline(_ controller: ControllerID) -> Bool? {
+    func isOnline(_ controller: ControllerID) -> Bool? {
         controller != alerting.settings.id && monitoring.isStoreSilent(at: now)
             ? nil : alerting.context.isOnline(controller)
     }
@@ -75,7 +75,9 @@ extension GraphBuilder {
                 .etcdMember,
                 member.probed.name,
                 in: member.region,
-                on: member.region.map { [.of(.region, $0)] } ?? []
+                on: member.region.map {
+                    [.of(.region, $0)] + (member.probed.state == .unreachable ? cutLinks(hiding: $0) : [])
+                } ?? []
             )
             node.state = member.works ? .healthy : .unknown
             // They share a host, which is probably what is down.
@@ -103,7 +105,7 @@ extension GraphBuilder {
                 remedy: .inspect("holdfast controllers")
             )
         } else if let link = members.brokenLinks.first {
-            store.dependsOn = []
+            store.dependsOn = members.brokenLinks.count <= graph.cutLinks().count ? graph.cutLinks() : []
             store.mark(
                 .degraded,
                 link.summary,
@@ -199,7 +201,7 @@ extension GraphBuilder {
             .agent,
             agent.id,
             in: agent.region,
-            on: [.of(.certificate, agent.id), .of(.host, agent.id)]
+            on: [.of(.certificate, agent.id), .of(.host, agent.id)] + cutLinks(hiding: agent.region)
         )
         node.state = liveness
         if liveness == .failed, isHeardElsewhere(agent) {
@@ -224,8 +226,8 @@ extension GraphBuilder {
     }
 
     /// Controllers publish an agent's silence only after a while.
-    private func isHeardElsewhere(_ agent: AgentView) -> Bool {
-        agent.isUnheard(for: monitoring.unheardAfter * 2, at: now.instant)
+    func isHeardElsewhere(_ agent: AgentView) -> Bool {
+        agent.isUnheard(for: monitoring.unheardAfter + state.plan.detection.reportEvery * 2, at: now.instant)
             && snapshot.controllerSet.everyone.contains {
                 $0 != alerting.settings.id && isOnline($0) == true
                     && monitoring.health(of: $0)?.hears(agent.id, in: agent.region) == true
@@ -233,7 +235,12 @@ extension GraphBuilder {
     }
 
     private mutating func addFence(of agent: AgentView, _ lease: LeaseReport) {
-        let grantors: [NodeID] = alerting.context.isMajorityOnline ? [] : graph.ids(of: .controller)
+        // It takes more than one cut link or lost controller to end a lease.
+        let lost: [NodeID] =
+            graph.cutLinks(at: [agent.region])
+            + graph.ids(of: .controller).filter { graph[$0]?.state == .failed || graph[$0]?.state == .unknown }
+        let grantors: [NodeID] =
+            !alerting.context.isMajorityOnline || lost.count > snapshot.controllerSet.everyone.count / 2 ? lost : []
         var node: Node = Node(
             .fence,
             agent.id,

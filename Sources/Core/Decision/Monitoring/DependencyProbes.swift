@@ -26,6 +26,10 @@ extension Monitoring {
     mutating func noteClock(_ reading: DNSClockReading, of task: DNSTask) {
         guard cluster.applications[task.application]?.builtPlan.dnsGroup(task.group.id) == task.group else { return }
         let need = DependencyProbes.Need.dns(task.application, task.group.id)
+        // A controller that is cut off from the store too learns nothing about the name server.
+        guard reading != .unseen || !isStoreSilent(at: now) else {
+            return needs.reschedule(need, to: now.instant + DependencyProbes.intervalWhileFailing)
+        }
         needs.note(reading.finding, of: need, at: now.instant)
     }
 
@@ -105,7 +109,7 @@ struct DependencyProbes: Sendable {
 
     /// Often enough to find a lost key days before it matters. Failures are retried sooner, so that a fix shows quickly.
     private static let interval = Duration.seconds(300)
-    private static let intervalWhileFailing = Duration.seconds(30)
+    fileprivate static let intervalWhileFailing = Duration.seconds(30)
     /// A name server that was restarted is back by then.
     private static let gracePeriod = Duration.seconds(60)
 
