@@ -81,6 +81,8 @@ import Testing
         cluster.revive("b")
         cluster.peers["c2"] = Peer()
         cluster.run(for: .seconds(20))
+        #expect(cluster.shown.count == 1, "its host may still be booting")
+        cluster.run(for: .seconds(20))
         #expect(cluster.shown.last?.details.last == "systemctl start holdfast-etcd")
     }
 
@@ -95,6 +97,18 @@ import Testing
         let page = try #require(cluster.shown.last)
         #expect(page.title.contains("a is down or cut off; etcd member c1 in c does not answer"))
         #expect(page.details.last == "systemctl start holdfast-etcd")
+    }
+
+    @Test func recordedMapShowsTheDriftThatOpenedItsIncident() {
+        var plan = Plan.example()
+        plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: ["zone": "example.com"], records: [])]
+        let cluster = Cluster.healthy(plan)
+        cluster.adoptDNS("public")
+        cluster.dns = .untouchable(["app.example.com is 192.0.2.9"], mayBeAdopted: true)
+        cluster.run(for: .seconds(15))
+        let map: SystemMap? =
+            if case .incident(let view)? = cluster.ask(.incident("INC-1"))?.body { view.map } else { nil }
+        #expect(map?.rootCauses == ["dns/public"])
     }
 
     @Test func repeatedOutageIsReportedAsFlapping() {

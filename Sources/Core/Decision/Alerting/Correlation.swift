@@ -11,9 +11,11 @@ struct CorrelatedAlerts: Sendable {
     /// When each is diagnosed again: it pages as soon as it has a cause that no open incident has reported.
     fileprivate var dueAt: [Alert: Instant] = [:]
 
-    var dues: [Instant] { Array(dueAt.values) }
+    var dues: [Instant] { dueAt.values.flatMap { [$0, $0 + Self.gracePeriod] } }
 
     fileprivate static let interval: Duration = .seconds(5)
+    /// Consequences outlast the repair of their cause for a while: hosts boot, agents reconnect and etcd is probed again.
+    fileprivate static let gracePeriod: Duration = .seconds(30)
 }
 
 // One root cause is one incident.
@@ -24,10 +26,13 @@ extension Alerting {
     ///
     /// - Returns: `false` if the alert needs a page.
     mutating func correlate(_ subject: IncidentSubject, _ title: String, symptoms: [NodeID]? = nil) -> Bool {
-        guard isLeader, !cluster.unresolved.isEmpty, cluster.openIncident(about: subject) == nil else { return false }
+        guard isLeader, cluster.openIncident(about: subject) == nil else { return false }
         let alert: CorrelatedAlerts.Alert = CorrelatedAlerts.Alert(subject: subject, symptoms: symptoms)
         if let due = correlated.dueAt[alert], now.instant < due { return true }
-        correlated.dueAt[alert] = nil
+        if let due = correlated.dueAt[alert], now.instant >= due + CorrelatedAlerts.gracePeriod {
+            correlated.dueAt[alert] = nil
+        }
+        guard !cluster.unresolved.isEmpty else { return correlated.dueAt[alert] != nil }
         let recipients: [Channel] = channels(for: subject.application)
         let parents: [Incident?] = states(concernedBy: subject).flatMap { state -> [Incident?] in
             let graph: DependencyGraph = graph(of: state)
@@ -38,7 +43,7 @@ extension Alerting {
             }
         }
         guard !parents.contains(where: { $0 == nil }), let parent = parents.compactMap(\.self).first else {
-            return false
+            return correlated.dueAt[alert] != nil
         }
         // Closed fences are news, unless the page about a refused certificate has announced them.
         if case .guardians = subject, parent.subject != .certificates, !parent.subject.isLossOfService { return false }
@@ -85,7 +90,8 @@ extension Alerting {
         case .region(let region, _), .verdict(let region, _):
             let own: [NodeID] = graph.ids(of: .region, .fence, .database, .service, in: [region])
             return graph.rootCauses(of: own).isEmpty ? graph.ids(of: .agent, in: [region]) : own
-        case .leases: return graph.ids(of: .controller).filter(graph.hasFailed)
+        case .leases:
+            return graph.ids(of: .controller).filter(graph.hasFailed) + graph.cutLinks(at: [state.assignment.region])
         case .guardians(let region): return graph.ids(of: .agent, in: [region])
         case .check(let check, _): return graph.ids(failing: check)
         case .exposure:
@@ -109,6 +115,20 @@ extension Alerting {
     }
 
     // MARK: Records
+
+    /// An alert's facts with its root causes, and the map if it opens an incident.
+    func diagnosis(of subject: IncidentSubject, reporting facts: [IncidentFact], _ details: [String]) -> (
+        [IncidentFact], SystemMap?
+    ) {
+        guard cluster.openIncident(about: subject) == nil else { return (facts + causeFacts(of: subject), nil) }
+        var informed: Alerting = self
+        // The graph learns of a DNS fault from its incident, so it is built on a copy that has one.
+        if case .dns = subject {
+            informed.record(.incident(.opened(cluster.nextIncident, about: subject, "")))
+            informed.record(.incident(.noted(cluster.nextIncident, details, facts: facts)))
+        }
+        return (facts + informed.causeFacts(of: subject), informed.mapToRecord(of: subject.application))
+    }
 
     /// The root causes that a page about the subject names.
     func causeFacts(of subject: IncidentSubject) -> [IncidentFact] {
@@ -188,10 +208,14 @@ extension Incident {
         causes.unnamed(by: subject, in: headline).headline.map { "\(headline) (\($0))" } ?? headline
     }
 
+    /// A flapping link looks different each time, but never like this.
+    private var isFaultOfApplication: Bool { [.service, .database].contains(causes.first?.kind) }
+
     fileprivate func repeats(_ earlier: Incident) -> Bool {
         guard earlier.resolvedBy == nil, let end = earlier.resolvedAt, end <= openedAt else { return false }
         if let region = subject.lostRegion {
-            return earlier.subject.lostRegion == region && earlier.applications.contains(where: applications.contains)
+            return earlier.subject.lostRegion == region && earlier.isFaultOfApplication == isFaultOfApplication
+                && earlier.applications.contains(where: applications.contains)
         }
         return earlier.subject == subject
             && (causes.isEmpty ? earlier.title == title : earlier.causes.first?.id == causes.first?.id)
@@ -203,7 +227,7 @@ extension [Node] {
     func unnamed(by subject: IncidentSubject, in title: String) -> [Node] {
         filter { cause in
             switch (subject, cause.kind) {
-            case (.region, .region), (.verdict, .region), (.guardians, .agent), (.store, .etcdMember), (.store, .store),
+            case (.verdict(_, .failed), .region), (.guardians, .agent), (.store, .etcdMember), (.store, .store),
                 (.certificates, _), (.shortages, _), (.dns, _), (.check, .backup):
                 false
             case _: !title.contains(cause.problem ?? "")

@@ -8,7 +8,7 @@ extension Alerting {
         guard isLeader, !settings.isStandalone else { return }
         let incident: IncidentID
         var about = subject
-        let facts: [IncidentFact] = facts + causeFacts(of: subject)
+        let (facts, map): ([IncidentFact], SystemMap?) = diagnosis(of: subject, reporting: facts, details)
         if let open = cluster.openIncident(about: subject) {
             (incident, about) = (open.id, open.subject)
             record(.incident(.noted(incident, [title] + details, facts: facts)))
@@ -16,7 +16,7 @@ extension Alerting {
             incident = cluster.nextIncident
             record(
                 .incident(
-                    .opened(incident, about: subject, title, facts: facts, map: mapToRecord(of: subject.application))
+                    .opened(incident, about: subject, title, facts: facts, map: map)
                 )
             )
             // Readers of the incident should see the text of the page later.

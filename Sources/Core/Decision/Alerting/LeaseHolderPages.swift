@@ -225,7 +225,7 @@ extension Alerting {
         let unreached: [String] = missing.filter(context.isOnline).map {
             "controller \(snapshot.title(of: $0)) is online, but these agents get no grants from it: \(snapshot.connecting(to: $0))"
         }
-        guard !unreached.isEmpty || !correlate(.leases, title) else { return }
+        guard !correlate(.leases, title) else { return }
         raise(.leases, title, details: lines + unreached)
     }
 

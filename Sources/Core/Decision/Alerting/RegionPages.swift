@@ -49,13 +49,16 @@ extension Alerting {
         fact: IncidentFact? = nil
     ) {
         guard isLeader else { return }
-        let facts: [IncidentFact] = [fact].compactMap(\.self) + causeFacts(of: .region(region, application))
+        let causes: [IncidentFact] = causeFacts(of: .region(region, application))
+        let facts: [IncidentFact] = [fact].compactMap(\.self) + causes
+        // A root cause brings its own evidence to the page. The journal has all of it.
+        let isEvidence: Bool = if case .verdict? = fact { true } else { false }
         let id = incident(about: region, of: application, what, facts)
         record(.incident(.noted(id, ["\(application): \(what)"] + details, facts: facts)))
         gathering.pages[id, default: GatheredPages()].add(
             application,
             what,
-            details,
+            isEvidence && !causes.isEmpty ? [] : details,
             in: region,
             at: now.instant
         )

@@ -106,14 +106,9 @@ extension AdminRequests {
         }
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
-        let evidence: [String] =
-            monitoring.assessment(of: builder.active, for: builder.application)?.evidence(
-                at: monitoring.verdicts.judgedAt
-            ) ?? []
-        let known = causes + (diagnosis == nil ? [] : evidence)
         briefing.wrong =
             causes
-            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(Self.maxDetailLines).map {
+            + facts.filter { fact in !causes.contains { $0.hasSuffix(fact) } }.atMost(Self.maxDetailLines).map {
                 $0.withReason(builder.outage)
             }
         return Self.text(briefing.rows(at: now.wall)) + briefing.next.lines

@@ -252,7 +252,9 @@ struct BriefingBuilder {
                 "the verdict: \(active) counts as \(suspected.verdict.rawValue) in \(wait) if nothing changes"
             return briefing
         }
-        if let own = monitoring.standingVerdict(on: active, of: application), startsScenario(own), verdict != .unknown {
+        if let own = monitoring.standingVerdict(on: active, of: application), startsScenario(own),
+            verdict != .unknown || isOwnVerdictNew
+        {
             var briefing: Briefing = make(
                 .patience,
                 "\(active) may be unhealthy",
@@ -296,9 +298,16 @@ struct BriefingBuilder {
         briefing.waitsFor =
             isHeld
             ? "the hold to end, or your decision"
-            : "your decision: nothing happens automatically, \(whyNothingHappens(on: verdict))"
+            : "your decision: \(whyNothingStarts(on: verdict))"
         offerFailover(in: &briefing, isHeld: isHeld)
         return briefing
+    }
+
+    /// Controllers that still disagree after this long will not agree by themselves.
+    private var isOwnVerdictNew: Bool {
+        let since: Instant? = monitoring.verdicts.judges[JudgedPair(application: application, region: active)]?
+            .standingSince
+        return since.map { now.instant - $0 < Detection.gracePeriod } ?? false
     }
 
     /// Whether a verdict that is about to take effect starts a scenario, which the present one does not.
@@ -374,7 +383,9 @@ struct BriefingBuilder {
         }
         briefing.causes = causes(
             roots,
-            explaining: obstacles.map { ("not ready for a \(noun): \($0.obstacle.reason)", $0.causes.first?.id) }
+            explaining: obstacles.filter { $0.obstacle.code != .lossUnknown }.map {
+                ("not ready for a \(noun): \($0.obstacle.reason)", $0.causes.first?.id)
+            }
         )
         briefing.wrong += own.map { "not ready for a \(noun): \($0.summary)" } + otherFaults
         return briefing

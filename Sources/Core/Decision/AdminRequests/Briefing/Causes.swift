@@ -6,11 +6,13 @@ import Runbook
 extension BriefingBuilder {
     var verdict: Verdict? { monitoring.presentVerdict(on: active, of: state) }
 
-    /// The first root causes, each with what it explains.
+    /// The first root causes, each with what it explains. `holdfast ready` has all of its obstacles.
     func causes(_ nodes: [Node], explaining obstacles: [(text: String, cause: NodeID?)] = []) -> [Briefing.Cause] {
         nodes.prefix(Self.maxCauses).map { node in
-            let effects: [String] = graph.consequences(of: node) + obstacles.filter { $0.cause == node.id }.map(\.text)
-            var cause: Briefing.Cause = Briefing.Cause(node, consequences: effects.atMost(DependencyGraph.maxSimilar))
+            let effects: [String] =
+                graph.consequences(of: node).atMost(DependencyGraph.maxSimilar)
+                + obstacles.filter { $0.cause == node.id }.prefix(1).map(\.text)
+            var cause: Briefing.Cause = Briefing.Cause(node, consequences: effects)
             cause.remedy?.command = node.remedy?.command?.withReason(outage)
             return cause
         }
@@ -36,16 +38,21 @@ extension BriefingBuilder {
 
     private static var maxCauses: Int { 4 }
 
-    /// Why no scenario starts, as the end of a sentence.
-    func whyNothingHappens(on verdict: Verdict) -> String {
+    /// Why no scenario starts.
+    func whyNothingStarts(on verdict: Verdict) -> String {
+        let nothing: String = "nothing happens automatically, since"
         if monitoring.assessment(of: active, for: application)?.needsOperator == true {
-            return "since other regions have not seen \(active) up under this plan"
+            return "\(nothing) other regions have not seen \(active) up under this plan"
         }
-        let fitting = state.plan.scenarios.first {
+        // A silent region counts as failed as soon as the votes are in.
+        if verdict == .unknown || verdict == .isolated, let next = recovery.comingScenario(on: .failed, of: state) {
+            return "\(next.id) starts only if the other regions and most controllers find \(active) down"
+        }
+        let tried: Scenario? = state.plan.scenarios.first {
             state.attempted.contains($0.id) || state.askedToFence.contains($0.id)
         }
-        return fitting.map { "since \($0.id) was tried or rejected already" }
-            ?? "since no scenario of the plan starts while \(active) is \(verdict.rawValue)"
+        return tried.map { "\(nothing) \($0.id) was tried or rejected already" }
+            ?? "\(nothing) no scenario of the plan starts while \(active) is \(verdict.rawValue)"
     }
 
     // MARK: What was done
