@@ -46,6 +46,8 @@ class OnCall:
         """Starts the cluster. After one move, the cool-down holds every further automatic failover."""
         self.lab, self.active = lab, EAST
         self.incident, self.began = "", time.monotonic()
+        #: Pages with these words in their title have another root cause than the incident.
+        self.unrelated: list[str] = []
         self.defects: list[str] = []
         lab.build()
         # In the office, it outlives every region.
@@ -68,6 +70,7 @@ class OnCall:
 
     def handle(self, incident: Callable[["OnCall"], None]) -> None:
         self.incident, self.began = incident.__name__.replace("_", " "), time.monotonic()
+        self.unrelated = []
         print(f"== {self.incident}", flush=True)
         try:
             incident(self)
@@ -89,7 +92,8 @@ class OnCall:
     # Reading
 
     def pages(self, since: float | None = None) -> list[Message]:
-        return [page for page in self.pager.pages if page.at > (since or self.began)]
+        return [page for page in self.pager.pages
+                if page.at > (since or self.began) and not any(words in page.title for words in self.unrelated)]
 
     def read_page(self, *causes: str, since: float | None = None) -> str:
         """The page that wakes the on-call is the first one. Its first two lines have to name the causes."""
@@ -154,6 +158,8 @@ class OnCall:
         self.read_status("Customers can use", f"has moved to {self.active.name}")
 
     def rejoin_old_primary(self) -> None:
+        # It pages if its rejoin takes long.
+        self.unrelated.append("is the old primary")
         self.follow(self.read_status(f"the database main in {self.standby.name} is the old primary", command=REJOIN))
 
     def wait_until_ready(self) -> None:

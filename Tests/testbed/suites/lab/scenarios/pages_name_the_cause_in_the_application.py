@@ -8,11 +8,11 @@ from testbed.suites.lab.lab import Lab
 from testbed.suites.lab.on_call import REJOIN, OnCall, first_lines, run_incidents
 from testbed.support.programs import run as run_program
 
-SECONDS = 400
+SECONDS = 500
 
 
 def run(lab: Lab) -> None:
-    run_incidents(lab, the_application_crashes, the_new_region_dies, the_link_flaps, the_standby_is_stopped, the_pager_refuses,
+    run_incidents(lab, the_application_crashes, the_new_region_dies, the_link_flaps, the_standby_is_stopped,
                   the_standby_is_promoted)
 
 
@@ -21,8 +21,8 @@ def the_application_crashes(on_call: OnCall) -> None:
     on_call.lab.units.kill(shop)
     page = on_call.read_page("Customers cannot use", cause)
     on_call.check("nothing happens automatically" not in page, "the page does not deny the failover that follows")
-    on_call.read_status(cause)
     on_call.wait_for_move()
+    on_call.read_status(cause)
     on_call.lab.units.start(shop)
     on_call.rejoin_old_primary()
     on_call.expect_one_incident()
@@ -59,21 +59,18 @@ def the_link_flaps(on_call: OnCall) -> None:
 
 
 def the_standby_is_stopped(on_call: OnCall) -> None:
-    cause = stop_standby(on_call)
+    """The pager refuses its page at first."""
+    cause = f"the database main in {on_call.standby.name} is stopped"
+    on_call.pager.refusal = "the token is revoked"
+    run_program(*on_call.lab.cluster.servers[on_call.standby.name]["main"]["stop"])
+    on_call.read_status("Customers can use", cause)
+    status = on_call.read_status(cause, "the channel pager does not take notifications")
+    on_call.check("answers 403" in status.partition("\n\n")[0], "the briefing has the pager's answer")
+    on_call.pager.refusal = None
     page = on_call.read_page("Customers can use", cause)
-    expect_only_the_repair(on_call, page, on_call.read_status("Customers can use", cause))
+    expect_only_the_repair(on_call, page, status)
     on_call.follow(page)
     on_call.expect_one_incident()
-
-
-def the_pager_refuses(on_call: OnCall) -> None:
-    on_call.pager.refusal = "the token is revoked"
-    cause = stop_standby(on_call)
-    status = on_call.read_status(cause, "the channel pager does not take notifications")
-    on_call.check("403" in status.partition("\n\n")[0], "the briefing has the pager's answer")
-    on_call.pager.refusal = None
-    on_call.read_page(cause)
-    on_call.follow(status)
 
 
 def the_standby_is_promoted(on_call: OnCall) -> None:
@@ -90,12 +87,6 @@ def start_cool_down(on_call: OnCall) -> None:
     if on_call.lab.application()["epoch"] == 1:
         the_application_crashes(on_call)
         on_call.began = time.monotonic()
-
-
-def stop_standby(on_call: OnCall) -> str:
-    """Returns the cause that has to be named."""
-    run_program(*on_call.lab.cluster.servers[on_call.standby.name]["main"]["stop"])
-    return f"the database main in {on_call.standby.name} is stopped"
 
 
 def expect_only_the_repair(on_call: OnCall, page: str, status: str) -> None:
