@@ -72,7 +72,7 @@ final class Schemas {
     /// its name.
     private static let publishedNames: [String: String] = [
         "Plan": "PlanDefinition", "Step": "StepDefinition", "Drill": "DrillDefinition", "Question": "AskedQuestion",
-        "WatchedDecision": "WatchedDecisionDetails",
+        "WatchedDecision": "WatchedDecisionDetails", "Objectives": "RecoveryObjectives",
     ]
 
     private(set) var named: [String: JSON] = [:]
