@@ -338,7 +338,7 @@ struct APITests {
             PromisedAction Proposal Question Readiness ReadinessObstacle Recovery RecoveryStep Region Run Status Step
             Token TokenReport Undecided UnplannedClosings AskedQuestion BriefingCause DrillDefinition JournalEvent
             LagInterval PlanDefinition ProblemRequestFields ReasonCode StepDefinition SystemMap SystemMapNode
-            WatchedDecision WatchedDecisionDetails RecoveryObjectives
+            WatchedDecision WatchedDecisionDetails ApplicationObjectives
             """
         let document = try JSONDecoder().decode(JSON.self, from: Data(OpenAPI.reply.body.utf8))
         let schemas = try #require(document["components"]?["schemas"])

@@ -68,11 +68,11 @@ final class Schemas {
         var properties: [String: JSON] = [:]
     }
 
-    /// Schema names are public API, and `APITests` pins them. A type is listed here if it was renamed, or if a view has
+    /// Schema names are public API, and `APITests` pins them. A type is listed here if it was renamed, or if another has
     /// its name.
     private static let publishedNames: [String: String] = [
         "Plan": "PlanDefinition", "Step": "StepDefinition", "Drill": "DrillDefinition", "Question": "AskedQuestion",
-        "WatchedDecision": "WatchedDecisionDetails", "Objectives": "RecoveryObjectives",
+        "WatchedDecision": "WatchedDecisionDetails", "ObjectivesView": "ApplicationObjectives",
     ]
 
     private(set) var named: [String: JSON] = [:]
