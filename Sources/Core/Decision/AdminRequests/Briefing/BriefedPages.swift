@@ -116,7 +116,10 @@ extension AdminRequests {
 
     /// The root causes, the page's own lines as far as they say more, and the repair.
     private func explanation(_ diagnosis: Diagnosis, of body: [String], ending: [String]) -> [String] {
-        let next: Briefing.Next? = diagnosis.causes.repair ?? diagnosis.causes.compactMap(\.remedy?.next).first
+        let next: Briefing.Next? =
+            diagnosis.subject == .quorum
+            ? diagnosis.builder.briefing.next
+            : diagnosis.causes.repair ?? diagnosis.causes.compactMap(\.remedy?.next).first
         let causes: [Briefing.Cause] = diagnosis.builder.causes(diagnosis.causes)
         let known: [String] = causes.flatMap(\.lines)
         let others: [String] = body.filter { line in !known.contains { line.hasPrefix($0) || $0.contains(line) } }

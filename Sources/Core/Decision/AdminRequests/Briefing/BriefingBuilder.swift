@@ -36,7 +36,7 @@ struct BriefingBuilder {
         var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
         found.since = service == .served ? nil : faultSince
         found.wrong = ((found.causes ?? []).flatMap(\.lines) + found.wrong.unique.atMost(Self.maxLines)).unique
-        found.headline += openIncidents.max { $0.openedAt < $1.openedAt }.map(cluster.flapping) ?? ""
+        found.headline += leadingIncident.map(cluster.flapping) ?? ""
         found.did = actionsTaken
         return withReasons(found)
     }
@@ -401,7 +401,7 @@ struct BriefingBuilder {
     /// What needs a repair, and is no node of the graph.
     private var otherFaults: [String] {
         monitoring.archivingLapses(of: state)
-            + otherIncidents.filter { $0.subject != .obstacles }.map {
+            + otherIncidents.map {
                 "\($0.id): \($0.headline)\($0.subject.isLossOfService ? "" : $0.cause.map { ": \($0)" } ?? "")"
             }
     }

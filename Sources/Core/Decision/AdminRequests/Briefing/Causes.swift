@@ -30,10 +30,24 @@ extension BriefingBuilder {
         return verdicts + graph.rootCauses.dropFirst(Self.maxCauses).compactMap(\.problem)
     }
 
-    /// The open incidents that have none of the present root causes.
+    /// The incident of the first root cause, or else of the outage.
+    var leadingIncident: Incident? {
+        let cause: IncidentFact? = graph.rootCauses.first.map { .cause($0, of: application) }
+        return openIncidents.first {
+            cause.map($0.facts.contains) == true || service != .served && $0.subject.isLossOfService
+        }
+    }
+
+    /// The open incidents that neither a present root cause nor an obstacle stands for.
     var otherIncidents: [Incident] {
         let facts: [IncidentFact] = graph.rootCauses.map { .cause($0, of: application) }
-        return openIncidents.filter { !facts.contains(where: $0.facts.contains) }
+        return openIncidents.filter { incident in
+            // The store's incident outlasts its members' faults, in case they return.
+            let isCovered: Bool =
+                incident.subject == .obstacles
+                || incident.subject == .store && !incident.facts.contains(.storeFillingUp)
+            return !isCovered && !facts.contains(where: incident.facts.contains)
+        }
     }
 
     private static var maxCauses: Int { 4 }
