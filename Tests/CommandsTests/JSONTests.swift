@@ -49,7 +49,7 @@ struct JSONTests {
         ),
         Case(
             Action(uses: "http", with: ["headers": .table(["gate": "dataLoss"]), "timeout": "5s", "tries": 2]),
-            #"{"uses":"http","with":{"headers":{"code":"loss-exceeds-rpo","gate":"dataLoss"},"timeout":"5s","tries":2}}"#
+            #"{"uses":"http","with":{"headers":{"gate":"dataLoss"},"timeout":"5s","tries":2}}"#
         ),
     ]
 
