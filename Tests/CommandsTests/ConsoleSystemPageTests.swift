@@ -33,6 +33,7 @@ struct ConsoleSystemPageTests {
 
     private func controller(hasQuorum: Bool = true, unmapped: ApplicationID? = nil) -> FakeController {
         var status = Samples.briefed(unmapped == nil ? [Samples.well] : [Samples.well, Samples.well])
+        status.applications[0].application = "printapp"
         status.applications[0].map = Self.map
         if let unmapped { (status.applications[1].application, status.applications[1].map) = (unmapped, nil) }
         if !hasQuorum { status.leader = nil }
