@@ -84,10 +84,19 @@ struct EffectsWhileLeading: Checker {
         log.note(world)
         guard case .notified(let notification, let controller, let since) = event,
             notification.deduplicationKey != IncidentSubject.quorum.deduplicationKey,
+            !isOnBehalfOfLeader(notification, world),
             let overrun = log.overrun(of: controller, since: since, in: world)
         else { return nil }
         return
             "\(controller) says \"\(notification.title)\", but could not be sure of its leadership for \(overrun.text)"
+    }
+
+    /// Followers report that the leader cannot use a channel.
+    private func isOnBehalfOfLeader(_ notification: Notification, _ world: World) -> Bool {
+        notification.incident == nil
+            && world.controllers.contains {
+                notification.deduplicationKey == IncidentSubject.controller($0.id).deduplicationKey
+            }
     }
 }
 

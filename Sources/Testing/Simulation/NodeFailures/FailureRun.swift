@@ -12,6 +12,8 @@ final class FailureRun {
     private var injectedAt: Instant
     /// The incidents that have paged; the deduplication key stands for one that could not be journalled.
     private var paged: [String] = []
+    /// By deduplication key, which is all that a page on the leader's behalf has.
+    private var incidents: [String: IncidentID] = [:]
     /// When Holdfast last said that nothing happens automatically, unless the operator has acted since.
     private var deniedAutomationAt: Duration?
 
@@ -82,7 +84,8 @@ final class FailureRun {
             act(on: briefing, cause, map)
             let end: Duration = time + Self.settlingTime
             while time < end {
-                guard poll(after: Self.pollInterval * 2)?.need == .nothing, unrepaired.isEmpty, world.isWell,
+                guard let seen = poll(after: Self.pollInterval * 2), seen.service == .served, seen.causes == [],
+                    unrepaired.isEmpty, world.isWell,
                     onCall.isReady
                 else { continue }
                 return note("ready")
@@ -119,11 +122,11 @@ final class FailureRun {
         return result == .done
     }
 
-    /// Without the faults that a failover has made unobservable: a primary needs no slot, and a standby's fence is never opened.
+    /// Without the faults that a failover has made moot: the new primary is no standby any more, and a standby's fence is never opened.
     private var unrepaired: [NodeFault] {
         let active: RegionID? = world.setting.applications.first.flatMap(world.activeRegion)
         return (world.infrastructure?.faults ?? []).filter { fault in
-            if case .slotDropped(let region) = fault { return region != active }
+            if let active, [.slotDropped(active), .standbyPromoted(active)].contains(fault) { return false }
             if case .fenceStuck(let agent) = fault { return world.agent(agent)?.region == active }
             return true
         }
@@ -160,8 +163,10 @@ final class FailureRun {
     private func see(_ event: WorldEvent) {
         onEvent?(time, event)
         checkers.see(event, in: world, at: time)
+        if case .notified(let sent, _, _) = event, let id = sent.incident { incidents[sent.deduplicationKey] = id }
         if case .notified(let page, _, _) = event, page.severity == .page, !page.drill {
-            let incident: String = page.incident?.rawValue ?? page.deduplicationKey
+            let open: IncidentID? = page.incident ?? incidents[page.deduplicationKey]
+            let incident: String = open?.rawValue ?? page.deduplicationKey
             // An old primary that returns with its region is a fault of its own, with its own repair.
             let isAboutOldPrimary: Bool = unrepaired.isEmpty && page.title.contains("is the old primary")
             if !isAboutOldPrimary { paged = (paged + [incident]).unique }

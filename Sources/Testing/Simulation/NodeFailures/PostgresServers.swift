@@ -47,7 +47,8 @@ struct PostgresServers {
         return true
     }
 
-    @discardableResult mutating func promote(in region: RegionID) -> HookStatus.State {
+    @discardableResult mutating func promote(in region: RegionID, isRollback: Bool = false) -> HookStatus.State {
+        if isRollback, running.contains(region), isPrimary(region) { return .succeeded(outputs: [:]) }
         guard running.contains(region), let standby = servers[region], !standby.isPrimary else {
             return .failed(exitCode: 1, summary: "the server is not a running standby")
         }

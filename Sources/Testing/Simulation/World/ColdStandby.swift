@@ -72,7 +72,7 @@ extension World {
     /// Applies the effect of a hook that has run to its end. A region that is not ready cannot be built.
     func finish(_ request: HookRequest, on agent: AgentID, as state: HookStatus.State) -> HookStatus.State {
         if let infrastructure, request.hook == PostgresServers.hook(.promote), let host = self.agent(agent) {
-            return infrastructure.servers.promote(in: host.region)
+            return infrastructure.servers.promote(in: host.region, isRollback: request.parameters["rollback"] != nil)
         }
         guard case .succeeded = state, let region = setting.coldStandby, request.parameters["target"] == region.rawValue
         else { return state }
