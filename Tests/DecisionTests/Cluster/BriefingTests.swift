@@ -115,7 +115,10 @@ import Testing
         cluster.failTheHookOfAFailover()
         cluster.unready = ["b"]
         cluster.run(for: .seconds(30))
-        #expect(cluster.briefing?.wrong.contains("b is degraded") == true, "\(cluster.briefing?.wrong ?? [])")
+        #expect(
+            cluster.briefing?.wrong.contains("app in b fails the check ready") == true,
+            "\(cluster.briefing?.wrong ?? [])"
+        )
     }
 
     @Test func refusedWritesAreDatedOnlyWhereTheControllerSawThemBegin() throws {

@@ -142,12 +142,15 @@ import Testing
         let cluster = Self.cluster(Self.asking())
         func faults() throws -> [String] {
             guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
-            return views.flatMap { $0.notes ?? [] }.filter { $0.hasPrefix("in b: ") }
+            return views.flatMap { $0.notes ?? [] }.filter { $0.hasPrefix("app in b ") }
         }
         #expect(try faults().isEmpty)
         cluster.unready = ["b"]
         cluster.run(for: .seconds(20))
-        #expect(try faults().first == "in b: agent b1: ready down, refused")
+        #expect(
+            try faults().first
+                == "app in b fails the check ready; agent b1: ready down, refused; agent b2: ready down, refused"
+        )
     }
 
     @Test func theLossOfTheOldRegionTakesOver() throws {

@@ -105,7 +105,10 @@ extension Alerting {
         case .store: return graph.ids(of: .etcdMember, .store)
         case .certificates: return graph.ids(of: .certificate)
         case .shortages: return graph.ids(of: .host).filter { graph[$0]?.state == .degraded }
-        case .dns(let group, _): return [.of(.dns, group)]
+        case .dns(let group, _):
+            // Holdfast does not know where the name server is: it may have been lost with a region.
+            let isUnreadable: Bool = cluster.hasReported(.dns(.unreadable), about: subject)
+            return [.of(.dns, group)] + (isUnreadable ? graph.ids(of: .region).filter(graph.hasFailed) : [])
         case .controller(let controller):
             let shortfalls: [Shortfall] = snapshot.publications[controller]?.shortfalls ?? []
             return [.of(.controller, controller)]
@@ -218,7 +221,7 @@ extension Incident {
                 && earlier.applications.contains(where: applications.contains)
         }
         return earlier.subject == subject
-            && (causes.isEmpty ? earlier.title == title : earlier.causes.first?.id == causes.first?.id)
+            && (causes.isEmpty ? earlier.title == title : earlier.causes.first?.problem == causes.first?.problem)
     }
 }
 
@@ -228,7 +231,7 @@ extension [Node] {
         filter { cause in
             switch (subject, cause.kind) {
             case (.verdict(_, .failed), .region), (.guardians, .agent), (.store, .etcdMember), (.store, .store),
-                (.certificates, _), (.shortages, _), (.dns, _), (.check, .backup):
+                (.certificates, _), (.shortages, _), (.dns, .dns), (.check, .backup):
                 false
             case _: !title.contains(cause.problem ?? "")
             }

@@ -117,7 +117,9 @@ extension Alerting {
             case .region(state.assignment.region, application), .verdict(state.assignment.region, _),
                 .guardians(state.assignment.region), .verdicts:
                 incident.resolvedAt.map { $0 >= closed.at } ?? true
-            case _: false
+            case _:
+                incident.facts.contains(.consequence(.guardians(state.assignment.region)))
+                    && incident.resolvedAt.map { $0 >= closed.at } ?? true
             }
         }
     }

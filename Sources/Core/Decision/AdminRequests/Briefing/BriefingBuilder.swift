@@ -416,6 +416,13 @@ struct BriefingBuilder {
         var briefing = briefing
         briefing.next.command = briefing.next.command.withReason(outage)
         briefing.wrong = briefing.wrong.map { $0.withReason(outage) }
+        briefing.causes = briefing.causes?.map { cause in
+            var filled: Briefing.Cause = cause
+            filled.remedy?.command = cause.remedy?.command?.withReason(outage)
+            filled.evidence = cause.evidence.map { $0.withReason(outage) }
+            filled.consequences = cause.consequences.map { $0.withReason(outage) }
+            return filled
+        }
         for index in briefing.choices.indices {
             briefing.choices[index].command = briefing.choices[index].command?.withReason(outage)
         }

@@ -12,9 +12,7 @@ extension BriefingBuilder {
             let effects: [String] =
                 graph.consequences(of: node).atMost(DependencyGraph.maxSimilar)
                 + obstacles.filter { $0.cause == node.id }.prefix(1).map(\.text)
-            var cause: Briefing.Cause = Briefing.Cause(node, consequences: effects)
-            cause.remedy?.command = node.remedy?.command?.withReason(outage)
-            return cause
+            return Briefing.Cause(node, consequences: effects)
         }
     }
 
