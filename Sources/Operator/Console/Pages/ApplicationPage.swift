@@ -30,7 +30,12 @@ struct ApplicationPage {
             #"<b class="bad">For \#(text: TimeText.short(status.at - $0))</b>, since \#(view.clock($0)). "#
         }
         let holds = application.heldBy.prefix(2).map { hold -> HTML in " <b>Not moved:</b> \(text: hold.reason)." }
-        let first = briefing.wrong.first ?? "It is active in \(application.activeRegion)"
+        // Why a runbook has halted matters more to the decision than why it was started.
+        let isHalted: Bool =
+            CommandText.words(of: briefing.next.command).first == "executions" && briefing.need == .action
+        let first: String =
+            (isHalted ? briefing.otherProblems.first : nil) ?? briefing.wrong.first
+            ?? "It is active in \(application.activeRegion)"
         return """
             <section class="head"><h1 aria-live="polite">\(text: briefing.headline)</h1>\
             <p class="lead">\(maybe: since)\(text: first)\(".", if: ![".", "?"].contains(first.last))\(each: holds)\
