@@ -204,4 +204,4 @@ class ApplicationCluster(SystemdCluster):
         for host in self.hosts:
             if host.is_running:
                 command = "journalctl --no-pager -o short-iso; cat /var/log/postgresql/* /etc/holdfast/agent.yaml; nft list ruleset"
-                (place / f"{host.address}.log").write_text(host.run("sh", "-c", f"{command}; holdfast journal tail --last 500; true"))
+                (place / f"{host.address}.log").write_text(host.run("sh", "-c", f"{command}; holdfast journal tail -n 500; true"))

@@ -76,12 +76,12 @@ class Keeper:
         while True:
             link, _ = control.accept()
             link.settimeout(LONGEST_PAUSE)
-            with link, link.makefile("rw") as lines:
-                try:
+            try:
+                with link, link.makefile("rw") as lines:
                     self.answer(lines)
-                except (OSError, ValueError):
-                    # Who asked is gone, or said nothing that could be answered.
-                    continue
+            except (OSError, ValueError):
+                # The client is gone, so closing fails too; or its request was malformed.
+                continue
 
     def answer(self, lines):
         request = json.loads(lines.readline(LONGEST_REQUEST))

@@ -9,6 +9,7 @@ from pathlib import Path
 from testbed.suites.lab.etcd import Etcd
 from testbed.suites.lab.wan import OFFICE, PLACES, Wan, place_named
 from testbed.clusters.printshop import plans
+from testbed.support.answer import DONE
 from testbed.support.apart import remove
 from testbed.clusters.printshop.cluster import ALONE, PLAN, Seat
 from testbed.clients.dns import ask
@@ -195,7 +196,8 @@ class Lab(World):
 
     def cluster_facts(self):
         try:
-            return self.ask("status")
+            # Only once: the controllers may be down on purpose.
+            return self.cluster.tool.try_once("status", "--output", "json").must_be(DONE).view
         except Failure as failure:
             return {"error": str(failure).splitlines()[-1]}
 
