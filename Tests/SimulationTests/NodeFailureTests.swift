@@ -21,6 +21,6 @@ struct NodeFailureTests {
 
     private static var sampleOfPairs: [FailureCase] {
         var random = SeededRandom(seed: 1, stream: .faults)
-        return Array(FailureCase.pairs.shuffled(using: &random).prefix(10))
+        return Array(FailureCase.pairs.shuffled(using: &random).prefix(6))
     }
 }

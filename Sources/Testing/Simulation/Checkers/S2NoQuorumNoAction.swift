@@ -249,6 +249,9 @@ struct OwnSilence: Checker {
             changedAt = world.scheduler.now
         case .agentEnded(let agent), .agentStarted(let agent):
             world.agent(agent).map { lastFault[$0.region] = world.scheduler.now }
+        // Not every node failure is reported as a fault, and a region whose fences were closed has really failed.
+        case .fenceOpened(_, let region, _), .fenceClosed(_, let region, _):
+            if setting.hasInfrastructure { lastFault[region] = world.scheduler.now }
         case .journalled(let record):
             guard case .failover(.verdictTaken(_, let region, .unknown, _, _)) = record.event else { return nil }
             sample(world)

@@ -107,7 +107,11 @@ final class FailureRun {
         {
             return
         }
-        record(onCall.submit(next), of: next)
+        guard !record(onCall.submit(next), of: next) else { return }
+        // A step that is in doubt is inspected first, and then retried.
+        for retry in briefing.choices.compactMap(\.command) where retry.hasPrefix("holdfast executions retry ") {
+            record(onCall.submit(retry), of: retry)
+        }
     }
 
     /// - Returns: whether it had an effect.

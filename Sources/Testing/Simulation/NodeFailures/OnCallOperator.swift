@@ -12,14 +12,20 @@ struct OnCallOperator {
 
     let world: World
 
-    /// Asks the leader, or else any controller that can be reached, and waits for the answer.
+    /// Asks the leader, or else the first controller that can answer.
     func ask(_ command: OperatorCommand) -> OperatorAnswer? {
         let candidates: [ControllerHost] = [world.leader].compactMap(\.self) + world.controllers
-        guard let controller = candidates.first(where: { $0.isUp && reaches($0.region) }) else { return nil }
-        var answer: OperatorAnswer?
-        controller.ask(command, by: "grace") { answer = $0 }
-        world.scheduler.run(until: world.scheduler.now + .seconds(10)) { answer == nil }
-        return answer
+        var last: OperatorAnswer?
+        for controller in candidates where controller.isUp && reaches(controller.region) {
+            var answer: OperatorAnswer?
+            controller.ask(command, by: "grace") { answer = $0 }
+            world.scheduler.run(until: world.scheduler.now + .seconds(10)) { answer == nil }
+            // A controller that is waiting for the store knows no application yet.
+            if case .status(let status)? = answer?.body, status.applications.isEmpty { continue }
+            guard answer?.outcome == .noQuorumOrLeader, answer?.body == nil else { return answer }
+            last = answer
+        }
+        return last
     }
 
     var status: ApplicationView? {
