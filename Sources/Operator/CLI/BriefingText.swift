@@ -59,7 +59,7 @@ struct BriefingText {
     static func withoutControllers(at addresses: [String], about application: ApplicationID?) -> [StyledText] {
         [
             doubt(about: application, "no controller answers"),
-            "  If most controllers are down, the fences close within seconds and no one can write. Nothing moves, and Holdfast pages no one.",
+            "  If most controllers are down, the fences close within seconds unless they fail open. Nothing moves, and Holdfast pages no one.",
             "  Writes resume automatically when the controllers are back.", "",
         ]
             + lines(
