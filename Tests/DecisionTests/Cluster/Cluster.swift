@@ -101,7 +101,8 @@ final class Cluster {
         startController()
     }
 
-    var clockAhead = Duration.zero
+    /// An idle controller would notice the step up to a second later than the sleepless one.
+    var clockAhead = Duration.zero { didSet { _ = controller.handle(.agentDisconnected("nobody"), at: moment) } }
     var wall: Timestamp { Timestamp(milliseconds: 1_700_000_000_000) + (now.sinceBoot + clockAhead) }
     var moment: Moment { Moment(instant: now, wall: wall) }
 

@@ -130,7 +130,11 @@ import Testing
         cluster.run(for: .seconds(100))
         #expect(Self.titles(cluster, .page, message).count == 1, "once")
         guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
-        #expect(views.first?.notes?.contains("\(message): less than 5 % is left: make room") == true, "\(views)")
+        #expect(
+            views.first?.notes?.contains("\(message) runs out; the disk of /srv: less than 5 % is left: make room")
+                == true,
+            "\(views)"
+        )
         say([])
         _ = try #require(cluster.run(atMost: .seconds(15)) { Self.titles(cluster, .resolved, message).count == 1 })
         for _ in 1...3 {

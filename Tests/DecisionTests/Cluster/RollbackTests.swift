@@ -201,7 +201,7 @@ import Testing
         #expect(cluster.briefing?.next.purpose.hasPrefix("on the host of a1") == true)
         cluster.kill(agent: "a1")
         cluster.run(for: .seconds(20))
-        #expect(cluster.briefing?.next.purpose.hasPrefix("first bring back the host of a1") == true)
+        #expect(cluster.briefing?.next.command == "systemctl start holdfast-agent")
         #expect(try cluster.failOver().message.contains("first bring back its host"))
     }
 }

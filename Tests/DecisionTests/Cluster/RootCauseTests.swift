@@ -47,7 +47,11 @@ import Testing
         cluster.run(for: .seconds(2))
         cluster.stopServer(of: "b1", startedBy: Self.start)
         cluster.run(for: .seconds(2))
-        #expect(cluster.briefing?.causes?.map(\.remedy?.command) == ["holdfast agents"])
+        #expect(
+            cluster.briefing?.causes?.map(\.remedy?.command) == [
+                "holdfast-agent database rejoin main --config /etc/holdfast/agent.yaml"
+            ]
+        )
     }
 
     @Test func secondFailingCheckOfAServiceHasItsOwnPage() {

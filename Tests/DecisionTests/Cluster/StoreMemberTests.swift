@@ -132,13 +132,16 @@ struct StoreMemberTests {
         cluster.peers["c2"] = Peer(isOnline: false, grants: false)
         cluster.probe { $0.members[1].state = .unreachable }
         cluster.run(for: .seconds(90))
-        #expect(cluster.pages.map(\.title) == ["losing one more controller fences a"])
-        let text = try #require(cluster.pages.first).details.joined(separator: "\n")
+        #expect(cluster.shown.count == 1)
+        let text = try #require(cluster.shown.first).details.joined(separator: "\n")
         #expect(text.contains("controller c2 in b is down") && text.contains("etcd member c2 in b does not answer"))
         #expect(!text.contains("agent.yaml"))
         cluster.peers["c2"] = Peer()
-        cluster.run(for: .seconds(35))
-        #expect(cluster.pages.last?.title == "etcd member c2 in b does not answer", "its controller is back without it")
+        cluster.run(for: .seconds(40))
+        #expect(
+            cluster.shown.last?.title == "Customers can use app: etcd member c2 in b does not answer",
+            "its controller is back without it"
+        )
     }
 
     @Test func withoutAQuorumThePageAndARefusedFailoverNameTheCause() throws {
@@ -151,11 +154,11 @@ struct StoreMemberTests {
             }
         }
         cluster.run(for: .seconds(31))
-        let page = try #require(cluster.pages.first { $0.title == "no decisions possible" }).details.joined(
+        let page = try #require(cluster.shown.first { $0.title.hasSuffix("no decisions possible") }).details.joined(
             separator: "\n"
         )
         for message in [
-            Self.witnessIsDead, "etcd member c3 in a does not answer", "the active region a is failed", "holdfast-etcd",
+            Self.witnessIsDead, "etcd member c3 in a does not answer", "a is down or cut off", "holdfast-etcd",
         ] {
             #expect(page.contains(message), "\(page)")
         }

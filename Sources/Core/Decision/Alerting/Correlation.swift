@@ -65,7 +65,8 @@ extension Alerting {
     /// The open incident that has reported a root cause to all of these channels.
     func incident(reporting cause: Node, of application: ApplicationID, to recipients: [Channel]) -> Incident? {
         cluster.openIncidents.first { incident in
-            incident.reports(cause, of: application) && !isMuted(incident)
+            // Controllers without verdicts see too little to explain anything else.
+            incident.subject != .verdicts && incident.reports(cause, of: application) && !isMuted(incident)
                 && recipients.allSatisfy(channels(of: incident).contains)
         }
     }
@@ -137,9 +138,10 @@ extension Alerting {
     func causeFacts(of subject: IncidentSubject) -> [IncidentFact] {
         states(concernedBy: subject).flatMap { state -> [IncidentFact] in
             let graph: DependencyGraph = graph(of: state)
-            return graph.rootCauses(of: symptoms(of: subject, in: graph, state)).map {
-                .cause($0, of: state.plan.application)
-            }
+            return graph.rootCauses(of: symptoms(of: subject, in: graph, state)).prefix(DependencyGraph.maxCausesShown)
+                .map {
+                    .cause($0, of: state.plan.application)
+                }
         }.unique
     }
 

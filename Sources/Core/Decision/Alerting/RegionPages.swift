@@ -51,8 +51,8 @@ extension Alerting {
         guard isLeader else { return }
         let causes: [IncidentFact] = causeFacts(of: .region(region, application))
         let facts: [IncidentFact] = [fact].compactMap(\.self) + causes
-        // A root cause brings its own evidence to the page. The journal has all of it.
-        let isEvidence: Bool = if case .verdict? = fact { true } else { false }
+        // A root cause brings its own evidence to the page, but does not say how the controllers disagree.
+        let isEvidence: Bool = if case .verdict(_, let verdict)? = fact { verdict != .unknown } else { false }
         let id = incident(about: region, of: application, what, facts)
         record(.incident(.noted(id, ["\(application): \(what)"] + details, facts: facts)))
         gathering.pages[id, default: GatheredPages()].add(

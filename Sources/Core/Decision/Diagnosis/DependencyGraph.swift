@@ -93,6 +93,8 @@ struct DependencyGraph {
 
     /// Thousands of agents may see the same.
     static let maxSimilar: Int = 5
+    /// As many root causes as one page explains.
+    static let maxCausesShown: Int = 4
 }
 
 extension NodeID {

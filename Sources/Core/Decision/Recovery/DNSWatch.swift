@@ -90,7 +90,7 @@ extension Recovery {
         let (application, assignment) = (state.plan.application, state.assignment)
         // A database that the move fenced can be promoted again only after it has rejoined as a standby.
         let elsewhere = state.plan.targets(from: assignment.region).first {
-            databasesWithoutSource(in: $0, state).isEmpty
+            state.verdicts[$0] == .healthy && databasesWithoutSource(in: $0, state).isEmpty
         }
         let fact =
             "epoch \(assignment.epoch) in \(assignment.region) was never activated: /active answers 503, DNS is not changed"

@@ -8,7 +8,7 @@ extension BriefingBuilder {
 
     /// The first root causes, each with what it explains. `holdfast ready` has all of its obstacles.
     func causes(_ nodes: [Node], explaining obstacles: [(text: String, cause: NodeID?)] = []) -> [Briefing.Cause] {
-        nodes.prefix(Self.maxCauses).map { node in
+        nodes.prefix(DependencyGraph.maxCausesShown).map { node in
             let effects: [String] =
                 graph.consequences(of: node).atMost(DependencyGraph.maxSimilar)
                 + obstacles.filter { $0.cause == node.id }.prefix(1).map(\.text)
@@ -25,7 +25,7 @@ extension BriefingBuilder {
             else { return nil }
             return verdict.plainDescription(region)
         }
-        return verdicts + graph.rootCauses.dropFirst(Self.maxCauses).compactMap(\.problem)
+        return verdicts + graph.rootCauses.dropFirst(DependencyGraph.maxCausesShown).compactMap(\.problem)
     }
 
     /// The incident of the first root cause, or else of the outage.
@@ -47,8 +47,6 @@ extension BriefingBuilder {
             return !isCovered && !facts.contains(where: incident.facts.contains)
         }
     }
-
-    private static var maxCauses: Int { 4 }
 
     /// Why no scenario starts.
     func whyNothingStarts(on verdict: Verdict) -> String {
