@@ -138,3 +138,11 @@ extension IncidentEvent {
         .noted(id: id, text: lines.joined(separator: "; "), by: nil, keys: facts.map(\.key))
     }
 }
+
+typealias NodeID = SystemMap.NodeID
+
+extension NodeID {
+    static func of(_ kind: SystemMap.Kind, _ names: any CustomStringConvertible...) -> NodeID {
+        NodeID(kind, named: names)
+    }
+}

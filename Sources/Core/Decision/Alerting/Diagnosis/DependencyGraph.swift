@@ -2,7 +2,6 @@ import Domain
 import OperatorAPI
 
 typealias Node = SystemMap.Node
-typealias NodeID = SystemMap.NodeID
 
 /// Finds the root causes among the nodes of one application.
 ///
@@ -95,12 +94,6 @@ struct DependencyGraph {
     static let maxSimilar: Int = 5
     /// As many root causes as one page explains.
     static let maxCausesShown: Int = 4
-}
-
-extension NodeID {
-    static func of(_ kind: SystemMap.Kind, _ names: any CustomStringConvertible...) -> NodeID {
-        NodeID(kind, named: names)
-    }
 }
 
 extension Node {
