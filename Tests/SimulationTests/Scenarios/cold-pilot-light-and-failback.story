@@ -69,38 +69,36 @@
   23.30  customers    write app1 in b again, after 8s500ms without
   24.01  controller3  app1-2 ended, succeeded: every step is done
   24.01  people       are told: app1 runs in b (app1-2, succeeded)
-  37.32  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  37.32  people       are told: losing one more controller fences b
   40.00  WORLD        power on a
   40.00  controller1  starts
   40.00  a1           starts
   40.00  a2           starts
-  41.71  people       are told: resolved: losing one more controller fences b
   50.32  controller3  a is healthy for app1
                        - 2 of 2 agents report
                        - b abstains: runs no vantage check of it
                        - c abstains: runs no vantage check of it
-  50.33  people       are told: resolved: app1: active region a is failed
+  50.32  people       are told: resolved: app1: active region a is failed
   70.00  WORLD        order failback of app1
   70.00  controller3  proposal 2: app1 from b to a, failback by ada: as ordered
   70.00  ada          is told: moving app1 to a
   70.55  b1           fences app1 in b
   70.70  b2           fences app1 in b
   70.70  controller2  votes for proposal 2 of app1
-  70.70  controller1  votes for proposal 2 of app1
-  70.71  controller3  votes for proposal 2 of app1
-  70.71  controller3  epoch 3: app1 is active in a, by the votes of controller1, controller2
+  70.70  controller3  votes for proposal 2 of app1
+  70.71  controller1  votes for proposal 2 of app1
+  70.71  controller3  epoch 3: app1 is active in a, by the votes of controller1, controller2, controller3
   70.71  controller3  app1-3: runbook region-failure begins (manual, b to a, epoch 3)
   70.71  controller3  app1-3: database begins, try 1 on a1
   70.71  controller3  app1-3: files begins, try 1 on a1
+  70.71  a1           runs backup.restore.database for app1-3
   70.72  people       are paged: Customers cannot use app1: drill rehearsal is overdue
                        - waits for: database to end (try 1)
                        - to watch it:
                        - holdfast executions follow app1-3
-  70.72  a1           runs backup.restore.database for app1-3
   70.72  a1           runs backup.restore.files for app1-3
   70.72  a1           lets app1 be written in a
-  70.74  a1           has done backup.restore.database for app1-3
+  70.73  a1           has done backup.restore.database for app1-3
   70.74  controller3  app1-3: database succeeded
   70.96  a2           lets app1 be written in a
   72.72  a1           has done backup.restore.files for app1-3
@@ -108,15 +106,15 @@
   72.72  controller3  app1-3: deploy begins, try 1 on a1
   72.73  a1           runs deploy for app1-3
   72.75  a1           has done deploy for app1-3
-  72.76  controller3  app1-3: deploy succeeded
-  72.76  controller3  app1-3: activate begins, try 1
-  72.76  controller3  app1 activated under epoch 3
-  72.76  controller3  app1-3: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
-  72.76  controller3  app1-3: dns begins, try 1
-  72.77  controller3  writes DNS: app1.example.com is 192.0.2.1, epoch 3
-  73.10  controller3  app1-3: dns succeeded: every authoritative server that can be reached answers the new values
-  73.10  controller3  app1-3 ended, succeeded: every step is done
-  73.11  people       are told: app1 runs in a (app1-3, succeeded)
+  72.75  controller3  app1-3: deploy succeeded
+  72.75  controller3  app1-3: activate begins, try 1
+  72.75  controller3  app1 activated under epoch 3
+  72.75  controller3  app1-3: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
+  72.75  controller3  app1-3: dns begins, try 1
+  72.76  controller3  writes DNS: app1.example.com is 192.0.2.1, epoch 3
+  73.08  controller3  app1-3: dns succeeded: every authoritative server that can be reached answers the new values
+  73.08  controller3  app1-3 ended, succeeded: every step is done
+  73.09  people       are told: app1 runs in a (app1-3, succeeded)
   74.30  customers    write app1 in a again, after 4s without
 
 held    expect "teardown succeeded" before 15s

@@ -36,17 +36,15 @@
   17.30  customers    1 acknowledged writes of 0s of app1 are not in b
   17.30  customers    write app1 in b again, after 7s500ms without
   17.56  b2           lets app1 be written in b
-  31.72  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  31.72  people       are told: losing one more controller fences b
   53.00  WORLD        heal a
-  53.01  people       are paged: Customers may be without app1: no decisions possible
-                       - holdfast status
+  53.01  people       are paged: Customers may be without app1: b is down, or cut off from a; c is down, or cut off from a; and 1 more; no decisions possible
+                       - holdfast controllers
   53.11  controller2  a is unreachable for app1
                        - 1 of 2 agents report
                        - agent a2 silent for 44s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  54.22  people       are told: resolved: losing one more controller fences b
   55.51  people       are told: resolved: no decisions possible
   64.12  controller2  a is healthy for app1
                        - 2 of 2 agents report

@@ -43,8 +43,8 @@
   13.67  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  28.62  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  28.62  people       are paged: Customers can use app1: controller controller1 in h is down or cut off; losing one more controller fences b
+                       - systemctl start holdfast-controller
 
 held    expect app1 moves to b between 9s and 20s
 held    expect "leads, term 2"

@@ -56,8 +56,8 @@
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
   25.72  people       are told: resolved: app1: active region a is failed
-  28.61  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  28.61  people       are paged: Customers can use app1: controller controller1 in beside-controller1 is down or cut off; losing one more controller fences b
+                       - systemctl start holdfast-controller
   35.00  WORLD        order failback of app1
   35.00  controller2  proposal 2: app1 from b to a, failback by ada: as ordered
   35.00  ada          is told: moving app1 to a
@@ -87,8 +87,8 @@
   51.82  WORLD        over: freeze the leader for 40s
   51.83  dns          refuses what controller1 writes: app1.example.com is 192.0.2.2, epoch 2
                        - a record or token of app1.example.com. is no longer what was read
-  51.83  people       are paged: Customers may be without app1: no decisions possible
-                       - holdfast status
+  51.83  people       are paged: Customers may be without app1: a is down or cut off; the coordination store does not answer; no decisions possible
+                       - holdfast controllers
   51.93  people       are told: resolved: no decisions possible
   53.72  people       are told: resolved: losing one more controller fences b
 

@@ -4,7 +4,7 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   16.62  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict unreachable
-  16.62  people       are paged: Customers cannot use app1: active region a is unreachable
+  16.62  people       are paged: Customers cannot use app1: no other region reaches app1 in a; active region a is unreachable
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a

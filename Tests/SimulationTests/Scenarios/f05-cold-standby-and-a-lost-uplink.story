@@ -10,8 +10,8 @@
                        - agent c2 silent for 5.4s
                        - a abstains: runs no vantage check of it
                        - d abstains: runs no vantage check of it
-  21.82  people       are paged: Customers can use app1: losing one more controller fences a
-                       - holdfast agents
+  21.82  people       are paged: Customers can use app1: a and c cannot reach each other; losing one more controller fences a
+                       - holdfast explain a
 
 held    expect app1 stays in a
 held    expect never "proposal"

@@ -1,7 +1,7 @@
    5.00  WORLD        tamper with the token of app1
    7.91  controller1  DNS public of app1 drifted: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
    7.92  people       are paged: Customers may be without app1: DNS public drifted, but Holdfast may not change it
-                       - holdfast incidents show INC-1
+                       - holdfast dns adopt app1 public --reason INC-1
   40.00  WORLD        power off a
   40.00  a1           is gone
   40.00  a1           fences app1 in a

@@ -1,10 +1,10 @@
    5.00  WORLD        stop the store for 45s
-  35.01  people       are paged: Customers can use app1: no decisions possible
-                       - holdfast status
-  35.01  people       are paged: Customers can use app1: no decisions possible
-                       - holdfast status
-  35.01  people       are paged: Customers can use app1: no decisions possible
-                       - holdfast status
+  35.01  people       are paged: Customers can use app1: the coordination store does not answer: the store is down; no decisions possible
+                       - holdfast controllers
+  35.01  people       are paged: Customers can use app1: the coordination store does not answer: the store is down; no decisions possible
+                       - holdfast controllers
+  35.01  people       are paged: Customers can use app1: the coordination store does not answer: the store is down; no decisions possible
+                       - holdfast controllers
   40.00  WORLD        power off a
   40.00  a1           is gone
   40.00  a1           fences app1 in a

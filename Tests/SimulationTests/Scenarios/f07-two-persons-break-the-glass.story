@@ -6,8 +6,8 @@
    5.00  controller1  is gone
    5.00  controller2  is gone
    5.00  WORLD        stop the store
-  35.01  people       are paged: Customers may be without app1: no decisions possible
-                       - holdfast status
+  35.01  people       are paged: Customers may be without app1: a is down or cut off; the coordination store does not answer: the store is down; no decisions possible
+                       - holdfast controllers
   60.00  WORLD        break the glass at controller3
   60.00  controller3  is gone
   60.00  controller3  restored up to the record before this one by ada and grace, controllers are controller3: without a quorum

@@ -55,8 +55,7 @@
   65.47  people       are told: app1 runs in b (app1-1, succeeded)
   68.30  customers    69 acknowledged writes of 34s of app1 are not in b
   68.30  customers    write app1 in b again, after 28s500ms without
-  81.12  people       are paged: Customers can use app1: the loss of b would cost 43s of writes now; the objective is 20s
-                       - holdfast objectives app1
+  81.12  people       are told: app1: the loss of b would cost 43s of writes now; the objective is 20s
 
 held    expect app1 stays in a until 64s
 held    expect "held: data-loss: the loss is unknown" between 44s and 55s

@@ -47,10 +47,8 @@
   65.63  b1           lets app1 be written in b
   65.80  customers    61 acknowledged writes of 30s of app1 are not in b
   65.80  customers    write app1 in b again, after 31s without
-  80.42  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
-  81.02  people       are paged: Customers can use app1: the loss of b would cost 47s of writes now; the objective is 20s
-                       - holdfast objectives app1
+  80.42  people       are told: losing one more controller fences b
+  81.02  people       are told: app1: the loss of b would cost 47s of writes now; the objective is 20s
 
 held    expect app1 stays in a until 64s
 held    expect "held: data-loss: would lose" between 39s and 55s

@@ -51,7 +51,7 @@
                        - agent a2 silent for 22s
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
-  35.71  controller1  a is healthy for app1
+  35.72  controller1  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
@@ -77,11 +77,11 @@
                        - holdfast failover app1 --reason INC-2
   70.00  WORLD        order failover of app1 to a
   70.00  controller1  proposal 2: app1 from b to a, failover by ada: as ordered
-  70.00  controller3  votes for proposal 2 of app1
+  70.00  controller2  votes for proposal 2 of app1
   70.00  ada          is told: moving app1 to a
   70.00  controller1  votes for proposal 2 of app1
-  70.00  controller2  votes for proposal 2 of app1
-  70.01  controller1  epoch 3: app1 is active in a, by the votes of controller1, controller3
+  70.01  controller3  votes for proposal 2 of app1
+  70.01  controller1  epoch 3: app1 is active in a, by the votes of controller1, controller2
   70.01  controller1  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
   70.01  controller1  app1-2: deploy begins, try 1 on a1
   70.01  a1           runs deploy for app1-2
@@ -96,8 +96,8 @@
   70.30  a2           lets app1 be written in a
   70.39  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
   70.39  controller1  app1-2: smoke begins, try 1
-  70.40  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
-  70.40  controller1  app1-2 ended, succeeded: every step is done
+  70.41  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
+  70.41  controller1  app1-2 ended, succeeded: every step is done
   70.41  people       are told: app1 runs in a (app1-2, succeeded)
   71.30  customers    1 acknowledged writes of 0s of app1 are not in a
   71.30  customers    write app1 in a again, after 26s500ms without

@@ -6,7 +6,7 @@
                        - agent a2: web down, 503
                        - b votes down: 2 of 2 agents see it down
                        - c abstains: sees no other region up
-   9.72  people       are paged: Customers cannot use app1: active region a is degraded
+   9.72  people       are paged: Customers cannot use app1: app1 in a fails the check web; active region a is degraded
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
                        - holdfast ready app1

@@ -41,25 +41,23 @@
   12.50  b2           lets app1 be written in b
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.62  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  26.62  people       are told: losing one more controller fences b
   31.00  WORLD        over: freeze every agent of a for 25s
   35.00  WORLD        over: cut a from everything for 30s
-  35.01  people       are paged: Customers may be without app1: no decisions possible
-                       - holdfast status
+  35.01  people       are paged: Customers may be without app1: b is down, or cut off from a; c is down, or cut off from a; and 1 more; no decisions possible
+                       - holdfast controllers
   35.11  controller2  a is unreachable for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 31s
                        - agent a2 silent for 31s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  36.42  people       are told: resolved: losing one more controller fences b
   37.01  people       are told: resolved: no decisions possible
-  46.11  controller2  a is healthy for app1
+  46.12  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  46.12  people       are told: resolved: app1: active region a is failed
+  46.13  people       are told: resolved: app1: active region a is failed
 
 held    expect app1 moves to b between 9s and 25s
 held    expect app1 is not written in a after 10s

@@ -39,8 +39,7 @@
   12.36  b2           lets app1 be written in b
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.61  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  26.61  people       are told: losing one more controller fences b
   35.00  controller1  starts
   35.00  a1           starts
   35.00  a2           starts
@@ -50,12 +49,11 @@
                        - agent a2 silent for 32s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  36.61  people       are told: resolved: losing one more controller fences b
-  45.42  controller2  a is healthy for app1
+  45.41  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  45.43  people       are told: resolved: app1: active region a is failed
+  45.42  people       are told: resolved: app1: active region a is failed
 
 held    expect app1 moves to b between 9s and 20s
 held    expect app1 is not written in a after 5s

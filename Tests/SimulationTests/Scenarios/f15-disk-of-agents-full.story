@@ -103,8 +103,7 @@
                        - a abstains: agents not heard
                        - c votes up: 2 of 2 agents see it up
   37.62  people       are told: resolved: app1: active region b is degraded
-  39.11  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  39.11  people       are told: losing one more controller fences b
 
 held    expect "deploy refused: this agent cannot write its state to disk"
 held    expect a page about "deploy needs an operator"

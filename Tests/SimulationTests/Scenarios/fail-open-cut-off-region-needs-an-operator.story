@@ -58,7 +58,7 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   70.23  controller2  app1: agent a1 confirms that its fence is closed or back on a lease
-  81.02  controller2  a is healthy for app1
+  81.01  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up

@@ -32,7 +32,7 @@
  101.62  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
  101.62  controller2  votes for proposal 1 of app1
  101.62  controller3  votes for proposal 1 of app1
- 101.62  people       are paged: Customers cannot use app1: active region a is failed
+ 101.62  people       are paged: Customers cannot use app1: active region a is failed (flapping: 2 times in 1m27s)
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a

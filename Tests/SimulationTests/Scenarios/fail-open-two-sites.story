@@ -1,5 +1,5 @@
   10.00  WORLD        cut a from everything
-  19.51  people       are paged: Customers may be without app1: a is down or cut off
+  19.51  people       are paged: Customers may be without app1: a is down, or cut off from b; a is down or cut off
                        - waits for: your decision: two sites cannot tell which, so nothing happens automatically
                        - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: make sure that a is stopped, or both regions take writes; then go on in b: at most 28s of writes (measured 3s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 10m

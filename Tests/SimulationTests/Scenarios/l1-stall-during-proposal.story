@@ -48,8 +48,7 @@
   22.68  people       are told: app1 runs in b (app1-1, succeeded)
   23.30  customers    1 acknowledged writes of 0s of app1 are not in b
   23.30  customers    write app1 in b again, after 18s500ms without
-  35.61  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  35.61  people       are told: losing one more controller fences b
 
 held    expect "closed: a majority of the controllers no longer agrees on the verdict" between 10s and 20s
 held    expect app1 moves to b between 15s and 35s

@@ -42,8 +42,8 @@
   57.70  people       are told: app1 runs in b (app1-1, succeeded)
   59.30  customers    1 acknowledged writes of 0s of app1 are not in b
   59.30  customers    write app1 in b again, after 11s500ms without
-  72.61  people       are paged: Customers can use app1: losing one more controller fences b
-                       - holdfast agents
+  72.61  people       are paged: Customers can use app1: controller controller3 in h is down or cut off; losing one more controller fences b
+                       - systemctl start holdfast-controller
 
 held    expect never "fences" before 47s
 held    expect app1 moves to b between 50s and 68s

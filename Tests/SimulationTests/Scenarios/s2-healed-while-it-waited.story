@@ -9,7 +9,7 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.41  controller1  failover of app1 to b held: freeze: frozen by ada: an audit
-  12.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
+  12.42  people       are paged: Customers cannot use app1: app1 in a fails the check web; active region a is failed; failover held
                        - waits for: the hold to end, or your decision
                        - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 1m
