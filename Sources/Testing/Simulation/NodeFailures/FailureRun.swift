@@ -37,7 +37,10 @@ final class FailureRun {
     static func healthyMap() -> SystemMap? {
         let run: FailureRun = FailureRun([])
         defer { run.world.end() }
-        return run.setUp() ? run.onCall.status?.map : nil
+        guard run.setUp() else { return nil }
+        // It is ready before etcd and the backups have been probed.
+        run.world.scheduler.run(until: run.world.scheduler.now + settlingTime)
+        return run.onCall.status?.map
     }
 
     func run(repairingAfter delay: Duration) -> FailureReport {
