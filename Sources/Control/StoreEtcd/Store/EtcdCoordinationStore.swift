@@ -40,7 +40,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     let keys: KeySpace
     let time: any TimeSource
     let logger: Logger
-    private let leaderSilence: Duration
+    let leaderSilence: Duration
     let bounds: EtcdBounds
     let feed: SnapshotFeed
     let warm: Mutex<Warm>
