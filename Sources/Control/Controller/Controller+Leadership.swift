@@ -79,7 +79,8 @@ extension Controller {
             } else if !isRefolding, !isStopping, isMember, let won = try await win(process) {
                 try await lead(in: won, process)
             }
-            try await ports.time.sleep(until: ports.time.now.instant + Self.campaignInterval)
+            let delay: Duration = min(ports.store.campaignDelay ?? Self.campaignInterval, Self.campaignInterval)
+            try await ports.time.sleep(until: ports.time.now.instant + delay)
         }
     }
 

@@ -23,6 +23,10 @@ package protocol CoordinationStore: Sendable {
     /// state.
     var silence: Duration { get }
 
+    /// How soon ``campaign(_:)`` should be called again, to renew leadership or to take it over on time; `nil` if the
+    /// store has no such deadline.
+    var campaignDelay: Duration? { get }
+
     /// Gives leadership up.
     func resign(_ process: ControllerProcess, term: Term) async throws(PortError)
 
@@ -104,6 +108,7 @@ package protocol CoordinationStore: Sendable {
 
 extension CoordinationStore {
     package var silence: Duration { .zero }
+    package var campaignDelay: Duration? { nil }
     package var upkeep: StoreUpkeep? { nil }
     package var probe: StoreProbe? { nil }
 }

@@ -55,9 +55,12 @@ import TestSupport
             let two = try await second.register("c2", at: .somewhere).process
             #expect(try await first.campaign(one) == 1)
             try await sees(second, asMuchAs: first)
+            #expect(second.campaignDelay == .milliseconds(500))
             clock.advance(by: .milliseconds(1499))
             #expect(try await second.campaign(two) == nil)
+            #expect(second.campaignDelay == .milliseconds(1))
             clock.advance(by: .milliseconds(1))
+            #expect(second.campaignDelay == .milliseconds(500), "a failed takeover is not retried at once")
             #expect(try await second.campaign(two) == 2)
             #expect(try await first.campaign(one) == nil)
         }
