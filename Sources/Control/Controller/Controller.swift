@@ -141,7 +141,13 @@ package actor Controller {
             handle(.ticked)
             ports.supervisor.loopRan()
             reportReadiness()
-            try await ports.time.sleep(until: ports.time.now.instant + Self.tick)
+            let next: Instant = ports.time.now.instant + Self.tick
+            // One extra tick at most, however many applications are moving.
+            if let due = machine?.lastVoteDue(before: next) {
+                try await ports.time.sleep(until: due)
+                handle(.ticked)
+            }
+            try await ports.time.sleep(until: next)
         }
     }
 

@@ -21,7 +21,7 @@ struct LeaderBench {
     private var reports: UInt64 = 1
 
     /// `confirm` is 4 s.
-    init() {
+    init(longestTerms: LeaseTerms = LeaseTerms(ttl: .zero, fenceTimeout: .zero)) {
         var plan = Plan.example()
         plan.detection.confirm = .seconds(4)
         machine = ControllerMachine(
@@ -30,7 +30,7 @@ struct LeaderBench {
                 controller: "c1",
                 process: 1,
                 controllerSet: snapshot.controllerSet,
-                longestTerms: LeaseTerms(ttl: .zero, fenceTimeout: .zero)
+                longestTerms: longestTerms
             ),
             snapshot: snapshot,
             cluster: ClusterState(),
@@ -194,6 +194,8 @@ struct LeaderBench {
     var waitsFor: [String] { machine.missingToBeReady(at: moment) }
     /// Who would lose its lease with it.
     var needed: [String] { machine.needed }
+
+    func timeToVote(within limit: Duration) -> Duration? { machine.lastVoteDue(before: now + limit).map { $0 - now } }
 
     mutating func run(for duration: Duration) {
         let end = now + duration

@@ -175,6 +175,14 @@ extension ControllerMachine {
     ) -> Access.Admission {
         layers.admission(of: command, by: name, may: role, showing: digest, at: now)
     }
+    /// The last instant between the latest event and `end` at which grants expire that an open proposal waits for.
+    package func lastVoteDue(before end: Instant) -> Instant? {
+        let expiries: [Instant] = layers.monitoring.leases.grantors.values.compactMap {
+            $0.snapshot.openProposal == nil ? nil : $0.grantsEnd
+        }
+        return expiries.filter { layers.now.instant < $0 && $0 < end }.max()
+    }
+
     package func missingToBeReady(at now: Moment) -> [String] { layers.monitoring.missingToBeReady(at: now) }
     package func lintFacts(for application: ApplicationID?) -> LintFacts {
         layers.monitoring.lintFacts(for: application)
