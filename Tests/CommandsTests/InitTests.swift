@@ -115,6 +115,18 @@ struct InitTests {
         }
     }
 
+    @Test(arguments: [
+        ([String](), true, "5s"), (["--start-time", "1s"], true, "5s"), (["--start-time", "30s"], true, "30s"),
+        (["--controllers", "1"], false, ""), (["--fencing", "confirmed", "--start-time", "1s"], false, "1s"),
+    ])
+    func fastTimingsAlwaysComeWithARestartGrace(options: [String], isFast: Bool, grace: String) async throws {
+        let bench = try Bench()
+        #expect(await set(bench, Self.regions + options).code == 0)
+        let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
+        #expect(text.contains("fence_timeout") == isFast && text.contains("down_after") == isFast)
+        #expect(text.contains(grace.isEmpty ? "unreachable]}" : "restart_grace: \(grace)}"))
+    }
+
     /// Operators read it there first.
     @Test func thePlanOfTheGuideIsTheOneOfInit() async throws {
         let bench = try Bench()

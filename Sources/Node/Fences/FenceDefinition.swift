@@ -16,7 +16,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     }
 
     var kind: Kind
-    /// The bound to keep: at most the plan's `detection.lease.fence_timeout`.
+    /// The bound to keep, besides the plan's `detection.lease.fence_timeout`.
     var fenceTimeout: ConfiguredDuration
     /// nftables: the TCP ports that are reachable only while the lease is held.
     var ports: [UInt16]?

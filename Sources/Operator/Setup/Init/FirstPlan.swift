@@ -64,6 +64,7 @@ struct FirstPlan {
     }
 
     private static func lease(_ outline: ApplicationOutline) -> String {
+        if outline.hasFastTimings { return FastTimings.detection }
         guard outline.workload == nil else {
             return
                 "\ndetection:\n  lease: {ttl: 15s}                      # outlasts a busy node, or a load balancer that reconnects\n"
@@ -77,7 +78,7 @@ struct FirstPlan {
         func serving(_ region: RegionHosts, _ role: String) throws(CommandFailure) -> String {
             let web = try JSONText.line(of: outline.page.origin(on: region.first))
             let address = try JSONText.line(of: "\(region.first.inURL):\(outline.page.port)")
-            let host = outline.startup.needsDatabase ? ", host: \(address)" : ""
+            let host = outline.hasHostCheck ? ", host: \(address)" : ""
             return "  \(region.region): {role: \(role), endpoints: {web: \(web)\(host)}}\n"
         }
         let witness = outline.placement.witness.map { "  \($0.region): {role: witness}\n" } ?? ""
@@ -107,14 +108,17 @@ struct FirstPlan {
             ? "the application itself" : "a page that needs no database: the standby's is fenced"
         let standby = """
                 only_active: true                    # the standby's database is fenced, so it cannot answer there
-              host:                                  # can the standby be reached? Nothing has to listen there
+
+            """
+        let host: String = """
+              host:                                  # can the region be reached? Nothing has to listen there
                 uses: tcp
                 with: {address: "{{region.endpoints.host}}", allow_refused: true}
                 critical: true
                 from: [vantage]
 
             """
-        return """
+        let web: String = """
             checks:
               web:                                   # \(purpose)
                 uses: http
@@ -122,7 +126,12 @@ struct FirstPlan {
                 critical: true
                 from: [local, vantage]               # from inside the region and from the others
 
-            """ + (outline.startup.needsDatabase ? standby : "") + replication
+            """
+        let parts: [String] = [
+            web, outline.hasFastTimings ? FastTimings.webCheck : "", outline.startup.needsDatabase ? standby : "",
+            outline.hasHostCheck ? host : "", outline.hasFastTimings ? FastTimings.hostCheck : "", replication,
+        ]
+        return parts.joined()
     }
 
     private static func filesID(_ index: Int) -> String { index == 0 ? "files" : "files-\(index + 1)" }
@@ -189,7 +198,7 @@ struct FirstPlan {
             outline.isAutomatic
             ? "automatic                      # `approval` asks an operator first"
             : "approval                       # automatic needs \(lacking)"
-        let grace = outline.startup.time.map { ", restart_grace: \($0.text)" } ?? ""
+        let grace = outline.restartGrace.map { ", restart_grace: \($0.text)" } ?? ""
         let failure = """
             scenarios:
               region-failure:

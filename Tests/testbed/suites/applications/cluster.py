@@ -174,16 +174,19 @@ class ApplicationCluster(SystemdCluster):
         return (f"--postgres 15/{database.cluster} --writes {database.port} --web {application.port}{application.page} "
                 f"--needs-database --start-time 30s --dns {application.name}.example.com")
 
+    def replace_detection(self, plan: str, text: str = DETECTION) -> None:
+        self.desk.write(plan, re.sub(r"(?m)^detection:.*\n(?: .*\n)*", "", self.desk.read(plan)) + text)
+
     def init(self, application: Application, options: str) -> None:
         self.desk.do(f"holdfast init acme --application {application.name} {INIT_OPTIONS} {self.describe(application)} {options}")
-        self.desk.append(f"/root/acme/{application.name}.yaml", ADDED)
+        self.replace_detection(f"/root/acme/{application.name}.yaml", ADDED)
 
     def adding(self, application: Application) -> str:
         return f"holdfast add-application {application.name} --active us-east-1 {self.describe(application)} {SERVICES} --reason trial"
 
     def add(self, application: Application, options: str = "") -> None:
         self.desk.do(f"{self.adding(application)} {options}")
-        self.desk.append(f"/root/acme/{application.name}.yaml", ADDED)
+        self.replace_detection(f"/root/acme/{application.name}.yaml", ADDED)
         self.desk.do(f"holdfast plan apply acme/{application.name}.yaml --reason 'a slow machine'")
 
     # Faults

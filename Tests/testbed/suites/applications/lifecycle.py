@@ -140,7 +140,7 @@ class LifecycleTrial(Trial):
         """Types `holdfast init` and the lines that it prints. The count includes those for the packages, which the image has."""
         command = f"holdfast init acme --application gitea {options} {self.cluster.describe(self.gitea)} {FILES} --output json"
         steps = [step["command"] for step in self.desk.type(command).must_be(DONE).view["steps"]]
-        self.desk.append("/root/acme/gitea.yaml", DETECTION)
+        self.cluster.replace_detection("/root/acme/gitea.yaml")
         for step in steps:
             if step.startswith("holdfast controllers"):
                 wait_for("a leader", lambda: self.desk.type("holdfast controllers").code != NO_LEADER)

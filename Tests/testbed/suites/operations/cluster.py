@@ -11,7 +11,7 @@ from testbed.clusters.base import SHOP, SHOP_COMMAND, install_shop
 from testbed.hosts.systemd import Machine
 from testbed.paths import DEPLOY
 from testbed.services.postgres import NEWER
-from testbed.suites.applications.cluster import DETECTION, ApplicationCluster, wait_for
+from testbed.suites.applications.cluster import ApplicationCluster, wait_for
 from testbed.suites.packages.cluster import INIT, confirmed, open_shop, pauses, stored, wait_until_guarded, wait_until_serving
 from testbed.support.answer import DONE, expect
 
@@ -39,7 +39,7 @@ class ShopCluster(ApplicationCluster):
         open_shop(self, is_rpm=False)
         self.desk.do(f"{INIT} {options}")
         plan = "/root/acme/shop.yaml"
-        self.desk.write(plan, re.sub(r"detection:\n.*\n", "", self.desk.read(plan)) + DETECTION)
+        self.replace_detection(plan)
         self.follow_check()
         self.home.do("holdfast-agent fence install shop --database shop")
         self.wait_until_ready()

@@ -14,7 +14,7 @@ from testbed.clients.writes import writes
 from testbed.hosts.systemd import Machine
 from testbed.paths import DEPLOY
 from testbed.services.postgres import DebianServer
-from testbed.suites.applications.cluster import DETECTION, SERVICES, make_image, wait_for
+from testbed.suites.applications.cluster import SERVICES, make_image, wait_for
 from testbed.suites.operations.cluster import NEXT_VERSION, ShopCluster, guide
 from testbed.suites.packages.cluster import pauses, unnoticed, wait_until_serving
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
@@ -36,7 +36,7 @@ def a_second_application_is_added(cluster: ShopCluster) -> None:
     server.start()
     cluster.desk.do("holdfast add-application blog --active us-east-1 --postgres 15/second --writes 5433 --dns blog.example.com "
                     f"{SERVICES} --reason trial")
-    cluster.desk.write("/root/acme/blog.yaml", re.sub(r"detection:\n.*\n", "", cluster.desk.read("/root/acme/blog.yaml")) + DETECTION)
+    cluster.replace_detection("/root/acme/blog.yaml")
     cluster.desk.do("holdfast plan apply acme/blog.yaml --reason 'a slow machine'")
 
 
