@@ -5,9 +5,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from testbed.bench.by_holdfast import INSTANTS
-from testbed.bench.postgres import SYSTEMS
+from testbed.bench.postgres import SYSTEMS, times_of
 from testbed.bench.runs import apart, spread
-from testbed.bench.times import TIMES
+from testbed.bench.times import TIMES, named
 from testbed.support.programs import Failure
 
 OWN, *OTHERS = SYSTEMS
@@ -24,14 +24,14 @@ def add_command(commands):
 
 
 def others(text):
-    names = text.split(",")
+    names = [] if text == "none" else text.split(",")
     if set(names) - set(OTHERS):
-        raise argparse.ArgumentTypeError(f"there are {', '.join(OTHERS)}")
+        raise argparse.ArgumentTypeError(f"there are {', '.join(OTHERS)} and none")
     return names
 
 
 def measure(chosen):
-    names = list(TIMES) if chosen.times == "both" else [chosen.times]
+    names = named(chosen.times)
     # In turn, so that the moods of the machine strike all alike.
     turns = [(system, times) for _ in range(chosen.runs) for times in names for system in (OWN, *chosen.against)]
     runs = []
@@ -85,7 +85,8 @@ def tell(facts):
             if name in INSTANTS:
                 print(f"    {INSTANTS[name]:<38}{figures(spread_of_one)}")
         for system in systems:
-            print(f"  {system}: {SYSTEMS[system].SETTINGS[times]}\n    waits {SYSTEMS[system].WAITS[times]}")
+            own = times_of(system, times)
+            print(f"  {system}: {SYSTEMS[system].SETTINGS[own]}\n    waits {SYSTEMS[system].WAITS[own]}")
     print("\nThe old side dies as a whole here, so two servers could not take writes at once in any case:\n"
           "what each waits for before the new side may is what its manual says.")
 

@@ -1,6 +1,7 @@
 """A server in each region that serves, which three controllers of Holdfast look after; the one in the first region leads."""
 
 import json
+import re
 from datetime import datetime
 
 from testbed.suites.lab.lab import SEATS
@@ -14,7 +15,8 @@ RPO = 20
 SETTINGS = {name: times.words for name, times in TIMES.items()}
 WAITS = dict.fromkeys(TIMES, "until the old side's lease has run out and its fence has closed, by itself if need be")
 # The promotion is ordered with the new epoch, and its end is told after the server takes writes.
-INSTANTS = {"leader": "a new leader", "verdict": "the verdict", "epoch": "the new epoch",
+INSTANTS = {"leader": "a new leader", "verdict": "the verdict", "proposal": "the proposal",
+            "lease": "for comparison, ttl + fence_timeout", "epoch": "the new epoch",
             "fence": "the new side's fence is open", "promoted": "the promotion's end in the journal"}
 
 
@@ -31,7 +33,15 @@ def instants(lab, killed):
     """What it did when."""
     promoted = lab.wait("the end of the promotion", 15, lambda: lab.journal.first(
         "execution.stepEnded", killed, lambda fields: fields["step"] == "promote"))[0]
-    return moments(lab, killed) | {"fence": lifted(lab), "promoted": promoted}
+    return moments(lab, killed) | {"proposal": lab.recorded("failover.proposalOpened", killed)[0],
+                                   "lease": killed + lease_seconds(lab), "fence": lifted(lab), "promoted": promoted}
+
+
+def lease_seconds(lab):
+    """ttl + fence_timeout of the applied plan."""
+    lease = lab.record("plan.applied")["plan"]["detection"]["lease"]
+    parts = re.findall(r"(\d+)(ms|s)", lease["ttl"] + lease["fenceTimeout"])
+    return sum(int(number) / (1000 if unit == "ms" else 1) for number, unit in parts)
 
 
 def lifted(lab):

@@ -12,7 +12,7 @@ from testbed.bench import objects
 from testbed.bench import overload
 from testbed.bench import restore
 from testbed.bench.runs import apart, spread
-from testbed.bench.times import TIMES
+from testbed.bench.times import TIMES, named
 from testbed.support.programs import NEEDS_PROGRAMS, Failure
 from testbed.hosts.regions import REGIONS
 
@@ -29,7 +29,7 @@ def machine():
 
 
 def failover(chosen):
-    names = list(TIMES) if chosen.times == "both" else [chosen.times]
+    names = named(chosen.times)
     return {name: [run(chosen, name, number) for number in range(chosen.runs)] for name in names}
 
 

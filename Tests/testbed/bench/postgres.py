@@ -23,7 +23,7 @@ CUSTOMERS, ENOUGH = 4, 200
 # Each customer's orders have numbers of their own.
 NUMBERS = 1_000_000
 # The longest period of any of these systems: the region must not always die at the same place of it.
-PERIOD = 10
+PERIOD, HOLDFAST_PERIOD = 10, 1
 LONGEST = 120
 SYNCHRONOUS = "SELECT count(*) FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')"
 
@@ -39,7 +39,7 @@ def measure(lab, system, times):
     # A customer who orders only there sees at once when it takes writes.
     west = servers.start_customer("customer-west", WEST, WEST, first=CUSTOMERS * NUMBERS)
     lab.wait("orders to be taken", 60, lambda: len(taken(files)) > ENOUGH)
-    time.sleep(random.uniform(0, PERIOD))
+    time.sleep(random.uniform(0, HOLDFAST_PERIOD if system == "holdfast" else PERIOD))
     if orders(west):
         return {"failure": "it had moved before anything was lost"}
     expect(system != "holdfast" or lab.leader == SEATS[0].id, "the leader of Holdfast stands where the loss will be")
@@ -58,11 +58,15 @@ def measure(lab, system, times):
 def begin(lab, system, times):
     """The two servers, until the standby has every write before it is acknowledged."""
     TIMES[times].prepare(lab)
-    servers = SYSTEMS[system].begin(lab, times)
+    servers = SYSTEMS[system].begin(lab, times_of(system, times))
     lab.wait("the standby to be synchronous", 60, lambda: servers.ask(EAST, SYNCHRONOUS).strip() == "1")
     if lab.has_etcd:
         lead_etcd_from(lab, WITNESS)
     return servers
+
+
+def times_of(system, times):
+    return times if system == "holdfast" else TIMES[times].peers
 
 
 def lead_etcd_from(lab, region):
