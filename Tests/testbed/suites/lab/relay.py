@@ -10,6 +10,7 @@ import fcntl
 import heapq
 import json
 import os
+import random
 import select
 import signal
 import socket
@@ -35,8 +36,8 @@ class Relay:
         self.read_links()
 
     def read_links(self, *_):
-        """Which blocks of 128 addresses are how far apart, in seconds one way."""
-        self.delays = {(block(one), block(two)): delay for one, two, delay in json.loads(self.links_file.read_text())}
+        """Which blocks of 128 addresses are how far apart, in seconds one way: at least and at most."""
+        self.delays = {(block(one), block(two)): delay for one, two, *delay in json.loads(self.links_file.read_text())}
 
     def write_report(self, *_):
         spent = time.process_time()
@@ -71,7 +72,7 @@ class Relay:
             if delay is None or len(self.kept) >= MOST_KEPT:
                 self.refused += 1
                 continue
-            due = self.last_due[link] = max(time.monotonic() + delay, self.last_due.get(link, 0.0))
+            due = self.last_due[link] = max(time.monotonic() + random.uniform(*delay), self.last_due.get(link, 0.0))
             self.number += 1
             heapq.heappush(self.kept, (due, self.number, packet))
 
@@ -101,7 +102,7 @@ def open_device(name):
 def main():
     options = argparse.ArgumentParser()
     options.add_argument("--device", required=True)
-    options.add_argument("--links", type=Path, required=True, help="JSON: [[address, address, seconds], …]")
+    options.add_argument("--links", type=Path, required=True, help="JSON: [[address, address, least seconds, most seconds], …]")
     options.add_argument("--report", type=Path, required=True)
     chosen = options.parse_args()
     # It needs little of a processor, but at once: a packet that waits for others' work would be a longer way.

@@ -1,6 +1,7 @@
 """The network between the regions: each a namespace, joined by a router that takes as long as the real way would."""
 
 import json
+import re
 import signal
 import sys
 import time
@@ -55,6 +56,7 @@ class Wan:
         self.round_trips = dict(ROUND_TRIPS)
         self.cuts = set()
         self.loss = 0.0
+        self.jitter = 0
 
     # The beginning and the end
 
@@ -131,7 +133,14 @@ class Wan:
         self.write_links()
         self.relay.process.send_signal(signal.SIGHUP)
 
+    def add_jitter(self, milliseconds):
+        """Delays each packet by up to so much more, at random."""
+        self.jitter = milliseconds
+        self.write_links()
+        self.relay.process.send_signal(signal.SIGHUP)
+
     def heal(self):
+        self.jitter = 0
         self.cuts, self.loss, self.round_trips = set(), 0.0, dict(ROUND_TRIPS)
         self.write_rules()
         self.write_links()
@@ -143,8 +152,8 @@ class Wan:
 
     def write_links(self):
         file = self.directory / "relay.links"
-        lines = [[one.address, other.address, self.round_trips[self.link(one, other)] / 2000]
-                 for one, other in permutations(PLACES, 2)]
+        delays = [(one, other, self.round_trips[self.link(one, other)] / 2000) for one, other in permutations(PLACES, 2)]
+        lines = [[one.address, other.address, delay, delay + self.jitter / 1000] for one, other, delay in delays]
         aside = file.with_suffix(".new")
         aside.write_text(json.dumps(lines))
         aside.rename(file)
@@ -153,13 +162,17 @@ class Wan:
         """The packet filter of the router, all at once: what comes from a place is dropped before it is sent away."""
         rules = [f"iifname {source} ip daddr {BLOCKS[target]} drop" for source, target in sorted(self.cuts)]
         if self.loss:
-            rules.append(f"iifname {DEVICE} numgen random mod 10000 < {round(self.loss * 100)} drop")
+            rules.append(f"iifname {DEVICE} numgen random mod 10000 < {round(self.loss * 100)} counter drop")
         lines = ["add table ip faults", "delete table ip faults", "add table ip faults",
                  "add chain ip faults forward { type filter hook forward priority 0; }",
                  *(f"add rule ip faults forward {rule}" for rule in rules)]
         self.in_router("nft", "-f", "-", input="\n".join(lines) + "\n")
 
     # Questions
+
+    def dropped(self):
+        """How many packets were lost by chance since the rules last changed."""
+        return sum(map(int, re.findall(r"counter packets (\d+)", self.in_router("nft", "list", "table", "ip", "faults"))))
 
     def report(self):
         """What the relay has measured: packets, how late they were, its CPU seconds."""
