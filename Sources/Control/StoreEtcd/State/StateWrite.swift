@@ -31,6 +31,15 @@ package struct StateWrite<Answer: Sendable>: Sendable {
     }
 }
 
+extension StoreRefusal {
+    /// An earlier attempt without a response may have succeeded, and so be the reason for this refusal.
+    func error(afterLostResponse: Bool) -> PortError {
+        afterLostResponse
+            ? PortError(.outcomeUnknown, "etcd did not answer, and now: \(message)")
+            : PortError(.conditionFailed, message)
+    }
+}
+
 // MARK: - The writes of the port
 
 extension StateWrite {
@@ -80,8 +89,19 @@ extension StateWrite {
     }
 
     package static func cast(_ vote: Vote) -> StateWrite<Void> {
-        StateWrite<Void>(.vote(on: vote.application)) { state throws(StoreRefusal) in
+        StateWrite<Void>(.votes(on: [vote.application])) { state throws(StoreRefusal) in
             .init(answer: try state.cast(vote))
+        }
+    }
+
+    /// Each vote is accepted or refused on its own. The answer has the refusals, in the order of the votes.
+    static func cast(each votes: [Vote]) -> StateWrite<[StoreRefusal?]> {
+        StateWrite<[StoreRefusal?]>(.votes(on: votes.map(\.application))) { state throws(StoreRefusal) in
+            var refusals: [StoreRefusal?] = Array(repeating: nil, count: votes.count)
+            for (index, vote) in votes.enumerated() {
+                do throws(StoreRefusal) { try state.cast(vote) } catch { refusals[index] = error }
+            }
+            return .init(answer: refusals)
         }
     }
 
@@ -90,7 +110,7 @@ extension StateWrite {
         application: ApplicationID,
         epoch: Epoch
     ) -> StateWrite<VoteSequence> {
-        StateWrite<VoteSequence>(.vote(on: application)) { state throws(StoreRefusal) in
+        StateWrite<VoteSequence>(.votes(on: [application])) { state throws(StoreRefusal) in
             .init(answer: try state.withdraw(process, application: application, epoch: epoch))
         }
     }
@@ -194,11 +214,12 @@ package struct WriteScope: Hashable, Sendable {
 
     /// Above this, one condition on all applications replaces the per-application ones: etcd counts them together with
     /// the writes of a group (``TransactionRequest/grouped``), and allows 128 by default.
-    private static let maxParts = 50
+    static let maxParts: Int = 50
 
     /// The newest process, membership; sequence, epoch and proposal are the application's.
-    static func vote(on application: ApplicationID) -> WriteScope {
-        WriteScope(reads: [.controllers, .application(application)], writes: [.application(application)])
+    static func votes(on applications: [ApplicationID]) -> WriteScope {
+        let parts: Set<Part> = Set(applications.map(Part.application))
+        return WriteScope(reads: parts.union([.controllers]), writes: parts)
     }
 
     static let raiseLeaseTerms = WriteScope(reads: [.controllers], writes: [.controllers])

@@ -44,6 +44,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     let bounds: EtcdBounds
     let feed: SnapshotFeed
     let warm: Mutex<Warm>
+    let votes: VoteQueue = VoteQueue()
     let controller: ControllerID
     private let instance: String?
     let journal: FollowedJournal
@@ -152,6 +153,8 @@ extension EtcdCoordinationStore {
         package var isChange: Bool
         /// The state at that revision, if it was asked for.
         package var state: CoordinationState?
+        /// Whether an earlier attempt got no response, and may have been committed too.
+        var followsLostResponse: Bool = false
     }
 
     /// Performs a write, and returns etcd's revision with it.
@@ -170,14 +173,14 @@ extension EtcdCoordinationStore {
         var isInDoubt = false
         for _ in 0..<Self.maxTries {
             switch try await attempt(write, on: image, readsBack: readsBack) {
-            case .done(let performed): return performed
+            case .done(var performed):
+                performed.followsLostResponse = isInDoubt
+                return performed
             case .lost(let fresh, let mayBeDone):
                 image = fresh
                 isInDoubt = isInDoubt || mayBeDone
             case .refused(let refusal):
-                // An earlier try without a response may have succeeded, and so be the reason for this refusal.
-                if isInDoubt { throw PortError(.outcomeUnknown, "etcd did not answer, and now: \(refusal.message)") }
-                guard !isFresh else { throw PortError(.conditionFailed, refusal.message) }
+                guard !isFresh else { throw refusal.error(afterLostResponse: isInDoubt) }
                 image = try await readState()
             }
             isFresh = true
@@ -382,8 +385,6 @@ extension EtcdCoordinationStore {
     ) async throws(PortError) -> [JournalRecord] {
         try await perform(.append(events, by: process, term: term)).answer
     }
-
-    package func cast(_ vote: Vote) async throws(PortError) { _ = try await perform(.cast(vote)) }
 
     package func withdraw(
         _ process: ControllerProcess,
