@@ -223,7 +223,7 @@ extension EtcdCoordinationStore {
         let (response, isInDoubt) = try await client.transact(request, .write)
         let revision = try revision(of: response, since: image)
         guard response.succeeded == true else {
-            let fresh = try take(stateIn: response, at: revision)
+            let fresh = try take(stateIn: response, at: revision, since: image)
             guard isInDoubt, let last = transaction.entries.last else { return .lost(fresh, mayBeDone: isInDoubt) }
             guard try await isInJournal(last, of: fresh) else { return .lost(fresh, mayBeDone: false) }
             let revision = fresh.revision(of: .journalEnd)
@@ -232,7 +232,7 @@ extension EtcdCoordinationStore {
         try update { image throws(PortError) in
             for (part, value) in transaction.changes { try image.take(part, value, at: revision) }
         }
-        let after = readsBack ? try take(stateIn: response, at: revision).state : nil
+        let after = readsBack ? try take(stateIn: response, at: revision, since: image).state : nil
         let isChange = !transaction.changes.isEmpty
         return .done(Performed(answer: decision.answer, revision: revision, isChange: isChange, state: after))
     }
@@ -256,7 +256,7 @@ extension EtcdCoordinationStore {
     func readState() async throws(PortError) -> StateImage {
         let known = try known()
         let (response, _) = try await client.transact(TransactionRequest(success: StateTransaction.reads(keys)), .read)
-        return try take(stateIn: response, at: try revision(of: response, since: known))
+        return try take(stateIn: response, at: try revision(of: response, since: known), since: known)
     }
 
     private func revision(of response: TransactionResponse, since known: StateImage) throws(PortError) -> Int64 {
@@ -286,10 +286,16 @@ extension EtcdCoordinationStore {
     }
 
     /// Applies the state in a response, and returns only that state: the rest of the cache may be from other revisions.
-    private func take(stateIn response: TransactionResponse, at revision: Int64) throws(PortError) -> StateImage {
+    /// Parts that are unchanged since `known`, an image from before the request, are not decoded again.
+    private func take(
+        stateIn response: TransactionResponse,
+        at revision: Int64,
+        since known: StateImage
+    ) throws(PortError) -> StateImage {
         let values = response.stateValues(keys)
         try update { image throws(PortError) in try image.take(values, completeAt: revision) }
-        var fresh = StateImage()
+        let isSuccessor: Bool = values.allSatisfy { part, _, changed in changed >= known.revisions[part, default: 0] }
+        var fresh: StateImage = isSuccessor ? known : StateImage()
         try fresh.take(values, completeAt: revision)
         return fresh
     }
