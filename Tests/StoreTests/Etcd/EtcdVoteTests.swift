@@ -92,4 +92,25 @@ import Testing
             #expect(image.revision(of: .application("a")) == image.revision(of: .application("c")))
         }
     }
+
+    @Test(arguments: ["c1", "c3"] as [ControllerID])
+    func voteAfterAnUnseenVoteNeedsNoRetry(first: ControllerID) async throws {
+        try await withProposals(of: ["a"]) { scene, follower, _ in
+            try await scene.store.cast(vote(of: first, on: "a"))
+            let attempt = try await follower.attempt(.cast(vote(of: "c2", on: "a")), on: follower.known())
+            if case .done = attempt {} else { Issue.record("the first attempt failed") }
+            let stored = try await follower.readState().state.snapshot.applications["a"]?.votes
+            #expect(stored == [first: vote(of: first, on: "a"), "c2": vote(of: "c2", on: "a")])
+        }
+    }
+
+    @Test func voteNeverRestoresThePeersWithdrawnVote() async throws {
+        try await withProposals(of: ["a"]) { scene, follower, _ in
+            try await scene.store.cast(vote(of: "c1", on: "a"))
+            _ = try await scene.store.withdraw(scene.process, application: "a", epoch: 1)
+            try await follower.cast(vote(of: "c2", on: "a"))
+            let stored = try await follower.readState().state.snapshot.applications["a"]?.votes
+            #expect(stored == ["c2": vote(of: "c2", on: "a")])
+        }
+    }
 }

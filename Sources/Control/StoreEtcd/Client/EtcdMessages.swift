@@ -106,6 +106,7 @@ struct CompareRequest: Codable, Sendable {
     enum Target: String, Codable, Sendable {
         case modified = "MOD"
         case created = "CREATE"
+        case value = "VALUE"
     }
 
     enum Relation: String, Codable, Sendable {
@@ -119,9 +120,10 @@ struct CompareRequest: Codable, Sendable {
     var result: Relation
     var modRevision: WireNumber?
     var createRevision: WireNumber?
+    var value: Data?
 
     private enum CodingKeys: String, CodingKey {
-        case key, target, result
+        case key, target, result, value
         case rangeEnd = "range_end"
         case modRevision = "mod_revision"
         case createRevision = "create_revision"
@@ -171,9 +173,11 @@ struct TransactionRequest: Codable, Sendable {
 struct TransactionResponse: EtcdAnswer {
     struct Answer: Codable, Sendable {
         var range: RangeResponse?
+        var transaction: TransactionResponse?
 
         private enum CodingKeys: String, CodingKey {
             case range = "response_range"
+            case transaction = "response_txn"
         }
     }
 

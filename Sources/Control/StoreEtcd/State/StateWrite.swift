@@ -19,6 +19,8 @@ package struct StateWrite<Answer: Sendable>: Sendable {
     let isOfSession: Bool
     /// Decides on a state, and changes it. It changes nothing when it refuses.
     package let decide: @Sendable (inout CoordinationState) throws(StoreRefusal) -> Decision
+    /// The vote, if the write consists of exactly one (``ConcurrentVotes``).
+    fileprivate(set) var vote: Vote?
 
     init(
         _ scope: WriteScope,
@@ -89,9 +91,11 @@ extension StateWrite {
     }
 
     package static func cast(_ vote: Vote) -> StateWrite<Void> {
-        StateWrite<Void>(.votes(on: [vote.application])) { state throws(StoreRefusal) in
+        var write: StateWrite<Void> = StateWrite<Void>(.votes(on: [vote.application])) { state throws(StoreRefusal) in
             .init(answer: try state.cast(vote))
         }
+        write.vote = vote
+        return write
     }
 
     /// Each vote is accepted or refused on its own. The answer has the refusals, in the order of the votes.
@@ -296,10 +300,15 @@ struct StateTransaction: Sendable {
         }
         self.entries = entries
         self.changes = changes
+        let conditions: [CompareRequest] = Self.conditions(of: write.scope, image, entries, keys)
+        var fallback: [TransactionAct] = []
+        if let vote = write.vote, !changes.isEmpty {
+            fallback = try ConcurrentVotes.fallback(for: vote, on: image.state, conditions, keys)
+        }
         request = TransactionRequest(
-            compare: Self.conditions(of: write.scope, image, entries, keys),
+            compare: conditions,
             success: Self.acts(changes, entries, lease, keys),
-            failure: Self.reads(keys)
+            failure: fallback + Self.reads(keys)
         )
     }
 

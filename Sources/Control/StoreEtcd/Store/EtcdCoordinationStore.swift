@@ -202,7 +202,7 @@ extension EtcdCoordinationStore {
     }
 
     /// Decides on an image and commits, provided that nothing the decision depends on has changed.
-    private func attempt<Answer>(
+    func attempt<Answer>(
         _ write: StateWrite<Answer>,
         on image: StateImage,
         readsBack: Bool = false
@@ -224,6 +224,9 @@ extension EtcdCoordinationStore {
         let revision = try revision(of: response, since: image)
         guard response.succeeded == true else {
             let fresh = try take(stateIn: response, at: revision, since: image)
+            if response.hasFallbackSucceeded {
+                return .done(Performed(answer: decision.answer, revision: revision, isChange: true, state: fresh.state))
+            }
             guard isInDoubt, let last = transaction.entries.last else { return .lost(fresh, mayBeDone: isInDoubt) }
             guard try await isInJournal(last, of: fresh) else { return .lost(fresh, mayBeDone: false) }
             let revision = fresh.revision(of: .journalEnd)
