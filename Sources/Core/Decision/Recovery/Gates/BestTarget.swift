@@ -69,8 +69,10 @@ extension Recovery {
     private func inputs(_ intent: Intent, _ state: ApplicationState, to target: RegionID) -> GateInputs {
         let source = state.assignment.region
         let scenario = state.plan.movingScenario(for: intent.cause)
-        let moves = otherMoves(than: intent.application)
         let maxMoves = settings.mostSimultaneousFailovers
+        // Counting visits every application, and reserving evaluates their gates. A slot query ignores the result.
+        let countsSlots: Bool = !intent.isSlotQuery && cluster.applications.count > maxMoves
+        let moves: Int = countsSlots ? otherMoves(than: intent.application) : 0
         let isCold: Bool = state.plan.region(target)?.isCold == true
         let coldGauges: [CheckDefinition]? = isCold ? scenario.map { state.plan.coldGauges(for: $0) } : nil
         return GateInputs(
@@ -83,7 +85,7 @@ extension Recovery {
             detection: state.plan.detection,
             otherExecution: otherExecution(blocking: intent, state),
             simultaneousFailovers: moves,
-            reservedSlots: moves < maxMoves ? reservedSlots(from: intent, state) : [],
+            reservedSlots: countsSlots && moves < maxMoves ? reservedSlots(from: intent, state) : [],
             mostSimultaneousFailovers: maxMoves,
             application: intent.application,
             source: source,

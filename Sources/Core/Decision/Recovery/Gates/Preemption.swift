@@ -104,7 +104,7 @@ extension Recovery {
     /// The applications of higher priority that are active in the same region and about to be moved; at most as many as
     /// there are slots. After `maxSpread`, their slots are released.
     func reservedSlots(from intent: Intent, _ state: ApplicationState) -> [ApplicationID] {
-        guard intent.cause.operatorRequest == nil, !intent.isProposed, !intent.isSlotQuery,
+        guard intent.cause.operatorRequest == nil, !intent.isProposed,
             !isPlanted(.placesAreNotKept),
             let until = moves.since[intent.application].map({ $0 + maxSpread(in: state.assignment.region) }
             ),
