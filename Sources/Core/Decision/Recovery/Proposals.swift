@@ -47,9 +47,13 @@ extension Recovery {
         case .failed(let reason): close(proposal, reason)
         case .given:
             votedAt[proposal.application] = votedAt[proposal.application] ?? now.instant
-            commit(proposal, by: voters)
+            if context.outcome.records.count < Self.maxRecordsBeforeCommit { commit(proposal, by: voters) }
         }
     }
+
+    /// A review is one transaction, each commit journals a whole runbook, and etcd rejects more than 1.5 MiB by default.
+    /// Further commits are left to the next review, at most a tick later.
+    private static var maxRecordsBeforeCommit: Int { 200 }
 
     /// Replaces the proposal by one for a standby that is ahead of its target. It is the same attempt, so no one is paged (rule S5).
     ///
