@@ -149,9 +149,9 @@ extension Monitoring {
 
     /// etcd knows no regions. A member is where the controller is whose name it has, or whose host it shares, or that asks it first.
     private func region(of member: StoreMember) -> RegionID? {
+        if let namesake = snapshot.places[ControllerID(member.name)] { return namesake.region }
         let host = WebAddress(member.url)?.host
         let relations: [(ControllerID, ControllerPlace) -> Bool] = [
-            { controller, _ in controller.rawValue == member.name },
             { _, place in host != nil && place.address.flatMap { HostAndPort($0) }?.host == host },
             { controller, _ in health.preferredMembers[controller] == member.id },
         ]

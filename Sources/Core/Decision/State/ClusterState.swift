@@ -99,7 +99,8 @@ package struct ClusterState: Sendable {
 
     /// The order in which one failure moves applications.
     var applicationsByPriority: [ApplicationID] {
-        applications.map { (priority: $0.value.plan.priority, application: $0.key) }.sorted(by: <)
+        let (names, states): ([ApplicationID], [ApplicationState]) = (applications.keys, applications.values)
+        return names.indices.map { (priority: states[$0].plan.priority, application: names[$0]) }.sorted(by: <)
             .map(\.application)
     }
 
