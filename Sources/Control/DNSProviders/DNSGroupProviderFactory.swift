@@ -9,6 +9,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     private let time: any TimeSource
     private let cluster: String?
     private let eventLoops: any EventLoopGroup
+    private let limiter: UpdateLimiter = UpdateLimiter()
     private let route53: Route53Providers
     private let cloudflare: CloudflareAPI.Shared = CloudflareAPI.Shared()
 
@@ -30,7 +31,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     /// - Throws: ``PortError`` `.rejected` that names the parameter, or the file and line.
     package func provider(for group: DNSGroup) throws(PortError) -> any DNSProvider {
         switch group.uses.kind {
-        case .rfc2136: return try RFC2136Provider(for: group, eventLoops: eventLoops, time: time)
+        case .rfc2136: return try RFC2136Provider(for: group, limiter: limiter, eventLoops: eventLoops, time: time)
         case .route53: return try route53.provider(for: group)
         case .cloudflare:
             let settings: CloudflareSettings = try CloudflareSettings(group.with, of: "dns.\(group.id)")

@@ -10,6 +10,7 @@ package struct RFC2136Provider: DNSProvider {
     let key: TSIGKey
     let client: DNSClient
     let time: any TimeSource
+    private var limiter: UpdateLimiter = UpdateLimiter()
 
     package init(settings: RFC2136Settings, key: TSIGKey, eventLoops: any EventLoopGroup, time: any TimeSource) {
         self.settings = settings
@@ -19,12 +20,15 @@ package struct RFC2136Provider: DNSProvider {
     }
 
     /// - Throws: ``PortError`` `.rejected` that names the parameter, or the file and line.
-    init(for group: DNSGroup, eventLoops: any EventLoopGroup, time: any TimeSource) throws(PortError) {
+    init(for group: DNSGroup, limiter: UpdateLimiter, eventLoops: any EventLoopGroup, time: any TimeSource)
+        throws(PortError)
+    {
         let settings = try RFC2136Settings(group.with, of: "dns.\(group.id)")
         let text = String(decoding: try SmallFile.contents(settings.keyFile), as: UTF8.self)
         do throws(TSIGKeyFileError) {
             let key = try TSIGKeyFile.key(in: text, path: settings.keyFile)
             self.init(settings: settings, key: key, eventLoops: eventLoops, time: time)
+            self.limiter = limiter
         } catch {
             throw PortError(.rejected, error.description)
         }
@@ -33,7 +37,9 @@ package struct RFC2136Provider: DNSProvider {
     package func replace(_ changes: [DNSChange]) async throws(PortError) {
         let update = try DNSUpdate(of: changes, in: settings.zone)
         if changes.contains(where: { $0.expected.token == nil }) { try requireThatTheyCanMove(changes) }
-        let reply = try await client.update(update.message, at: settings.server, key: key)
+        let reply: DNSReply = try await limiter.run(at: settings.server) { () async throws(PortError) in
+            try await client.update(update.message, at: settings.server, key: key)
+        }
         guard let error = failure(of: reply, "the update of \(update.subject)") else { return }
         if reply.message.responseCode == .nameExists, let obstacle = await obstacle(toAliasesOf: changes) {
             throw PortError(error.code, obstacle)
