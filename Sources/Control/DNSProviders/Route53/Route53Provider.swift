@@ -2,7 +2,7 @@ import ProviderSettings
 import AWS
 import DNS
 import Domain
-import Foundation
+import FoundationEssentials
 import HTTP
 import Ports
 import Synchronization

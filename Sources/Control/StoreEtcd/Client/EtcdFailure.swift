@@ -1,4 +1,4 @@
-import Foundation
+import FoundationEssentials
 import Ports
 
 /// Why a request to one etcd member failed, classified by what may be done next.

@@ -1,4 +1,4 @@
-import Foundation
+import FoundationEssentials
 
 // The JSON mapping of etcd's `rpc.proto` and `kv.proto` (etcd 3.4), as far as it is used here. 64-bit numbers are
 // strings, bytes are base64, and what is zero or empty is left out.

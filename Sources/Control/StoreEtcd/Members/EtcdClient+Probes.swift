@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 import HTTP
 
 // Requests about the members themselves. None needs etcd's user root, which `maintenance/status` does in some versions.

@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 import Ports
 
 /// Probes each etcd member individually. The client fails over between members silently, so nothing else notices a dead

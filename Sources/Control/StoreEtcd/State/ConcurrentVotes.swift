@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 import Ports
 
 /// Lets a vote succeed although another controller's vote reached etcd first.

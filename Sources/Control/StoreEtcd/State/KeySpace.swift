@@ -1,6 +1,6 @@
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import JournalFormat
 
 /// The keys of one cluster of controllers: everything below `/holdfast/CLUSTER/`.
