@@ -14,7 +14,7 @@ extension Controller {
         switch effect {
         case .send(let message, let agent): ports.gateway.send(message, to: agent)
         case .answer(let number, let answer): reply(answer, to: number)
-        case .publish(let publication): publications.add(publication)
+        case .publish(let publication): publications.continuation.yield(publication)
         case .refold: isJournalMissed = true
         case .stop: break
         case .recordOldGrantsEnded(let version): begin { await $0.recordOldGrantsEnded(before: version) }

@@ -42,7 +42,9 @@ package actor Controller {
     /// Signals snapshots that may indicate new records.
     let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     let jobs = WorkQueue<Job>()
-    let publications = WorkQueue<Publication>()
+    /// Each publication replaces the last. Verdicts can change faster than the store writes, so only the newest waits.
+    let publications: (stream: AsyncStream<Publication>, continuation: AsyncStream<Publication>.Continuation) =
+        AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     let asked = WorkQueue<OperatorRequest>()
 
     /// Records that must be in the journal before their effects are carried out.
@@ -248,7 +250,7 @@ package actor Controller {
     )
 
     private func publishOpinions() async {
-        for await publication in publications.items {
+        for await publication in publications.stream {
             guard let process else { return }
             do throws(PortError) {
                 try await ports.store.publish(publication, by: process)
