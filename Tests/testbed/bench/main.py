@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from testbed.bench import beside
+from testbed.bench import many
 from testbed.bench import objects
 from testbed.bench import overload
 from testbed.bench import restore
@@ -51,9 +52,7 @@ def main():
     one.add_argument("--times", choices=[*TIMES, "both"], default="both")
     one.set_defaults(measure=measure_failover)
     beside.add_command(commands)
-    one = commands.add_parser("many", help="the region of many applications dies")
-    one.add_argument("--applications", type=int, default=200)
-    one.set_defaults(measure=measure_many)
+    many.add_command(commands)
     one = commands.add_parser("console", help="the console with many applications and agents, and failovers with and without it")
     one.add_argument("--applications", type=int, default=200)
     one.add_argument("--agents", type=crowd_size, default=10_000)
@@ -101,15 +100,6 @@ def tell_failover(facts):
               f"  {'seconds from the kill':<30}{'min':>8}{'median':>8}{'max':>8}")
         for moment, figures in moments.items():
             print(f"  {MOMENTS[moment]:<30}" + "".join(f"{figures[one]:8.2f}" for one in ("min", "median", "max")))
-
-
-def measure_many(chosen):
-    return apart(chosen, "many.py", "--applications", chosen.applications), tell_many
-
-
-def tell_many(facts):
-    print(f"\nthe region of {facts['applications']} applications dies: the first runs elsewhere after {facts['first']:.0f} s, "
-          f"the last after {facts['last']:.0f} s; {facts['too_early']} went before their turn")
 
 
 def measure_console(chosen):

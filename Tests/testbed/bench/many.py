@@ -1,12 +1,16 @@
 """How a region's failure goes with many applications active there: how long until each runs elsewhere, and in which order they went."""
 
+import argparse
 import random
 import sys
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 from testbed.bench import alone
+from testbed.bench.runs import apart, spread
 from testbed.hosts.regions import EAST, NAME, SERVING
 from testbed.paths import DEPLOY
 from testbed.support.answer import DONE
@@ -17,8 +21,7 @@ PATIENCE, SETTLING = 600, 20
 # As controllers do by default.
 AT_ONCE = 5
 # These applications take no writes: there is nothing to close.
-FENCE = {"kind": "command", "close": ["/bin/true"], "open": ["/bin/true"], "fence_timeout": "8s",
-         "hard_stop": {"command": ["/bin/true"]}}
+FENCE = {"kind": "command", "close": ["/bin/true"], "fence_timeout": "8s", "hard_stop": {"command": ["/bin/true"]}}
 
 PLAN = """version: 1
 application: {name}
@@ -48,16 +51,84 @@ scenarios:
       - {{id: dns, uses: dns.failover, with: {{record: public, to: "{{{{target}}}}"}}}}
 """
 
+STAGES = {"verdict": "verdict", "proposal": "proposal", "epoch": "new epoch", "fence": "fence open",
+          "dns": "DNS changed, runbook ended", "serves": "serves (fence and DNS)"}
+RECORDS = {"failover.verdictTaken": "verdict", "failover.proposalOpened": "proposal", "failover.epochCommitted": "epoch"}
 
-def measure(lab: Any, applications: int) -> dict[str, Any]:
+Facts = dict[str, Any]
+
+
+def add_command(commands: Any) -> None:
+    command = commands.add_parser("many", help="the region of many applications dies, compared with that of one")
+    command.add_argument("--applications", type=positive, default=200)
+    command.add_argument("--at-once", type=positive, default=AT_ONCE,
+                         help="most_simultaneous_failovers; any number above --applications lifts the limit")
+    command.set_defaults(measure=compare)
+
+
+def positive(text: str) -> int:
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError("write a whole number, 1 or more")
+    return int(text)
+
+
+def compare(chosen: argparse.Namespace) -> tuple[Facts, Callable[[Facts], None]]:
+    one, many = (apart(chosen, "many.py", "--applications", count, "--at-once", chosen.at_once)
+                 for count in (1, chosen.applications))
+    ratio = many["stages"]["serves"]["max"] / one["stages"]["serves"]["max"]
+    return many | {"at_once": chosen.at_once, "baseline": one, "ratio": round(ratio, 2)}, show
+
+
+def show(facts: Facts) -> None:
+    print(f"\nthe region of {facts['applications']} applications dies; at most {facts['at_once']} move at a time\n"
+          f"  {'seconds from the kill':<30}{'one alone':>10}{'first':>10}{'median':>10}{'last':>10}")
+    for stage, title in STAGES.items():
+        figures = [facts["baseline"]["stages"][stage]["max"], *(facts["stages"][stage][key] for key in ("min", "median", "max"))]
+        print(f"  {title:<30}" + "".join(f"{figure:10.2f}" for figure in figures))
+    print(f"the last takes {facts['ratio']:.2f} times as long as one alone; {facts['too_early']} went before their turn\n"
+          f"{facts['records']} journal records, {facts['elections']} elections, {facts['closed_proposals']} proposals given up")
+
+
+def measure(lab: Any, applications: int, at_once: int) -> Facts:
+    lab.cluster.store = lambda seat: lab.store(seat) | {"most_simultaneous_failovers": at_once}
     priorities = prepare(lab, applications)
     killed = time.time()
     lab.kill(EAST)
+    # The lab's shop moves too.
     ends = lab.wait("all applications to run elsewhere", PATIENCE, lambda: all_moved(lab, killed, applications + 1))
-    moved = [priorities[fields["application"]] for at, kind, fields in lab.journal.events
-             if kind == "failover.epochCommitted" and at > killed and fields["application"] in priorities]
+    lab.wait("all fences to open", PATIENCE, lambda: all(opened_at(lab, name) > killed for name in priorities))
+    events = [event for event in lab.journal.events if event[0] > killed]
+    times = stage_times(events)
+    times["fence"] = {name: opened_at(lab, name) for name in priorities}
+    times["serves"] = {name: max(times["fence"][name], times["dns"][name]) for name in priorities}
+    moved = [priorities[name] for name in times["epoch"] if name in priorities]
+    kinds = [kind for _, kind, _ in events]
     return {"applications": len(priorities), "first": round(ends[0] - killed, 1), "last": round(ends[-1] - killed, 1),
-            "too_early": sum(priority >= place + AT_ONCE for place, priority in enumerate(moved))}
+            "too_early": sum(priority >= place + at_once for place, priority in enumerate(moved)),
+            "stages": {stage: spread([round(times[stage][name] - killed, 3) for name in priorities]) for stage in STAGES},
+            "records": len(events), "elections": kinds.count("controllers.leaderElected"),
+            "closed_proposals": kinds.count("failover.proposalClosed")}
+
+
+def stage_times(events: list[tuple[float, str, Facts]]) -> dict[str, dict[str, float]]:
+    """When the leader first decided each stage, by application, in the journal's order."""
+    times: dict[str, dict[str, float]] = {stage: {} for stage in STAGES}
+    for at, kind, fields in events:
+        if kind == "execution.ended" and fields["outcome"] == "succeeded":
+            times["dns"].setdefault(fields["execution"].rpartition("-")[0], at)
+        elif kind in RECORDS and (RECORDS[kind] != "verdict" or fields["verdict"] in ("failed", "unreachable")):
+            times[RECORDS[kind]].setdefault(fields["application"], at)
+    return times
+
+
+def marker(lab: Any, name: str) -> Path:
+    """The file that the application's fence touches when it opens."""
+    return Path(lab.directory, f"{name}.opened")
+
+
+def opened_at(lab: Any, name: str) -> float:
+    file = marker(lab, name)
+    return file.stat().st_mtime if file.exists() else 0.0
 
 
 def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
@@ -65,7 +136,7 @@ def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
     # Not in the order of their names.
     order = random.Random(1).sample(range(applications), applications)
     priorities = {f"app-{number:03}": priority for number, priority in enumerate(order)}
-    lab.cluster.more_fences = dict.fromkeys(priorities, FENCE)
+    lab.cluster.more_fences = {name: FENCE | {"open": ["/bin/touch", str(marker(lab, name))]} for name in priorities}
     lab.cluster.equipment = {region.name: f"unit: {UNIT}\n" for region in SERVING}
     lab.open_shop()
     with ThreadPoolExecutor(3) as operators:
@@ -93,8 +164,9 @@ def all_moved(lab: Any, since: float, number: int) -> list[float] | None:
 def main() -> int:
     options = alone.options()
     options.add_argument("--applications", type=int, required=True)
+    options.add_argument("--at-once", type=int, default=AT_ONCE)
     chosen = options.parse_args()
-    return alone.tell(chosen.binaries, lambda lab: measure(lab, chosen.applications))
+    return alone.tell(chosen.binaries, lambda lab: measure(lab, chosen.applications, chosen.at_once))
 
 
 if __name__ == "__main__":
