@@ -95,12 +95,18 @@ final class Cluster {
     var crashAfterCommit: Int?
     private(set) var commits = 0
 
-    init() {
+    init(settings: ControllerSettings = ControllerSettings(id: "c1", region: "c")) {
         store = CoordinationState(
             snapshot: CoordinationSnapshot(controllerSet: ControllerSetDescription(version: 1, members: ["c1"]))
         )
         process = store.register("c1", at: .somewhere)
-        controller = Self.machine(store: store, process: process, journal: [], at: Instant(sinceBoot: .seconds(1000)))
+        controller = Self.machine(
+            settings,
+            store: store,
+            process: process,
+            journal: [],
+            at: Instant(sinceBoot: .seconds(1000))
+        )
         sleepless = controller
         after(.zero) { self.beat() }
         startController()
@@ -160,6 +166,7 @@ final class Cluster {
     // MARK: The controller
 
     private static func machine(
+        _ settings: ControllerSettings,
         store: CoordinationState,
         process: ControllerProcess,
         journal: [JournalRecord],
@@ -168,7 +175,7 @@ final class Cluster {
         var cluster = ClusterState()
         for record in journal { cluster.apply(record.event, at: record.at) }
         return ControllerMachine(
-            settings: ControllerSettings(id: "c1", region: "c"),
+            settings: settings,
             registration: LeaseRegistration(
                 controller: "c1",
                 process: process.process,
@@ -230,7 +237,7 @@ final class Cluster {
         crashAfterCommit = nil
         isControllerUp = true
         process = store.register("c1", at: store.snapshot.places["c1"] ?? .somewhere)
-        controller = Self.machine(store: store, process: process, journal: journal, at: now)
+        controller = Self.machine(controller.settings, store: store, process: process, journal: journal, at: now)
         sleepless = controller
         startController()
         for agent in agents.values.sorted(by: { $0.id < $1.id }) { connect(agent) }

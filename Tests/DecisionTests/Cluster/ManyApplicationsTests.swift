@@ -53,6 +53,39 @@ import Testing
         #expect(Set(Self.proposed(cluster).prefix(5)) == Set(Self.names.prefix(5)), "\(Self.proposed(cluster))")
     }
 
+    @Test func withoutALimitAllAreProposedAndCommitsAreSpread() throws {
+        let count = 70
+        let cluster = Cluster(settings: ControllerSettings(id: "c1", region: "c", mostSimultaneousFailovers: count))
+        cluster.serving = ["a", "b"]
+        for index in 0..<count {
+            var plan = Plan.example()
+            plan.application = ApplicationID("app\(index)")
+            plan.fencing = .none
+            cluster.apply(plan)
+        }
+        for region in ["a", "b", "c"] as [RegionID] {
+            for number in 1...2 { cluster.addAgent(AgentID("\(region)\(number)"), in: region, guarding: nil) }
+        }
+        cluster.addPeers(["c2": ControllerPlace(region: "b")], beside: "c")
+        cluster.run(for: .seconds(15))
+        cluster.kill("a")
+        func applications(where holds: (ApplicationSnapshot) -> Bool) -> Int {
+            cluster.store.snapshot.applications.values.count(where: holds)
+        }
+        _ = try #require(cluster.run(atMost: .seconds(30)) { applications { $0.votes.count == 1 } == count })
+
+        // All of the peer's votes arrive in one snapshot.
+        cluster.changeSnapshot { snapshot in
+            for (name, application) in snapshot.applications {
+                snapshot.applications[name]?.votes["c2"] = application.votes["c1"]
+            }
+        }
+        let first = applications { $0.assignment.region == "b" }
+        #expect(first > 1 && first < count)
+        _ = try #require(cluster.run(atMost: .seconds(5)) { applications { $0.assignment.region == "b" } == count })
+        #expect(Self.proposed(cluster).count == count)
+    }
+
     @Test func oneThatIsHeldByAnotherGateKeepsNoPlace() throws {
         let cluster = Self.cluster()
         _ = cluster.ask(.freeze(application: "app1", reason: "audit", duration: nil))
