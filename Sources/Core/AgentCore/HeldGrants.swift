@@ -48,6 +48,8 @@ struct HeldGrants: Sendable {
         grants[controller] = held
     }
 
+    func hasGrant(from controller: ControllerID) -> Bool { grants[controller] != nil }
+
     /// Drops all grants, including those that are still in flight.
     mutating func forget(before report: ReportNumber) {
         firstCountingReport = report

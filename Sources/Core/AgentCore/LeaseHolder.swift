@@ -179,6 +179,9 @@ package struct LeaseHolder: Sendable {
         if answer.assignment.epoch == highestEpoch { assignment = answer.assignment.merged(with: assignment) }
         if let proposal = answer.openProposal, answer.assignment.epoch == highestEpoch {
             grants.noteOpen(proposal)
+            // It granted after the fence had closed, before it agreed to the proposal. Its vote needs a later `fencedSince`
+            // (rule 3), or it would wait for that grant to expire.
+            if case .fenced = fenceState, answer.grant == nil, grants.hasGrant(from: controller) { confirmClosed() }
         }
         if let grant = answer.grant, answer.assignment.region == region, grant.epoch >= highestEpoch,
             grant.terms.fenceTimeout >= fenceBound
@@ -308,9 +311,14 @@ package struct LeaseHolder: Sendable {
     private mutating func noteFoundOpen() -> [Effect] {
         guard case .fenced = fenceState else { return [] }
         timesFoundOpen += 1
+        confirmClosed()
+        return []
+    }
+
+    /// Gives up the grants for all reports so far. The fence must be closed.
+    private mutating func confirmClosed() {
         fenceState = .fenced(since: nextReport)
         grants.forget(before: nextReport)
-        return []
     }
 
     /// Drops all grants, because their deadlines were measured on a clock that stood still.
