@@ -9,6 +9,7 @@ package struct AgentReadiness: Sendable {
     private let majority: Int
     /// The leases that each controller expects this agent to hold, by its last answer.
     private var expected: [ControllerID: Set<ApplicationID>] = [:]
+    private var lastAnswered: [ControllerID: ReportNumber] = [:]
 
     /// - Parameter controllerCount: how many controllers the agent connects to.
     package init(controllerCount: Int) { majority = controllerCount / 2 + 1 }
@@ -20,7 +21,8 @@ package struct AgentReadiness: Sendable {
     ///   - controller: its sender.
     ///   - isHeld: whether the agent holds an application's lease, and can operate its fence.
     package mutating func take(_ ack: ReportAck, from controller: ControllerID, isHeld: (ApplicationID) -> Bool) {
-        guard obstacle != nil else { return }
+        // A second answer to a report covers only the applications that have changed.
+        guard obstacle != nil, lastAnswered.updateValue(ack.number, forKey: controller) != ack.number else { return }
         expected[controller] = Set(ack.leases.filter { $0.grant != nil || $0.isGrantDenied }.map(\.application))
         guard expected.count >= majority else { return }
         // A single controller may be behind, in either direction.

@@ -5,7 +5,7 @@ import Testing
 struct AgentReadinessTests {
     enum Answer { case noPlan, noLease, granted, denied }
 
-    private func ack(_ answer: Answer) -> ReportAck {
+    private func ack(_ answer: Answer, to report: ReportNumber = 1) -> ReportAck {
         let lease = LeaseAnswer(
             application: Sample.application,
             assignment: Sample.assignment(),
@@ -13,7 +13,7 @@ struct AgentReadinessTests {
                 ? Grant(epoch: 1, terms: Sample.terms, controllerSet: Sample.set(), proposalsOver: 0) : nil,
             isGrantDenied: answer == .denied
         )
-        return ReportAck(process: 1, number: 1, reportEvery: .seconds(1), leases: answer == .noPlan ? [] : [lease])
+        return ReportAck(process: 1, number: report, reportEvery: .seconds(1), leases: answer == .noPlan ? [] : [lease])
     }
 
     @Test(
@@ -27,15 +27,23 @@ struct AgentReadinessTests {
     func itWaitsForAMajorityAndForExpectedLeases(answers: [Answer], isHeld: Bool, isReady: Bool) {
         var readiness = AgentReadiness(controllerCount: 3)
         for (answer, controller) in zip(answers, Sample.controllers) {
-            for _ in 1...2 { readiness.take(ack(answer), from: controller) { _ in isHeld } }
+            for report: ReportNumber in [1, 2] {
+                readiness.take(ack(answer, to: report), from: controller) { _ in isHeld }
+            }
         }
         #expect((readiness.obstacle == nil) == isReady)
+    }
+
+    @Test func aSecondAnswerToAReportWaivesNoLease() {
+        var readiness = AgentReadiness(controllerCount: 1)
+        for answer in [Answer.granted, .noPlan] { readiness.take(ack(answer), from: "a") { _ in false } }
+        #expect(readiness.obstacle != nil)
     }
 
     @Test func losingALeaseLaterDoesNotUndoIt() {
         var readiness = AgentReadiness(controllerCount: 1)
         readiness.take(ack(.granted), from: "a") { _ in true }
-        readiness.take(ack(.denied), from: "a") { _ in false }
+        readiness.take(ack(.denied, to: 2), from: "a") { _ in false }
         #expect(readiness.obstacle == nil)
     }
 }

@@ -90,11 +90,7 @@ package struct LeaseGrantor: Sendable {
     package mutating func answer(to leaseHolder: ReportingLeaseHolder, at now: Instant) -> (LeaseAnswer, [Effect]) {
         let mayExpireSooner = noteHeard(leaseHolder, at: now)
         prune(at: now)
-        var answer = LeaseAnswer(
-            application: application,
-            assignment: snapshot.assignment,
-            openProposal: snapshot.openProposal?.number
-        )
+        var answer: LeaseAnswer = answerWithoutGrant
         if let terms = grantableTerms(for: leaseHolder) {
             enter(leaseHolder, terms: terms, at: now)
             answer.grant = Grant(

@@ -36,13 +36,17 @@ extension Monitoring {
         context.adopt(snapshot)
         leases.expiry.observe(snapshot.handOvers, at: now.instant)
         leases.noteDrains(in: cluster, at: now.instant)
+        var changed: Set<ApplicationID> = []
         for application in snapshot.applications.keys.sorted() {
             guard let newer = snapshot.applications[application] else { continue }
             addGrantorIfMissing(of: application, newer)
             leases.grantors[application]?.adopt(snapshot.controllerSet)
+            let before: LeasePhase? = leases.grantors[application].map(LeasePhase.init)
             inform(grantorOf: application, .snapshotChanged(newer))
+            if before != leases.grantors[application].map(LeasePhase.init) { changed.insert(application) }
         }
         updateAgreement()
+        notifyGuardians(of: changed)
         announceEndOfOldGrants()
     }
 
@@ -96,10 +100,12 @@ extension Monitoring {
     }
 
     /// The answer of the application's grantor to a lease holder; `nil` for an agent that guards nothing of it.
+    /// Without `mayGrant` it only states the assignment and the open proposal.
     mutating func answer(
         _ report: AgentReport,
         of agent: AgentView,
-        for application: ApplicationID
+        for application: ApplicationID,
+        mayGrant: Bool = true
     ) -> LeaseAnswer? {
         guard let lease = report.leases.first(where: { $0.application == application }),
             let plan = cluster.applications[application]?.plan
@@ -111,7 +117,9 @@ extension Monitoring {
             lease: lease,
             hasSoundFence: agent.hasSoundFence(for: plan) && !agent.isDrained
         )
-        let answered = leases.grantors.change(application) { $0.answer(to: leaseHolder, at: context.now.instant) }
+        let answered = leases.grantors.change(application) { grantor -> (LeaseAnswer, [LeaseGrantor.Effect]) in
+            mayGrant ? grantor.answer(to: leaseHolder, at: context.now.instant) : (grantor.answerWithoutGrant, [])
+        }
         guard case (var answer, let effects)? = answered else { return nil }
         if !answer.assignment.isActivated, answer.assignment.region == agent.region,
             let state = cluster.applications[application]
