@@ -15,6 +15,8 @@ package struct AgentMachine: Sendable {
     private var reportDue: Instant?
     /// The earliest time for the next report of a status change.
     private var nextChangeReport = Instant.boot
+    /// The same for a change of a fence or an epoch.
+    private var nextLeaseReport: Instant = .boot
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
     /// The controller that requested each hook, and so receives its result.
@@ -141,10 +143,26 @@ package struct AgentMachine: Sendable {
     /// Sends an extra report without moving the next regular one: controllers may learn of the epoch only after this
     /// report.
     private mutating func reportBetween(at now: Instant) -> [Effect] {
+        guard !postponeLeaseReport(at: now) else { return [] }
         let due = reportDue
         defer { reportDue = due }
         return report(at: now)
     }
+
+    /// Hundreds of applications may move together, and each report renews all of their leases. So after the first change, an agent
+    /// with many fences batches further ones.
+    ///
+    /// - Returns: whether the report was postponed.
+    private mutating func postponeLeaseReport(at now: Instant) -> Bool {
+        guard leaseHolders.count > Self.maxUnbatchedFences, now < nextLeaseReport else {
+            nextLeaseReport = now + .milliseconds(100)
+            return false
+        }
+        reportDue = min(reportDue ?? nextLeaseReport, nextLeaseReport)
+        return true
+    }
+
+    private static var maxUnbatchedFences: Int { 10 }
 
     private var hostReport: HostReport {
         var report = host
@@ -339,7 +357,7 @@ package struct AgentMachine: Sendable {
 
     private mutating func reportFence(of application: ApplicationID, at now: Instant) -> [Effect] {
         switch leaseHolders[application]?.fenceState {
-        case .fenced, .open: report(at: now)
+        case .fenced, .open: postponeLeaseReport(at: now) ? [] : report(at: now)
         case .withheld, .opening, .closing, nil: []
         }
     }

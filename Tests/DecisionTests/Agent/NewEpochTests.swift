@@ -51,6 +51,22 @@ struct NewEpochTests {
         #expect(reports(machine.handle(.ticked, at: .at(1))) == 1, "the next one is not put off")
     }
 
+    @Test func changesOfManyFencesShareReports() {
+        let fences = (1...50).map {
+            FenceDescription(application: ApplicationID("app\($0)"), kind: "test", bound: .seconds(1))
+        }
+        var machine = AgentMachine(
+            AgentSettings(id: "west-1", region: "west", fences: fences, savedState: SavedLeaseState(process: 1))
+        )
+        _ = machine.handle(.started, at: .at(0))
+        let effects = fences.flatMap {
+            machine.handle(.leaseHolderEvent($0.application, .fenceClosed), at: .at(0.1))
+                + machine.handle(makeRequest(epoch: 2, for: $0.application), at: .at(0.1))
+        }
+        #expect(reports(effects) == 1)
+        #expect(reports(machine.handle(.ticked, at: .at(0.25))) == 1)
+    }
+
     @Test func theFirstRequestUnderANewEpochIsReportedOnWhereItsApplicationIsGuarded() {
         var machine = fencedAgent()
         #expect(reports(machine.handle(makeRequest(epoch: 2, for: "another"), at: .at(0.1))) == 0)
