@@ -79,6 +79,7 @@ package struct Promotion: Sendable {
         var reportedAt: ContinuousClock.Instant?
         while true {
             var status = "waiting for the server to take writes"
+            var isPromoting: Bool = false
             do throws(PostgresFailure) {
                 switch try probe() {
                 case .primary(let primary):
@@ -101,11 +102,13 @@ package struct Promotion: Sendable {
                         status = blocker ?? standby.progress ?? status
                         isRequested = true
                         try requestPromotion(againAfter: &requestedAt, Self.introduction(received))
+                        isPromoting = true
                     }
                 case .fenced(let fenced):
                     guard subject == .fenced else { throw fenced.refusal }
                     isRequested = true
                     try requestPromotion(againAfter: &requestedAt, "removing the fence of \(fenced.reason)")
+                    isPromoting = true
                 }
             } catch {
                 guard error.mayPass else { throw error }
@@ -120,8 +123,22 @@ package struct Promotion: Sendable {
                 report(status)
                 reportedAt = .now
             }
-            try? await Task.sleep(for: Self.probeInterval)
+            let nextProbe: ContinuousClock.Instant = .now + Self.probeInterval
+            if isPromoting, await leavesRecovery(before: nextProbe) { continue }
+            try? await Task.sleep(until: nextProbe)
         }
+    }
+
+    /// Clients wait for this moment, so it is polled on one connection: a full probe is too expensive for that, and `pg_promote`
+    /// itself checks only every 100 ms.
+    private func leavesRecovery(before deadline: ContinuousClock.Instant) async -> Bool {
+        guard let connection = try? PostgresConnection(place, until: .now + Self.timeLimit) else { return false }
+        while let row = try? connection.simpleQuery("SELECT pg_is_in_recovery() AS standby").first {
+            guard row.flag("standby") else { return true }
+            guard .now < deadline else { break }
+            try? await Task.sleep(for: Self.recoveryPollInterval)
+        }
+        return false
     }
 
     /// A server that would shut down when it is promoted is restarted first.
@@ -208,6 +225,7 @@ package struct Promotion: Sendable {
     private static var requestInterval: Duration { .seconds(10) }
     private static var reportInterval: Duration { .seconds(2) }
     private static var probeInterval: Duration { .milliseconds(100) }
+    private static var recoveryPollInterval: Duration { .milliseconds(3) }
     private static var notInPrerequisiteState: String { "55000" }
     private static var insufficientPrivilege: String { "42501" }
 }
