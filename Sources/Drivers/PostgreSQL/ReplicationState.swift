@@ -132,10 +132,12 @@ package enum ReplicationState: Hashable, Sendable {
     /// - Throws: why its state is unknown.
     package init(of place: String, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + limit)
-        guard let row = try connection.simpleQuery(Self.query).first else {
+        // One round trip: a planned promotion probes its source in another region while clients wait.
+        let rows: [PostgresRow] = try connection.simpleQuery("\(Self.query); \(Self.slotsQuery)")
+        guard let row = rows.first else {
             throw PostgresFailure(.unreachable, "the answer is empty")
         }
-        let slots = try connection.simpleQuery(Self.slotsQuery).compactMap { Slot($0) }
+        let slots = rows.dropFirst().compactMap { Slot($0) }
         guard !row.flag("standby") else {
             let standby = Standby(row, slots)
             self =
