@@ -136,7 +136,7 @@ package struct DatabaseFence: DatabaseWork {
         while SystemTime().instant < deadline {
             switch try? operation.probe() {
             case .fenced, .standby: return operation.print("answers, and is read-only")
-            case .primary, nil: await Pace().pause()
+            case .primary, nil: try? await Task.sleep(for: Self.startPollInterval)
             }
         }
         operation.print("does not answer yet; it will be read-only")
@@ -146,4 +146,6 @@ package struct DatabaseFence: DatabaseWork {
     private static let programTimeout = Duration.seconds(2)
     private static let fastStopTimeout = Duration.seconds(2)
     private static let maxStartTime = Duration.seconds(10)
+    /// In a planned move, the promotion may be waiting.
+    private static let startPollInterval: Duration = .milliseconds(20)
 }
