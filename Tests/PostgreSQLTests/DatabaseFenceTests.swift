@@ -70,6 +70,21 @@ import Testing
         )
     }
 
+    /// The two steps of the switchover that `holdfast init` writes.
+    @Test func aSecondFenceServesTheWALThatAStandbyMissed() async throws {
+        let server = try primary()
+        let standby = try PostgresServer(following: server, settings: ["wal_retrieve_retry_interval": "100"])
+        try host.control(standby, "stop").expectSuccess()
+        try server.execute("INSERT INTO orders VALUES (101)")
+        try await fence(server, stops: true).run()
+        let end = try #require(printed.output("lsn"))
+        try host.control(standby, "start").expectSuccess()
+
+        try await fence(server).run()
+        try await expectReadOnly(server, orders: 101)
+        #expect(try await eventually { try standby.execute("SELECT pg_last_wal_replay_lsn()") == end })
+    }
+
     /// The first process neither answers nor ends, and its sessions go on.
     @Test func hangingServerIsFenced() async throws {
         let server = try primary()

@@ -31,12 +31,22 @@ extension Scenario {
         return (scenario, index)
     }
 
-    /// All steps except those that create standbys, which may take hours, or send notifications, unless another step
-    /// needs them.
+    /// All steps except those that create standbys, which may take hours, restart a fenced server or send
+    /// notifications, unless another step needs them.
     private var stepsForClients: [Step] {
-        let own = runbook.filter { !$0.action.isIrrelevantToClients }.map(\.id)
+        let own = runbook.filter { !$0.action.isIrrelevantToClients && !repeatsFence($0) }.map(\.id)
         let needed = StepGraph(runbook).upstream(of: own).union(own)
         return runbook.filter { needed.contains($0.id) }
+    }
+
+    /// Whether it fences a server whose writes an earlier step has certainly ended.
+    private func repeatsFence(_ step: Step) -> Bool {
+        step.action.databaseAction == .fence
+            && runbook.contains { earlier in
+                step.needs.contains(earlier.id) && earlier.action.databaseAction == .fence
+                    && earlier.action.server == step.action.server && earlier.onFailure != .continue
+                    && earlier.condition == nil
+            }
     }
 
     /// A required input for each one that the runbook reads, typed by the parameter that it fills; `nil` if it reads none.

@@ -232,8 +232,16 @@ struct FirstPlan {
         let proof: (output: String, parameter: String) =
             outline.workload == nil ? ("lsn", "at_least") : ("token", "promotion_token")
         let slow: [String] = outline.workload == nil ? [] : ["timeout: 5m"]
+        // Clients need not wait for the old server's restart. But it cannot come later: the standby may still need WAL from it.
+        let restartsAside: Bool = outline.workload == nil
         if isPlanned, let source = database(in: "source") {
-            add("fence", "postgres.fence", with: source, "outputs: [\(proof.output)]", extra: slow)
+            let stop: String = restartsAside ? ", stop: true" : ""
+            add("fence", "postgres.fence", with: source + stop, "outputs: [\(proof.output)]", extra: slow)
+            if restartsAside {
+                text += "      # Restarts the old server read-only, in parallel with the promotion.\n"
+                add("read-only", "postgres.fence", with: source, "on_failure: continue")
+                last = "fence"
+            }
         }
         for (index, directory) in outline.directories.enumerated() {
             let parameters: String =
@@ -272,6 +280,7 @@ struct FirstPlan {
             "retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}   # five minutes for the application to start"
         add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", retry)
         if isPlanned, let source = database(in: "source") {
+            if restartsAside { last = "[verify, read-only]" }
             add("rejoin", "postgres.rejoin", with: source, "on_failure: continue")
         }
         return text

@@ -176,7 +176,7 @@ struct FenceRule: LintRule {
 
 extension Action {
     /// Which server it is about, as the plan writes it.
-    fileprivate var server: [String?] { [with.text("region"), with.text("database")] }
+    var server: [String?] { [with.text("region"), with.text("database")] }
 }
 
 /// Only a server that was replaced becomes a standby, and clients must not wait for that.

@@ -1,0 +1,32 @@
+import Domain
+import Runbook
+import Testing
+
+struct RepeatedFenceTests {
+    @Test(arguments: [("main", false, false), ("other", false, true), ("main", true, true)])
+    func activationWaitsOnlyForFencesThatMayEndWrites(database: String, firstMayFail: Bool, isAwaited: Bool) throws {
+        func step(_ id: StepID, _ uses: Use<StepKind>, _ database: String, needs: [StepID]) -> Step {
+            Step(
+                id: id,
+                action: Action(uses: uses, with: ["database": .text(database)]),
+                needs: needs,
+                timeout: .seconds(60)
+            )
+        }
+        var fence = step("fence", "postgres.fence", "main", needs: [])
+        if firstMayFail { fence.onFailure = .continue }
+        let runbook = [
+            fence, step("second", "postgres.fence", database, needs: ["fence"]),
+            step("promote", "postgres.promote", "main", needs: ["fence"]),
+        ]
+        let move = Scenario(
+            id: "switchover",
+            when: Trigger(verdicts: []),
+            mode: .approval,
+            movesRegion: true,
+            runbook: runbook
+        )
+        let (scenario, index) = try #require(move.withDefaultActivation())
+        #expect(scenario.runbook[index].needs.contains("second") == isAwaited)
+    }
+}
