@@ -30,10 +30,10 @@ class ByPatroni(Kept):
             if region is EAST:
                 self.wait_until_it_writes(region)
         # Who may be promoted is known to it later than to the servers.
-        self.lab.wait("Patroni to count on the standby", 60, lambda: WEST.name in self.synchronous())
+        self.lab.wait("Patroni to count on the standby", 60, self.has_candidate)
 
-    def synchronous(self):
-        return self.lab.etcd.control("get", "--print-value-only", f"{PREFIX}{SCOPE}/sync")
+    def has_candidate(self):
+        return WEST.name in self.lab.etcd.control("get", "--print-value-only", f"{PREFIX}{SCOPE}/sync")
 
     def configuration(self, region):
         def reached(port):

@@ -13,6 +13,7 @@ from testbed.bench import objects
 from testbed.bench import overload
 from testbed.bench import restore
 from testbed.bench import soak
+from testbed.bench import switchover
 from testbed.bench.runs import apart, spread
 from testbed.bench.times import TIMES, named
 from testbed.support.programs import NEEDS_PROGRAMS, Failure
@@ -67,6 +68,7 @@ def main():
     one.set_defaults(measure=measure_crowd)
     overload.add_command(commands)
     soak.add_command(commands)
+    switchover.add_command(commands)
     objects.add_command(commands)
     restore.add_command(commands)
     chosen = options.parse_args()
