@@ -73,7 +73,7 @@ import Testing
     /// The two steps of the switchover that `holdfast init` writes.
     @Test func aSecondFenceServesTheWALThatAStandbyMissed() async throws {
         let server = try primary()
-        let standby = try PostgresServer(following: server, settings: ["wal_retrieve_retry_interval": "100"])
+        let standby = try PostgresServer(following: server)
         try host.control(standby, "stop").expectSuccess()
         try server.execute("INSERT INTO orders VALUES (101)")
         try await fence(server, stops: true).run()
