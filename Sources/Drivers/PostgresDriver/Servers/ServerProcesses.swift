@@ -89,12 +89,12 @@ struct ServerProcesses: Sendable {
     /// In a container the same path may be another directory, and another path may be this one.
     private var living: [ProcessEntry] {
         let directory = DirectoryIdentity(data)
-        return ProcessEntry.all().filter { process in
-            let place = "/proc/\(process.pid)/cwd"
+        return ProcessEntry.all { pid in
+            let place = "/proc/\(pid)/cwd"
             // A failed disk yields no identity.
-            return process.isAlive && (directory.map { $0 == DirectoryIdentity(place) } ?? (link(place) == data))
-                && link("/proc/\(process.pid)/exe")?.split(separator: "/").last?.hasPrefix("postgres") == true
-        }
+            return (directory.map { $0 == DirectoryIdentity(place) } ?? (link(place) == data))
+                && link("/proc/\(pid)/exe")?.split(separator: "/").last?.hasPrefix("postgres") == true
+        }.filter(\.isAlive)
     }
 
     private func link(_ path: String) -> String? { try? FileManager.default.destinationOfSymbolicLink(atPath: path) }

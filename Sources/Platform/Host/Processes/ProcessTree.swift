@@ -30,8 +30,8 @@ package struct ProcessEntry: Hashable, Sendable {
     /// Whether this entry is the same process as the other, and alive.
     package func isSame(as other: ProcessEntry) -> Bool { isAlive && startTicks == other.startTicks }
 
-    /// All processes.
-    package static func all() -> [ProcessEntry] {
+    /// All processes, or those with matching IDs: reading an entry is the expensive part.
+    package static func all(where matches: (pid_t) -> Bool = { _ in true }) -> [ProcessEntry] {
         guard let directory = opendir("/proc") else { return [] }
         defer { closedir(directory) }
         var entries: [ProcessEntry] = []
@@ -39,7 +39,7 @@ package struct ProcessEntry: Hashable, Sendable {
             let name = withUnsafePointer(to: &entry.pointee.d_name) {
                 $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
             }
-            if let pid = pid_t(name), let process = ProcessEntry(pid: pid) { entries.append(process) }
+            if let pid = pid_t(name), matches(pid), let process = ProcessEntry(pid: pid) { entries.append(process) }
         }
         return entries
     }
