@@ -9,7 +9,6 @@ let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let nioHTTP1 = Target.Dependency.product(name: "NIOHTTP1", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let protobuf = Target.Dependency.product(name: "SwiftProtobuf", package: "swift-protobuf")
-let grdb = Target.Dependency.product(name: "GRDB", package: "GRDB.swift")
 let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 
@@ -25,29 +24,20 @@ let smallProgram: [LinkerSetting] = [
     .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release))
 ]
 
-// RHEL 9 has SQLite 3.34, which cannot read STRICT tables. GRDB names the shared library first: only the whole archive overrides it.
-let staticSQLite: [LinkerSetting] = [
-    .unsafeFlags(["-Xlinker", "--whole-archive", "-Xlinker", "-l:libsqlite3.a", "-Xlinker", "--no-whole-archive"])
-]
-
 /// A target is named after its folder, `Sources/LAYER/NAME`.
 func library(
     _ path: String,
     _ imports: [Target.Dependency],
     _ settings: [SwiftSetting] = [],
-    exclude: [String] = [],
-    linking: [LinkerSetting] = []
-)
-    -> Target
-{
+    exclude: [String] = []
+) -> Target {
     let name = String(path.drop { $0 != "/" }.dropFirst())
     return .target(
         name: name,
         dependencies: imports,
         path: "Sources/\(path)",
         exclude: exclude,
-        swiftSettings: settings,
-        linkerSettings: linking
+        swiftSettings: settings
     )
 }
 
@@ -116,6 +106,8 @@ let platform: [Target] = [
     ),
     // The kernel's packet filter, over netlink.
     library("Platform/NFTables", ["CNFTables", "Domain"], small),
+    .systemLibrary(name: "CSQLite", path: "Sources/Platform/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
+    library("Platform/SQLite", ["CSQLite"]),
     // Keeps the threads of a program at its own priority. Nothing imports it: it works by being linked.
     library("Platform/CPriority", []),
     // Replaces the symbols that are too new for glibc 2.34, also by being linked.
@@ -275,7 +267,7 @@ let node: [Target] = [
 // The controller: one actor that knows only ports, and the adapters behind them.
 let control: [Target] = [
     library("Control/Controller", ["Decision", "Domain", "OperatorAPI", "Ports", "Runbook", logging]),
-    library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", grdb], linking: staticSQLite),
+    library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", "SQLite"]),
     library(
         "Control/StoreEtcd",
         ["ConfigurationFile", "Cryptography", "Domain", "HTTP", "JournalFormat", "Ports", "TLS", logging, nio]
@@ -451,8 +443,8 @@ let testing: [Target] = [
     suite(
         "StoreTests",
         [
-            "Cryptography", "Domain", "HTTP", "Host", "InMemoryPorts", "JournalFormat", "Ports", "StoreEtcd",
-            "StoreSQLite", "TLS", "TestSupport", grdb, logging,
+            "Cryptography", "Domain", "HTTP", "Host", "InMemoryPorts", "JournalFormat", "Ports", "SQLite",
+            "StoreEtcd", "StoreSQLite", "TLS", "TestSupport", logging,
         ],
         exclude: ["Released"]
     ),
@@ -530,7 +522,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
         .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
-        .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
     ],
     targets: isProgramsOnly ? product : product + testing,

@@ -1,8 +1,8 @@
 import Domain
 import Foundation
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 import StoreSQLite
 import TestSupport
 import Testing
@@ -68,7 +68,7 @@ import Testing
             let store = try SQLiteCoordinationStore(directory, controller: "c1")
             _ = try await Scene(store)
             #expect(throws: DatabaseError.self) {
-                try DatabaseQueue(path: directory.database).write { try $0.execute(sql: "UPDATE store SET term = 9") }
+                try DatabaseFile(path: directory.database).write { try $0.execute(sql: "UPDATE store SET term = 9") }
             }
             try await store.close()
         }
@@ -150,10 +150,8 @@ import Testing
 
 /// Changes the database of a stopped controller behind its back.
 func tamper(_ directory: StoreDirectory, _ statements: String) async throws {
-    let queue = try DatabaseQueue(path: directory.database)
-    try await queue.writeWithoutTransaction { database in
-        try database.execute(sql: statements)
-        try database.checkpoint(.truncate)
-    }
-    try queue.close()
+    let file = try DatabaseFile(path: directory.database)
+    try file.withoutTransaction { try $0.execute(sql: statements) }
+    try file.checkpoint()
+    try file.close()
 }

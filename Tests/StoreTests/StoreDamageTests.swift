@@ -1,7 +1,7 @@
 import Domain
 import Foundation
-import GRDB
 import Ports
+import SQLite
 import StoreSQLite
 import Testing
 
@@ -85,10 +85,10 @@ import Testing
 
     @Test func aPageOfRubbishIsFound() async throws {
         try await withClosedStore { directory in
-            let pages = try await DatabaseQueue(path: directory.database).read { database in
-                try Int.fetchAll(database, sql: "SELECT pageno FROM dbstat WHERE name = 'journal'")
+            let pages = try DatabaseFile(path: directory.database).read { database in
+                try database.rows(sql: "SELECT pageno FROM dbstat WHERE name = 'journal'")
             }
-            let page = try #require(pages.last)
+            let page = try #require(Int64(cell: pages.last?["pageno"] ?? .null))
             let file = try FileHandle(forUpdating: URL(fileURLWithPath: directory.database))
             try file.seek(toOffset: UInt64(page - 1) * 4096)
             try file.write(contentsOf: Data(repeating: 0xA5, count: 4096))

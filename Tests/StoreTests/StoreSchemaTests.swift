@@ -1,5 +1,5 @@
 import Domain
-import GRDB
+import SQLite
 import StoreSQLite
 import Testing
 
@@ -50,9 +50,9 @@ import Testing
             try await store.raiseLeaseTerms(to: LeaseTerms(ttl: .seconds(5), fenceTimeout: .seconds(2)))
             for step in [.open(1), .vote(1), .commit(1), .open(2)] as [Scene.Step] { try await scene.take(step) }
             try await store.close()
-            let queue = try DatabaseQueue(path: directory.database)
-            try queue.writeSynchronously(test)
-            try queue.close()
+            let file = try DatabaseFile(path: directory.database)
+            try file.withoutTransaction(test)
+            try file.close()
         }
     }
 
@@ -60,7 +60,7 @@ import Testing
         try await withDatabase { database in
             for (sql, message) in Self.refused {
                 let error = #expect(throws: DatabaseError.self, "\(sql)") { try database.execute(sql: sql) }
-                #expect(error?.message?.contains(message) == true, "\(sql): \(error?.message ?? "")")
+                #expect(error?.message.contains(message) == true, "\(sql): \(error?.message ?? "")")
             }
         }
     }
@@ -73,7 +73,7 @@ import Testing
             try database.execute(
                 sql: "UPDATE application SET epoch = 3, region = 'east', open_number = NULL, open_proposal = NULL"
             )
-            #expect(try Int.fetchOne(database, sql: "SELECT count(*) FROM vote") == 0)
+            #expect(try database.rows(sql: "SELECT * FROM vote").isEmpty)
         }
     }
 
@@ -86,7 +86,7 @@ import Testing
         try await withDatabase { database in
             try database.execute(sql: "INSERT INTO vote VALUES ('shop', 1, 1, 2, 2)")
             try database.execute(sql: sql)
-            #expect(try Int.fetchOne(database, sql: "SELECT count(*) FROM vote") == 0)
+            #expect(try database.rows(sql: "SELECT * FROM vote").isEmpty)
         }
     }
 
@@ -96,12 +96,5 @@ import Testing
             try database.execute(sql: "UPDATE store SET leading_process = NULL")
             #expect(throws: DatabaseError.self) { try database.execute(sql: "UPDATE application SET epoch = 3") }
         }
-    }
-}
-
-extension DatabaseQueue {
-    /// The synchronous write, which the compiler passes over for the asynchronous one in a test.
-    fileprivate func writeSynchronously(_ updates: (Database) throws -> Void) throws {
-        try writeWithoutTransaction(updates)
     }
 }

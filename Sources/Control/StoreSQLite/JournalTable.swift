@@ -1,8 +1,7 @@
 import Domain
-import Foundation
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// The stored journal: appending, reading and checking.
 enum JournalTable {
@@ -28,7 +27,7 @@ enum JournalTable {
     private static func insert(_ entry: StoredEntry, into database: Database) throws {
         try database.execute(
             sql: "INSERT INTO journal (position, bytes, hash) VALUES (?, ?, ?)",
-            arguments: [entry.position.stored, Data(entry.bytes), Data(entry.hash)]
+            arguments: [entry.position.stored, entry.bytes, entry.hash]
         )
     }
 
@@ -36,16 +35,16 @@ enum JournalTable {
     static func chain(at position: JournalPosition, in database: Database) throws -> JournalChain? {
         if position == 0 { return .empty }
         let sql = "SELECT hash FROM journal WHERE position = ?"
-        let hash = try Data.fetchOne(database, sql: sql, arguments: [position.stored])
-        return hash.map { JournalChain(position: position, hash: Array($0)) }
+        guard let row = try database.rows(sql: sql, arguments: [position.stored]).first else { return nil }
+        return JournalChain(position: position, hash: try row.value("hash", as: [UInt8].self))
     }
 
     /// The end of the journal, as the store has it.
     static func end(of database: Database) throws -> JournalChain {
-        guard let row = try Row.fetchOne(database, sql: "SELECT position, head FROM store") else {
+        guard let row = try database.rows(sql: "SELECT position, head FROM store").first else {
             throw PortError(.damaged, "the store has lost the row that names its controller")
         }
-        return JournalChain(position: try row.counter("position"), hash: Array(try row.value("head", as: Data.self)))
+        return JournalChain(position: try row.counter("position"), hash: try row.value("head", as: [UInt8].self))
     }
 
     /// Records after a position, at most `limit`, each checked against the chain again.
@@ -85,16 +84,14 @@ enum JournalTable {
         in database: Database,
         _ body: (StoredEntry) throws -> Void
     ) throws {
-        let rows = try Row.fetchCursor(
-            database,
+        try database.forEachRow(
             sql: "SELECT position, bytes, hash FROM journal WHERE position > ? ORDER BY position LIMIT ?",
-            arguments: [position.stored, limit]
-        )
-        while let row = try rows.next() {
+            arguments: [position.stored, Int64(limit)]
+        ) { row in
             let entry = StoredEntry(
                 position: try row.counter("position"),
-                bytes: Array(try row.value("bytes", as: Data.self)),
-                hash: Array(try row.value("hash", as: Data.self))
+                bytes: try row.value("bytes", as: [UInt8].self),
+                hash: try row.value("hash", as: [UInt8].self)
             )
             try body(entry)
         }
@@ -118,7 +115,7 @@ enum JournalTable {
                 try require(chain, within: end)
                 try body(entry)
             }
-        } catch let error as DatabaseError where error.isDamage {
+        } catch let error as DatabaseError where error.kind == .damaged {
             throw JournalDamage(position: chain.position.next, reason: "SQLite cannot read it (\(error.line))")
         }
         guard chain.position == end.position else {

@@ -1,8 +1,8 @@
 import Domain
 import Foundation
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// Read-only access to the journal of a stopped controller.
 ///
@@ -10,7 +10,7 @@ import Ports
 package final class OfflineJournal: Sendable {
     private let directory: StoreDirectory
     private let lock: DirectoryLock
-    private let queue: DatabaseQueue
+    private let file: DatabaseFile
 
     /// Opens the journal of a stopped controller.
     ///
@@ -19,10 +19,8 @@ package final class OfflineJournal: Sendable {
         self.directory = directory
         try directory.requireDatabase()
         lock = try DirectoryLock(directory)
-        var configuration = Configuration()
-        configuration.readonly = true
         do {
-            queue = try DatabaseQueue(path: directory.database, configuration: configuration)
+            file = try DatabaseFile(path: directory.database, isReadOnly: true)
         } catch {
             throw PortError(error, in: .work, of: directory)
         }
@@ -55,7 +53,7 @@ package final class OfflineJournal: Sendable {
 
     private func read<Answer>(_ body: (Database) throws -> Answer) throws(PortError) -> Answer {
         do {
-            return try queue.read(body)
+            return try file.read(body)
         } catch {
             throw PortError(error, in: .work, of: directory)
         }

@@ -1,7 +1,7 @@
 import Domain
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// How far a transaction had come when it failed.
 enum TransactionPhase: Sendable {
@@ -41,25 +41,25 @@ extension PortError {
     }
 
     private init(_ error: DatabaseError, in phase: TransactionPhase, of directory: StoreDirectory) {
-        switch error.resultCode {
+        switch error.kind {
         // The last page of a commit is written last, so a commit that found no space left no valid one (SQLite's WAL
         // format).
-        case .SQLITE_FULL:
+        case .diskFull:
             self.init(
                 .unavailable,
                 "no space on the disk of \(directory): nothing was written; free some space there and try again"
             )
-        case .SQLITE_CORRUPT, .SQLITE_NOTADB:
+        case .damaged:
             self.init(
                 .damaged,
                 "\(directory.database) is damaged (\(error.line)): restore the last backup (holdfast restore), or save the "
                     + "good records (holdfast journal export)"
             )
-        case .SQLITE_BUSY, .SQLITE_LOCKED:
+        case .locked:
             self.init(.unavailable, "\(directory.database) is open in another program (\(error.line)): close it there")
-        case .SQLITE_CONSTRAINT:
+        case .constraintViolated:
             self.init(.rejected, "the store in \(directory) refuses a change that breaks its invariants: \(error.line)")
-        default:
+        case .other:
             switch phase {
             case .work:
                 self.init(
@@ -78,8 +78,5 @@ extension PortError {
 
 extension DatabaseError {
     /// SQLite's own message and code, on one line.
-    var line: String { "\(message ?? "no message"), SQLite code \(extendedResultCode.rawValue)" }
-
-    /// Whether the file, not the request, is at fault.
-    var isDamage: Bool { resultCode == .SQLITE_CORRUPT || resultCode == .SQLITE_NOTADB }
+    var line: String { "\(message), SQLite code \(code)" }
 }

@@ -1,8 +1,8 @@
 import Domain
 import Foundation
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// The store of a stopped single controller, being migrated to etcd or to another controller. It holds the directory's lock.
 package final class SingleStore: Sendable {

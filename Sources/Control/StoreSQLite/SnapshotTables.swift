@@ -1,8 +1,7 @@
 import Domain
-import Foundation
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// Reads and writes all state that the rules depend on, except opinions, which are kept in memory.
 enum SnapshotTables {
@@ -14,14 +13,14 @@ enum SnapshotTables {
                     head, is_copy)
                 VALUES (1, ?, 0, 0, 1, 0, 0, 0, ?, ?)
                 """,
-            arguments: [controller.rawValue, Data(JournalChain.empty.hash), kind == .copy]
+            arguments: [controller.rawValue, JournalChain.empty.hash, kind == .copy]
         )
     }
 
     /// A copy used as a store would lead without any votes, and a store used as a copy would lose its own.
     static func refuse(_ database: Database, unless kind: StoreContents, in directory: StoreDirectory) throws {
-        guard let isCopy = try Bool.fetchOne(database, sql: "SELECT is_copy FROM store") else { return }
-        switch (isCopy, kind) {
+        guard let row = try database.rows(sql: "SELECT is_copy FROM store").first else { return }
+        switch (try row.value("is_copy", as: Bool.self), kind) {
         case (true, .copy), (false, .store): return
         case (true, .store):
             throw PortError(
@@ -40,11 +39,12 @@ enum SnapshotTables {
 
     /// The controller of this store; `nil` for a new one.
     static func controller(in database: Database) throws -> ControllerID? {
-        try String.fetchOne(database, sql: "SELECT controller FROM store").map { ControllerID($0) }
+        guard let row = try database.rows(sql: "SELECT controller FROM store").first else { return nil }
+        return ControllerID(try row.value("controller", as: String.self))
     }
 
     static func load(_ database: Database) throws -> CoordinationState {
-        guard let row = try Row.fetchOne(database, sql: "SELECT * FROM store") else {
+        guard let row = try database.rows(sql: "SELECT * FROM store").first else {
             throw PortError(.damaged, "the store has lost the row that names its controller")
         }
         let controller = ControllerID(try row.value("controller", as: String.self))
@@ -65,20 +65,20 @@ enum SnapshotTables {
                 fenceTimeout: .milliseconds(try row.value("longest_fence_ms", as: Int64.self))
             )
         )
-        if let left = try row.optionalValue("hand_over", as: Data.self) {
+        if let left = try row.optionalValue("hand_over", as: [UInt8].self) {
             state.snapshot.handOvers[controller] = try JournalCodec.decode(
                 HandOver.self,
-                from: Array(left),
+                from: left,
                 as: "what was left to guardians"
             )
         }
         state.snapshot.applications = try applications(of: controller, in: database)
-        for row in try Row.fetchAll(database, sql: "SELECT * FROM plan") {
+        for row in try database.rows(sql: "SELECT * FROM plan") {
             state.planVersions[ApplicationID(try row.value("application", as: String.self))] = try row.counter(
                 "version"
             )
         }
-        for row in try Row.fetchAll(database, sql: "SELECT * FROM freeze") {
+        for row in try database.rows(sql: "SELECT * FROM freeze") {
             let name = try row.value("application", as: String.self)
             let until = try row.optionalValue("until_ms", as: Int64.self).map { Timestamp(milliseconds: $0) }
             state.freezes[name.isEmpty ? nil : ApplicationID(name)] = CoordinationState.Freeze(until: until)
@@ -91,9 +91,9 @@ enum SnapshotTables {
         in database: Database
     ) throws -> [ApplicationID: ApplicationSnapshot] {
         var applications: [ApplicationID: ApplicationSnapshot] = [:]
-        for row in try Row.fetchAll(database, sql: "SELECT * FROM application") {
+        for row in try database.rows(sql: "SELECT * FROM application") {
             let id = ApplicationID(try row.value("id", as: String.self))
-            let open = try row.optionalValue("open_proposal", as: Data.self)
+            let open = try row.optionalValue("open_proposal", as: [UInt8].self)
             let assignment = Assignment(
                 epoch: try row.counter("epoch"),
                 region: RegionID(try row.value("region", as: String.self)),
@@ -102,13 +102,13 @@ enum SnapshotTables {
             applications[id] = ApplicationSnapshot(
                 assignment: assignment,
                 openProposal: try open.map {
-                    try JournalCodec.decode(Proposal.self, from: Array($0), as: "the open proposal of \(id)")
+                    try JournalCodec.decode(Proposal.self, from: $0, as: "the open proposal of \(id)")
                 },
                 lastProposal: try row.counter("last_proposal"),
                 sequences: [controller: try row.counter("sequence")]
             )
         }
-        for row in try Row.fetchAll(database, sql: "SELECT * FROM vote") {
+        for row in try database.rows(sql: "SELECT * FROM vote") {
             let id = ApplicationID(try row.value("application", as: String.self))
             applications[id]?.votes[controller] = Vote(
                 controller: controller,
@@ -154,7 +154,7 @@ extension SnapshotTables {
         throws
     {
         let left = try state.snapshot.handOvers[controller].map {
-            Data(try JournalCodec.encode($0, as: "what is left to guardians"))
+            try JournalCodec.encode($0, as: "what is left to guardians")
         }
         try database.execute(
             sql: """
@@ -178,7 +178,7 @@ extension SnapshotTables {
         guard let sequence = application.sequences[controller] else {
             throw PortError(.rejected, "\(id) has no vote sequence of \(controller): the controller has not registered")
         }
-        let open = try application.openProposal.map { Data(try JournalCodec.encode($0, as: "proposal \($0.number)")) }
+        let open = try application.openProposal.map { try JournalCodec.encode($0, as: "proposal \($0.number)") }
         try database.execute(
             sql: """
                 INSERT INTO application

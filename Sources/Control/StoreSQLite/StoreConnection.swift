@@ -1,34 +1,31 @@
 import Dispatch
 import Domain
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// The open and checked database of a controller. Blocks its caller while it waits for the disk.
 struct StoreConnection {
-    private let queue: DatabaseQueue
+    private let file: DatabaseFile
     private let directory: StoreDirectory
 
     /// Opens the database, or creates it, and checks its controller, its pages and its journal.
     init(_ directory: StoreDirectory, controller: ControllerID, kind: StoreContents = .store) throws(PortError) {
         do {
-            let queue = try DatabaseQueue(path: directory.database, configuration: Self.configuration)
-            try Self.refuseForeign(queue, controller: controller, in: directory)
-            try Self.checkPages(of: queue, in: directory)
-            try StoreSchema.migrator.migrate(queue)
-            try queue.read { try SnapshotTables.refuse($0, unless: kind, in: directory) }
-            try queue.writeWithoutTransaction { database in
-                try database.inTransaction(.immediate) {
-                    if try SnapshotTables.controller(in: database) == nil {
-                        try SnapshotTables.create(for: controller, as: kind, in: database)
-                    }
-                    try JournalTable.verify(in: database)
-                    return .commit
+            let file = try DatabaseFile(path: directory.database, configure: Self.configure)
+            try Self.refuseForeign(file, controller: controller, in: directory)
+            try Self.checkPages(of: file, in: directory)
+            try StoreSchema.migrate(file)
+            try file.read { try SnapshotTables.refuse($0, unless: kind, in: directory) }
+            try file.write { database in
+                if try SnapshotTables.controller(in: database) == nil {
+                    try SnapshotTables.create(for: controller, as: kind, in: database)
                 }
-                // What was read just now may be in memory only, if an earlier process died while it was writing.
-                try database.checkpoint(.truncate)
+                try JournalTable.verify(in: database)
             }
-            self.queue = queue
+            // What was read just now may be in memory only, if an earlier process died while it was writing.
+            try file.checkpoint()
+            self.file = file
             self.directory = directory
         } catch {
             throw PortError(error, in: .work, of: directory)
@@ -38,13 +35,13 @@ struct StoreConnection {
     /// The kind of database in a locked directory, without the slow integrity check; `nil` if it is still empty.
     static func contents(of directory: StoreDirectory) throws(PortError) -> StoreContents? {
         do {
-            let queue = try DatabaseQueue(path: directory.database, configuration: configuration)
-            defer { try? queue.close() }
-            return try queue.read { database in
+            let file = try DatabaseFile(path: directory.database, configure: configure)
+            defer { try? file.close() }
+            return try file.read { database in
                 guard try database.tableExists("store"),
-                    let row = try Row.fetchOne(database, sql: "SELECT * FROM store")
+                    let row = try database.rows(sql: "SELECT * FROM store").first
                 else { return nil }
-                return try row.hasColumn("is_copy") && row.value("is_copy", as: Bool.self) ? .copy : .store
+                return try row["is_copy"] != nil && row.value("is_copy", as: Bool.self) ? .copy : .store
             }
         } catch {
             throw PortError(error, in: .work, of: directory)
@@ -64,17 +61,12 @@ struct StoreConnection {
     ) throws(PortError) -> Answer {
         var phase = TransactionPhase.work
         do {
-            return try queue.writeWithoutTransaction { database in
-                var answer: Answer?
-                try database.inTransaction(.immediate) {
-                    answer = try body(database)
-                    phase = .commit
-                    return .commit
-                }
-                guard let answer else { throw PortError(.unavailable, "the store in \(directory) ran no transaction") }
+            return try file.write { database in
+                let answer: Answer = try body(database)
+                phase = .commit
                 return answer
             }
-        } catch let error as DatabaseError where error.resultCode == .SQLITE_FULL && freeSpace() {
+        } catch let error as DatabaseError where error.kind == .diskFull && freeSpace() {
             return try transact(body)
         } catch {
             throw PortError(error, in: phase, of: directory)
@@ -83,7 +75,7 @@ struct StoreConnection {
 
     func read<Answer>(_ body: (Database) throws -> Answer) throws(PortError) -> Answer {
         do {
-            return try queue.read(body)
+            return try file.read(body)
         } catch {
             throw PortError(error, in: .work, of: directory)
         }
@@ -91,7 +83,7 @@ struct StoreConnection {
 
     func close() throws(PortError) {
         do {
-            try queue.close()
+            try file.close()
         } catch {
             throw PortError(error, in: .work, of: directory)
         }
@@ -99,34 +91,29 @@ struct StoreConnection {
 
     /// A write is on the disk when its commit returns. No other program gets at the file meanwhile, and the index of the
     /// write-ahead log is in memory, so that after a commit nothing is left to fail.
-    private static var configuration: Configuration {
-        var configuration = Configuration()
-        configuration.label = "holdfast.store.sqlite"
-        configuration.prepareDatabase { database in
-            try database.execute(sql: "PRAGMA locking_mode = EXCLUSIVE")
-            try database.execute(sql: "PRAGMA journal_mode = WAL")
-            try database.execute(sql: "PRAGMA synchronous = FULL")
-            try database.execute(sql: "PRAGMA trusted_schema = OFF")
-            let mode = try String.fetchOne(database, sql: "PRAGMA journal_mode")
-            let synchronous = try Int.fetchOne(database, sql: "PRAGMA synchronous")
-            guard mode == "wal", synchronous == 2 else {
-                throw PortError(
-                    .unavailable,
-                    "SQLite does not write ahead and in full there (journal_mode \(mode ?? "?"), synchronous "
-                        + "\(synchronous ?? -1)): use a local file system"
-                )
-            }
+    private static func configure(_ database: Database) throws {
+        try database.execute(sql: "PRAGMA locking_mode = EXCLUSIVE")
+        try database.execute(sql: "PRAGMA journal_mode = WAL")
+        try database.execute(sql: "PRAGMA synchronous = FULL")
+        try database.execute(sql: "PRAGMA trusted_schema = OFF")
+        let mode = try database.rows(sql: "PRAGMA journal_mode").first?.value("journal_mode", as: String.self)
+        let synchronous = try database.rows(sql: "PRAGMA synchronous").first?.value("synchronous", as: Int64.self)
+        guard mode == "wal", synchronous == 2 else {
+            throw PortError(
+                .unavailable,
+                "SQLite does not write ahead and in full there (journal_mode \(mode ?? "?"), synchronous "
+                    + "\(synchronous ?? -1)): use a local file system"
+            )
         }
-        return configuration
     }
 
     private static func refuseForeign(
-        _ queue: DatabaseQueue,
+        _ file: DatabaseFile,
         controller: ControllerID,
         in directory: StoreDirectory
     ) throws {
-        try queue.read { database in
-            guard try !StoreSchema.migrator.hasBeenSuperseded(database) else {
+        try file.read { database in
+            guard try !StoreSchema.isNewer(database) else {
                 throw PortError(
                     .rejected,
                     "\(directory.database) was written by a newer version of Holdfast: run that one"
@@ -142,8 +129,9 @@ struct StoreConnection {
         }
     }
 
-    private static func checkPages(of queue: DatabaseQueue, in directory: StoreDirectory) throws {
-        let found = try queue.read { try String.fetchAll($0, sql: "PRAGMA quick_check(1)") }
+    private static func checkPages(of file: DatabaseFile, in directory: StoreDirectory) throws {
+        let found = try file.read { try $0.rows(sql: "PRAGMA quick_check(1)") }
+            .map { try $0.value("quick_check", as: String.self) }
         guard found == ["ok"] else {
             let first = found.first?.split(separator: "\n").joined(separator: " ") ?? "no answer"
             throw PortError(

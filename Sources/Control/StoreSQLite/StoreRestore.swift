@@ -1,8 +1,8 @@
 import Domain
 import Foundation
-import GRDB
 import JournalFormat
 import Ports
+import SQLite
 
 /// Fills a data directory from a backup, as the store of a single controller or as a controller's copy of etcd's journal.
 ///

@@ -1,22 +1,43 @@
 import Domain
-import GRDB
 import Ports
+import SQLite
 
 /// The tables of the store, and the invariants that SQLite itself enforces.
 ///
 /// Migrations are appended, never changed.
 enum StoreSchema {
-    static var migrator: DatabaseMigrator {
-        var migrator = DatabaseMigrator()
-        migrator.registerMigration("1 coordination") { database in
-            try database.execute(sql: journal)
-            try database.execute(sql: store)
-            try database.execute(sql: applications)
-            try database.execute(sql: votes)
+    private static let migrations: KeyValuePairs<String, String> = [
+        "1 coordination": [journal, store, applications, votes].joined(separator: "\n"),
+        "2 copies": copies,
+        "3 hand-over": handOver,
+    ]
+
+    /// Lists the applied migrations. Every release looks for it under this name.
+    private static let history: String = "grdb_migrations"
+
+    /// Applies the missing migrations, each in its own transaction.
+    static func migrate(_ file: DatabaseFile) throws {
+        let done: Set<String> = try file.read(appliedMigrations)
+        for (name, sql) in migrations where !done.contains(name) {
+            try file.write { database in
+                try database.execute(
+                    sql: "CREATE TABLE IF NOT EXISTS \(history) (identifier TEXT NOT NULL PRIMARY KEY)"
+                )
+                try database.execute(sql: sql)
+                try database.execute(sql: "INSERT INTO \(history) (identifier) VALUES (?)", arguments: [name])
+            }
         }
-        migrator.registerMigration("2 copies") { database in try database.execute(sql: copies) }
-        migrator.registerMigration("3 hand-over") { database in try database.execute(sql: handOver) }
-        return migrator
+    }
+
+    /// Whether a later release has migrated the database.
+    static func isNewer(_ database: Database) throws -> Bool {
+        try !appliedMigrations(in: database).isSubset(of: migrations.map(\.key))
+    }
+
+    private static func appliedMigrations(in database: Database) throws -> Set<String> {
+        guard try database.tableExists(history) else { return [] }
+        let rows: [Row] = try database.rows(sql: "SELECT identifier FROM \(history)")
+        return Set(try rows.map { try $0.value("identifier", as: String.self) })
     }
 
     /// The last grants of a process that shut down gracefully (safety contract, 3.1 rule 6): a JSON document.
@@ -157,18 +178,17 @@ extension Counter {
     var stored: Int64 { Int64(bitPattern: rawValue) }
 }
 
-/// Reads columns without trusting them: GRDB's own subscripts trap on a value of another type.
+/// Reads columns without trusting them: a missing one, or a value of another type, is damage.
 extension Row {
-    func value<Value: DatabaseValueConvertible>(_ column: String, as type: Value.Type) throws -> Value {
+    func value<Value: ColumnValue>(_ column: String, as type: Value.Type) throws -> Value {
         guard let value = try optionalValue(column, as: type) else { throw unreadable(column) }
         return value
     }
 
-    func optionalValue<Value: DatabaseValueConvertible>(_ column: String, as type: Value.Type) throws -> Value? {
-        guard hasColumn(column) else { throw unreadable(column) }
-        let stored: DatabaseValue = self[column]
-        if stored.isNull { return nil }
-        guard let value = Value.fromDatabaseValue(stored) else { throw unreadable(column) }
+    func optionalValue<Value: ColumnValue>(_ column: String, as type: Value.Type) throws -> Value? {
+        guard let cell = self[column] else { throw unreadable(column) }
+        if cell == .null { return nil }
+        guard let value = Value(cell: cell) else { throw unreadable(column) }
         return value
     }
 
