@@ -108,6 +108,9 @@ let platform: [Target] = [
     library("Platform/NFTables", ["CNFTables", "Domain"], small),
     .systemLibrary(name: "CSQLite", path: "Sources/Platform/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
     library("Platform/SQLite", ["CSQLite"]),
+    // The IANA time zone database, which the compiler embeds.
+    library("Platform/CTimeZones", [], exclude: ["legacy.zi"]),
+    library("Platform/TimeZones", ["CTimeZones", "Domain"], small),
     // Keeps the threads of a program at its own priority. Nothing imports it: it works by being linked.
     library("Platform/CPriority", []),
     // Replaces the symbols that are too new for glibc 2.34, also by being linked.
@@ -126,7 +129,7 @@ let formats: [Target] = [
     .systemLibrary(name: "CLibYAML", path: "Sources/Formats/CLibYAML", providers: [.apt(["libyaml-dev"])]),
     // YAML with the position of every node, for error messages.
     library("Formats/YAML", ["CLibYAML", "Domain", "Ports"], small),
-    library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "YAML"]),
+    library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "TimeZones", "YAML"]),
     library("Formats/ConfigurationFile", ["Cryptography", "Domain", "Host", "Ports", "TLS", "YAML"], small),
     // The databases, backups and services of agent.yaml, which `holdfast plan iam` reads too.
     library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], small),
@@ -279,7 +282,7 @@ let control: [Target] = [
         ["AWS", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix]
     ),
     library("Control/Notifiers", ["Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", logging]),
-    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings"]),
+    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"]),
     // Serves metrics, and the links in pages.
     library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio]),
 ]
@@ -488,8 +491,8 @@ let testing: [Target] = [
         "ProvidersTests",
         [
             "AWS", "Checks", "Cryptography", "DNS", "DNSProviders", "Decision", "Domain", "Endpoints", "HTTP", "Host",
-            "InMemoryPorts", "Notifiers", "OnCallCalendars", "Ports", "TLS", "TestSupport", logging, nio, nioHTTP1,
-            nioPosix,
+            "InMemoryPorts", "Notifiers", "OnCallCalendars", "Ports", "TLS", "TestSupport", "TimeZones", logging, nio,
+            nioHTTP1, nioPosix,
         ],
         exclude: ["smtp.py"]
     ),

@@ -1,6 +1,6 @@
 import Domain
-import Foundation
 import Ports
+import TimeZones
 
 /// The events of an iCalendar (RFC 5545), which say who is on call.
 struct CalendarEvents {
@@ -11,7 +11,7 @@ struct CalendarEvents {
     ///   - zone: for all-day events, if the plan names one.
     /// - Throws: ``PortError/Code/rejected`` for data that is not a calendar, and ``PortError/Code/unavailable`` for a
     ///   truncated one.
-    init(_ bytes: [UInt8], in zone: TimeZone?) throws(PortError) {
+    init(_ bytes: [UInt8], in zone: NamedZone?) throws(PortError) {
         let lines = CalendarLine.lines(of: bytes)
         guard lines.first?.isBoundary("BEGIN", "VCALENDAR") ?? bytes.isEmpty else {
             throw PortError(.rejected, "the rota is no iCalendar: it must begin with BEGIN:VCALENDAR")

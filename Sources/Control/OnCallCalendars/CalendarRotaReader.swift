@@ -1,8 +1,8 @@
-import ProviderSettings
 import Domain
-import Foundation
 import HTTP
 import Ports
+import ProviderSettings
+import TimeZones
 
 /// Reads rotas: fixed rotations in a time zone's local time, or the events of an iCalendar.
 package struct CalendarRotaReader: RotaReader {
@@ -15,13 +15,13 @@ package struct CalendarRotaReader: RotaReader {
         among contacts: [Contact],
         at time: Timestamp
     ) async throws(PortError) -> Turn {
-        let zone = rota.zone.flatMap { TimeZone(identifier: $0) }
+        let zone = rota.zone.flatMap { NamedZone($0) }
         guard zone != nil || rota.zone == nil else {
             let remedy = "write one such as America/New_York"
             throw PortError(.rejected, "there is no time zone \(rota.zone ?? "") on this host; \(remedy)")
         }
         guard let source = rota.calendar else {
-            return try Self.turn(by: rota, in: .known(zone ?? .gmt), at: time.seconds)
+            return try Self.turn(by: rota, in: .known(zone ?? .utc), at: time.seconds)
         }
         let calendar =
             source.hasPrefix("/") ? try SmallFile.contents(source, atMost: Self.maxSize) : try await page(source)

@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import TimeZones
 
 /// A time as a calendar writes it.
 struct CalendarTime {
@@ -25,7 +25,7 @@ struct CalendarTime {
         else { return nil }
         self.clock = days * 86_400 + clock[0] * 3600 + clock[1] * 60 + clock[2]
         isDay = parts.4 == nil
-        self.zone = parts.7 == nil ? zone : .known(.gmt)
+        self.zone = parts.7 == nil ? zone : .known(.utc)
     }
 
     /// Reads `2026-12-21T09:00`, as written in a plan.
@@ -38,7 +38,7 @@ struct CalendarTime {
 
 /// The UTC offset of a time zone, in seconds.
 enum CalendarZone: Sendable {
-    case known(TimeZone)
+    case known(NamedZone)
     /// Defined in the calendar: the offset transitions, and the offset before the first.
     case defined([Change], before: Int64)
     /// Floating time: the reader's local time.
@@ -51,7 +51,7 @@ enum CalendarZone: Sendable {
 
     private func offset(at instant: Int64) -> Int64 {
         switch self {
-        case .known(let zone): Int64(zone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(instant))))
+        case .known(let zone): zone.offset(at: instant)
         case .defined(let changes, let before): changes.last { $0.instant <= instant }?.offset ?? before
         case .floating: 0
         }
@@ -74,7 +74,7 @@ extension Timestamp {
     var seconds: Int64 { milliseconds / 1000 }
 }
 
-/// The time zones of a calendar: this host's by their names, or else as the calendar defines them (`VTIMEZONE`; RFC 5545, 3.6.5).
+/// The time zones of a calendar: IANA's by their names, or else as the calendar defines them (`VTIMEZONE`; RFC 5545, 3.6.5).
 struct CalendarZones {
     private var definitions: [String: CalendarZone] = [:]
     /// The default zone, for all-day events and times without a zone.
@@ -83,7 +83,7 @@ struct CalendarZones {
     /// - Parameters:
     ///   - lines: the whole calendar's.
     ///   - zone: what the plan says of it.
-    init(_ lines: [CalendarLine], _ zone: TimeZone?) {
+    init(_ lines: [CalendarLine], _ zone: NamedZone?) {
         var (name, observances): (String?, [Observance]) = (nil, [])
         for line in lines {
             switch (line.name, line.value.uppercased()) {
@@ -105,7 +105,7 @@ struct CalendarZones {
     /// The zone of that name, or the default if it is undefined.
     func zone(_ name: String?) -> CalendarZone {
         guard let name else { return usual }
-        return TimeZone(identifier: WindowsZones.names[name] ?? name).map { .known($0) } ?? definitions[name] ?? usual
+        return NamedZone(WindowsZones.names[name] ?? name).map { .known($0) } ?? definitions[name] ?? usual
     }
 }
 

@@ -90,6 +90,10 @@ package struct CivilDate: CustomStringConvertible {
     package let month: Int64
     package let day: Int64
 
+    package static let monthAbbreviations: [String] = [
+        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
+    ]
+
     package init(year: Int64, month: Int64, day: Int64) {
         self.year = year
         self.month = month

@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import TimeZones
 
 /// A value's syntax: its description, its schema, its parser and its formatter.
 struct Notation<Value: Sendable>: Sendable {
@@ -42,8 +42,8 @@ extension Notation<String> {
             schema: .string,
             read: { part in
                 guard let name = part.text() else { return nil }
-                if TimeZone(identifier: name) != nil { return name }
-                let suggestion = name.suggestion(among: TimeZone.knownTimeZoneIdentifiers)
+                if NamedZone(name) != nil { return name }
+                let suggestion = name.suggestion(among: NamedZone.suggestedNames)
                 let remedy = suggestion ?? "write one such as America/New_York"
                 part.refuse(.badValue, "there is no time zone \(name); \(remedy)")
                 return nil
