@@ -21,7 +21,9 @@ let optimized: [SwiftSetting] = isProgramsOnly ? [] : [.unsafeFlags(["-O"], .whe
 // An agent is on every host. Modules without heavy computation are optimised for size.
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 let smallProgram: [LinkerSetting] = [
-    .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release))
+    .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release)),
+    // It comes before Foundation, which has some of the same functions and would be linked whole for one of them.
+    .linkedLibrary("FoundationEssentials"),
 ]
 
 /// A target is named after its folder, `Sources/LAYER/NAME`.
@@ -41,18 +43,13 @@ func library(
     )
 }
 
-func program(
-    _ name: String,
-    _ imports: [Target.Dependency],
-    _ settings: [SwiftSetting] = [],
-    linking: [LinkerSetting] = []
-) -> Target {
+func program(_ name: String, _ imports: [Target.Dependency], _ settings: [SwiftSetting] = []) -> Target {
     .executableTarget(
         name: name,
         dependencies: imports,
         path: "Sources/Programs/\(name)",
         swiftSettings: settings,
-        linkerSettings: smallProgram + linking
+        linkerSettings: smallProgram
     )
 }
 
@@ -281,7 +278,10 @@ let control: [Target] = [
         "Control/DNSProviders",
         ["AWS", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix]
     ),
-    library("Control/Notifiers", ["Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", logging]),
+    library(
+        "Control/Notifiers",
+        ["Cryptography", "DNS", "Domain", "HTTP", "Host", "Ports", "ProviderSettings", logging]
+    ),
     library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"]),
     // Serves metrics, and the links in pages.
     library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio]),
@@ -336,7 +336,6 @@ let operatorTools: [Target] = [
 
 // The only place where adapters meet the actors.
 let programs: [Target] = [
-    // FoundationEssentials comes before Foundation, which has some of the same functions and would be linked whole for one of them.
     program(
         "holdfast-agent",
         [
@@ -345,8 +344,7 @@ let programs: [Target] = [
             "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "Ports", "PostgreSQL", "PostgresDriver",
             "Program", "ServiceDriver", "StatusEndpoint", "TLS", arguments, logging,
         ],
-        small,
-        linking: [.linkedLibrary("FoundationEssentials")]
+        small
     ),
     program(
         "holdfast-controller",

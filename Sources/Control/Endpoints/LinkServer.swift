@@ -1,5 +1,5 @@
+import Cryptography
 import Domain
-import Foundation
 import HTTP
 import NIOCore
 import Ports
@@ -81,7 +81,7 @@ package struct LinkServer: Sendable {
     private static func name(in body: [UInt8]) -> OperatorName? {
         let fields = String(decoding: body, as: UTF8.self).fields(separatedBy: "&")
         let name = fields.first { $0.utf8.starts(with: "name=".utf8) }?.dropFirstScalars(5).escaping(["+": " "])
-        return name?.removingPercentEncoding.flatMap { OperatorName(unverified: $0) }
+        return name.flatMap { PercentEncoding.decode($0) }.flatMap { OperatorName(unverified: $0) }
     }
 
     private static let maxConnections = 64

@@ -1,7 +1,7 @@
 import ProviderSettings
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import Logging
 import Ports
 import Synchronization
@@ -95,7 +95,7 @@ struct EmailMessage {
         var headers = [
             ("From", sender), ("To", receivers.joined(separator: ",\r\n ")),
             ("Subject", Self.encoded(notification.shownTitle)),
-            ("Date", Self.date(notification.at)), ("Message-ID", id(of: name)), ("References", thread),
+            ("Date", notification.at.mailDate), ("Message-ID", id(of: name)), ("References", thread),
             ("In-Reply-To", thread), ("Auto-Submitted", "auto-generated"), ("MIME-Version", "1.0"),
             ("Content-Type", "text/plain; charset=utf-8"), ("Content-Transfer-Encoding", "base64"),
         ]
@@ -132,14 +132,6 @@ struct EmailMessage {
             words[words.count - 1].unicodeScalars.append(scalar)
         }
         return words.map { "=?utf-8?B?\(Data($0.utf8).base64EncodedString())?=" }.joined(separator: "\r\n ")
-    }
-
-    private static func date(_ time: Timestamp) -> String {
-        let format = DateFormatter()
-        format.locale = Locale(identifier: "en_US_POSIX")
-        format.timeZone = TimeZone(secondsFromGMT: 0)
-        format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss Z"
-        return format.string(from: Date(timeIntervalSince1970: Double(time.milliseconds) / 1000))
     }
 
     private static let maxLineLength = 900

@@ -1,7 +1,9 @@
 import Cryptography
 import DNS
 import Domain
-import Foundation
+import FoundationEssentials
+import Glibc
+import Host
 import Ports
 
 /// An SMTP server, reached through `curl`, which handles TLS and authentication.
@@ -27,25 +29,17 @@ struct MailServer: Sendable {
         )
         guard isWritten else { throw PortError(.unavailable, "\(file) cannot be written: the disk may be full") }
         defer { try? FileManager.default.removeItem(atPath: file) }
-        let (process, input, output) = (Process(), Pipe(), Pipe())
-        process.executableURL = URL(fileURLWithPath: "/usr/bin/timeout")
         let limit = "\(timeout.components.seconds + 5)"
-        process.arguments = ["--signal=KILL", limit, "curl", "--disable", "--silent", "--show-error", "--config", "-"]
-        (process.standardInput, process.standardOutput, process.standardError) = (input, output, output)
-        let transcript: Data?
-        do {
-            try process.run()
+        let curl: [String] = ["curl", "--disable", "--silent", "--show-error", "--config", "-"]
+        let result: (status: Int32, output: String)
+        do throws(PortError) {
             // Other users of the host see the arguments of a program, but not its input.
             let settings = settings(from: sender, to: receiver, file)
-            try input.fileHandleForWriting.write(contentsOf: Data(settings.utf8))
-            try input.fileHandleForWriting.close()
-            transcript = try output.fileHandleForReading.readToEnd()
+            result = try Spawn.run(["/usr/bin/timeout", "--signal=KILL", limit] + curl, input: settings)
         } catch {
-            throw PortError(.unavailable, "curl cannot run: \(error.localizedDescription)")
+            throw PortError(.unavailable, "curl cannot run: \(error.message)")
         }
-        process.waitUntilExit()
-        let conversation = Conversation(String(decoding: transcript ?? Data(), as: UTF8.self))
-        return try refusal(process.terminationStatus, conversation, "the e-mail to \(receiver)")
+        return try refusal(result.status, Conversation(result.output), "the e-mail to \(receiver)")
     }
 
     private func settings(from sender: String, to receiver: String, _ file: String) -> String {

@@ -1,9 +1,9 @@
-import ProviderSettings
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import HTTP
 import Ports
+import ProviderSettings
 
 /// Notifies PagerDuty (Events API v2). Pages trigger and resolve alerts; notes become change events, which page no one.
 struct PagerDutyNotifier: Notifier {
@@ -133,7 +133,7 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
     }
 
     func acknowledgements(of page: String) async throws(PortError) -> [Acknowledgement] {
-        let key = PagerDutyNotifier.key(of: page).addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+        let key = PercentEncoding.encode(PagerDutyNotifier.key(of: page))
         var question = incidents
         guard let url = WebURL("\(incidents.url.text)?incident_key=\(key)&statuses%5B%5D=acknowledged&time_zone=UTC")
         else { throw PortError(.rejected, "\(incidents.url.origin) is no address") }

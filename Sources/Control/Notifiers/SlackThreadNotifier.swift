@@ -1,7 +1,7 @@
 import ProviderSettings
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import HTTP
 import Ports
 import Synchronization

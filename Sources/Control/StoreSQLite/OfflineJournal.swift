@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import Glibc
 import JournalFormat
 import Ports
 import SQLite
@@ -85,15 +85,9 @@ package enum JournalRepair {
         let journal = try OfflineJournal(directory)
         let file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw StoreDirectory.systemError("cannot create \(path)") }
-        let handle = FileHandle(fileDescriptor: file, closeOnDealloc: true)
-        let found = try journal.verify { entry in
-            do {
-                try handle.write(contentsOf: entry.bytes + [UInt8(ascii: "\n")])
-            } catch {
-                throw PortError(.unavailable, "cannot write \(path): \(error.fileHandleReason)")
-            }
-        }
-        guard fsync(file) == 0 else { throw StoreDirectory.systemError("cannot write \(path) to disk") }
+        let lines: LineWriter = LineWriter(owning: file, path: path)
+        let found = try journal.verify { try lines.write($0.bytes) }
+        try lines.synchronize()
         return found
     }
 }

@@ -1,4 +1,4 @@
-// The only import beside Domain in this target. Never Foundation itself: the agent's program links this target.
+// The only import beside Domain in this target.
 import FoundationEssentials
 
 /// Operators' commands and their answers as the JSON documents that travel in `chunk` frames (handbook, 4.1).

@@ -1,6 +1,7 @@
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
+import Glibc
 import Ports
 
 /// A control plane backup in one line-oriented file that can be verified without a controller: the state, every journal
@@ -78,7 +79,7 @@ package enum BackupFile {
     /// Writes a backup incrementally. The file gets its final name once it is complete and durable.
     package struct Writer {
         private let path: String
-        private let file: FileHandle
+        private let file: LineWriter
         private let header: Header
         private let line: [UInt8]
         private var chain = JournalChain.empty
@@ -96,11 +97,11 @@ package enum BackupFile {
             guard descriptor >= 0 else {
                 throw PortError(.unavailable, "cannot create \(path).partial: \(String(cString: strerror(errno)))")
             }
-            file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
+            file = LineWriter(owning: descriptor, path: path)
             do { line = try JournalCodec.encode(header, as: "the head of the backup") } catch {
                 throw PortError(.rejected, "\(error)")
             }
-            try write(line)
+            try file.write(line)
         }
 
         /// The last record that was added.
@@ -112,7 +113,7 @@ package enum BackupFile {
             for record in records where !isComplete {
                 let bytes = Array(record.utf8)
                 _ = chain.append(bytes)
-                try write(bytes)
+                try file.write(bytes)
             }
         }
 
@@ -121,69 +122,16 @@ package enum BackupFile {
             guard isComplete, Hex.encode(chain.hash) == header.head.hash else {
                 throw PortError(.damaged, "the records do not match the hash of the controller: try again")
             }
-            do { try write(JournalCodec.encode(Seal(header: line, end: chain), as: "the seal")) } catch {
+            do { try file.write(JournalCodec.encode(Seal(header: line, end: chain), as: "the seal")) } catch {
                 throw PortError(.unavailable, "\(error)")
             }
-            guard fsync(file.fileDescriptor) == 0, rename(partial, path) == 0 else {
+            try file.synchronize()
+            guard rename(partial, path) == 0 else {
                 throw PortError(.unavailable, "cannot write \(path): \(String(cString: strerror(errno)))")
             }
         }
 
         /// Removes the unfinished file.
         package func discard() { unlink(partial) }
-
-        private func write(_ line: [UInt8]) throws(PortError) {
-            do { try file.write(contentsOf: line + [UInt8(ascii: "\n")]) } catch {
-                throw PortError(.unavailable, "cannot write \(path): \(error.fileHandleReason)")
-            }
-        }
-    }
-}
-
-/// A file of lines, read one after the other.
-package enum LineFile {
-    /// A record is a line; etcd takes none longer than 1.5 MiB by default, and 16 MiB is the longest plan.
-    private static let maxLineLength = 32 << 20
-
-    /// Calls back with every line, without its end.
-    ///
-    /// - Throws: the errors of the callback; ``PortError/Code/rejected`` for a file that cannot be read or does not consist of lines.
-    package static func forEachLine(of path: String, _ body: ([UInt8]) throws(PortError) -> Void) throws(PortError) {
-        let file: FileHandle
-        do { file = try FileHandle(forReadingFrom: URL(fileURLWithPath: path)) } catch {
-            throw PortError(.rejected, "\(path) cannot be read: \(error.fileHandleReason)")
-        }
-        defer { try? file.close() }
-        var rest: [UInt8] = []
-        while let chunk = try chunk(of: file, at: path), !chunk.isEmpty {
-            rest += chunk
-            var start = rest.startIndex
-            while let end = rest[start...].firstIndex(of: UInt8(ascii: "\n")) {
-                try body(Array(rest[start..<end]))
-                start = end + 1
-            }
-            rest.removeSubrange(..<start)
-            guard rest.count <= maxLineLength else {
-                throw PortError(.rejected, "\(path) is neither a journal nor a backup")
-            }
-        }
-        guard rest.isEmpty else {
-            throw PortError(.rejected, "\(path) ends in the middle of a record: it was not written to its end")
-        }
-    }
-
-    private static func chunk(of file: FileHandle, at path: String) throws(PortError) -> Data? {
-        do { return try file.read(upToCount: 1 << 20) } catch {
-            throw PortError(.unavailable, "\(path) cannot be read: \(error.fileHandleReason)")
-        }
-    }
-}
-
-extension Error {
-    /// Why the system refused what a `FileHandle` was to do, such as `No space left on device`.
-    package var fileHandleReason: String {
-        let cause = (self as NSError).userInfo[NSUnderlyingErrorKey] as? NSError
-        guard let cause, cause.domain == NSPOSIXErrorDomain else { return localizedDescription }
-        return String(cString: strerror(Int32(cause.code)))
     }
 }

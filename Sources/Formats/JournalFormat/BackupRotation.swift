@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 import Ports
 
 /// A directory in which a controller keeps backups of its own: the last one of each of the last seven days on which the journal grew.

@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// Turns records of the journal into the bytes that are stored, and back.
 package enum JournalCodec {

@@ -2,7 +2,8 @@ import ArgumentParser
 import Client
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
+import Glibc
 import PlanFile
 import PlanImport
 import Runbook

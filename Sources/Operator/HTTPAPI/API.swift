@@ -1,6 +1,6 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
 import Ports
 

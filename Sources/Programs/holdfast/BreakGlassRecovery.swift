@@ -1,7 +1,7 @@
 import Client
 import ConfigurationFile
 import Domain
-import Foundation
+import FoundationEssentials
 import JournalFormat
 import Ports
 import StoreEtcd

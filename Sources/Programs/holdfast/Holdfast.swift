@@ -1,6 +1,7 @@
 import CLI
 import Client
-import Foundation
+import FoundationEssentials
+import Glibc
 import Host
 import Ports
 import PostgreSQL

@@ -1,6 +1,7 @@
 import Client
-import Foundation
+import FoundationEssentials
 import HTTP
+import Host
 import NIOCore
 import Ports
 import TLS
@@ -46,12 +47,6 @@ enum HostDesktop {
         let folder =
             "\(variables["XDG_RUNTIME_DIR"] ?? files.temporaryDirectory.path)/holdfast-console-\(UUID().uuidString)"
         let page = #"<!doctype html><title>Holdfast</title><meta http-equiv="refresh" content="0;url=\#(address)">"#
-        let opener = Process()
-        opener.executableURL = URL(filePath: "/usr/bin/env")
-        opener.arguments = ["setsid", "xdg-open", "\(folder)/console.html"]
-        opener.standardInput = FileHandle.nullDevice
-        opener.standardOutput = FileHandle.nullDevice
-        opener.standardError = FileHandle.nullDevice
         do {
             try files.createDirectory(
                 atPath: folder,
@@ -59,10 +54,10 @@ enum HostDesktop {
                 attributes: [.posixPermissions: 0o700]
             )
             try page.write(toFile: "\(folder)/console.html", atomically: false, encoding: .utf8)
-            try opener.run()
         } catch {
             return
         }
+        _ = DedicatedThread.startAtOnce { Spawn.runSilently(["xdg-open", "\(folder)/console.html"]) }
         Task {
             try? await Task.sleep(for: .seconds(30))
             try? FileManager.default.removeItem(atPath: folder)

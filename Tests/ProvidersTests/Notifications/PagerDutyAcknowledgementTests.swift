@@ -36,7 +36,7 @@ struct PagerDutyAcknowledgementTests {
             let isAsked =
                 delivery.head.method == .GET && headers["accept"] == ["application/vnd.pagerduty+json;version=2"]
                 && delivery.head.uri
-                    == "/incidents?incident_key=holdfast%2Fshop%2Fregion%2Fus%2Deast%2D1&statuses%5B%5D=acknowledged&time_zone=UTC"
+                    == "/incidents?incident_key=holdfast%2Fshop%2Fregion%2Fus-east-1&statuses%5B%5D=acknowledged&time_zone=UTC"
             return isAsked ? (.ok, [:], body) : (.badRequest, [:], delivery.head.uri)
         }
     }

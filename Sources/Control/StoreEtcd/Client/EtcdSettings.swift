@@ -1,6 +1,6 @@
 import ConfigurationFile
 import Cryptography
-import Foundation
+import FoundationEssentials
 import Ports
 import TLS
 

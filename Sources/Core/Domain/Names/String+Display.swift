@@ -15,3 +15,11 @@ extension String {
         return beginning + "…"
     }
 }
+
+extension StringProtocol {
+    /// The text without the matching characters at either end.
+    package func trimming(while matches: (Character) -> Bool) -> String {
+        guard let last = lastIndex(where: { !matches($0) }) else { return "" }
+        return String(self[...last].drop(while: matches))
+    }
+}

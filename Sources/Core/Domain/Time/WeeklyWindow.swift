@@ -110,7 +110,7 @@ extension Encoder {
 }
 
 extension Timestamp {
-    fileprivate var weekday: WeeklyWindow.Day {
+    var weekday: WeeklyWindow.Day {
         let days = floored(to: WeeklyWindow.day).milliseconds / WeeklyWindow.day.wholeMilliseconds
         return WeeklyWindow.Day.allCases[Int((days % 7 + 7) % 7)]
     }

@@ -1,7 +1,8 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
+import Ports
 import Reports
 import Runbook
 
@@ -95,7 +96,7 @@ struct RunResult {
             try Data(text.utf8).write(to: URL(fileURLWithPath: path))
             return true
         } catch {
-            session.environment.warn("\(path) cannot be written: \(error.localizedDescription)")
+            session.environment.warn("\(path) cannot be written: \(error.systemReason)")
             return false
         }
     }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// A command that also works on a plan file, without a cluster.
 protocol StandaloneCommand: RunnableCommand, Sendable {

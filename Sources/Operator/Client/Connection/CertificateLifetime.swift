@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// How long certificates and lists are valid.
 package enum CertificateLifetime {

@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
 import Ports
 
@@ -84,7 +84,7 @@ package struct CommandEnvironment: Sendable {
     package func typedLine() async -> String? {
         while true {
             switch terminal.typedLine() {
-            case .complete(let line): return line.trimmingCharacters(in: .whitespaces)
+            case .complete(let line): return line.trimming(while: \.isWhitespace)
             case .ended: return nil
             // Short enough to feel immediate.
             case .pending: guard (try? await wait(.milliseconds(50))) != nil else { return nil }

@@ -1,5 +1,5 @@
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// The files of a plan that runs standalone. All paths are absolute.
 package struct StandalonePaths: Hashable, Sendable {

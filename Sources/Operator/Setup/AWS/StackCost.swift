@@ -1,4 +1,4 @@
-import Foundation
+import FoundationEssentials
 
 /// The monthly cost of a cluster's stacks with the template's defaults, in US dollars.
 ///

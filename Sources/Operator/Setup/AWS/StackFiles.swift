@@ -1,7 +1,7 @@
 import CStack
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import Reports
 
 /// The generated files in a cluster directory's `aws`: those of the target CStack, with their `# @name` lines filled in.

@@ -1,6 +1,6 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import PlanFile
 import YAML
 
@@ -160,7 +160,7 @@ extension StoredBundle {
     }
 
     fileprivate mutating func insert(_ commands: [String], before file: String) throws(CommandFailure) {
-        guard let place = text.range(of: "\n\(Self.indent)put \(file) ") else {
+        guard let place = text.firstRange(of: "\n\(Self.indent)put \(file) ") else {
             throw CommandFailure(
                 .refused,
                 "\(path) was edited: restore its line \"put \(file)\", indented by eight spaces"
@@ -189,8 +189,8 @@ extension StoredBundle {
     /// Removes whole lines, and returns whether there were any.
     @discardableResult
     private mutating func cut(from first: String, through last: String) -> Bool {
-        guard let start = text.range(of: "\n" + Self.indent + first)?.lowerBound,
-            let end = text.range(of: last + "\n", range: start..<text.endIndex)?.upperBound
+        guard let start = text.firstRange(of: "\n" + Self.indent + first)?.lowerBound,
+            let end = text[start...].firstRange(of: last + "\n")?.upperBound
         else { return false }
         text.replaceSubrange(start..<end, with: "\n")
         return true

@@ -1,7 +1,8 @@
 import ArgumentParser
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
+import Glibc
 import OperatorAPI
 import PlanFile
 import Runbook

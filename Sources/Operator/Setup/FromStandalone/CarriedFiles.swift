@@ -1,6 +1,6 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// The files beside a plan that one host's commands name, and that travel in its bundle.
 ///
@@ -40,12 +40,13 @@ struct CarriedFiles {
         guard files[name] == nil else { return "\(Self.folder)/\(name)" }
         guard found[.type] as? FileAttributeType == .typeRegular else { return leave(name, "it is not a single file") }
         let used: Int = files.values.reduce(0) { $0 + $1.contents.count }
-        guard let size = found[.size] as? Int, used + size <= Self.maxSize else {
+        // Without Foundation these attributes are not bridged: a cast to Int would fail.
+        guard let size = (found[.size] as? UInt).map(Int.init(clamping:)), used + size <= Self.maxSize else {
             return leave(name, "a bundle holds at most \(Self.maxSize >> 20) MiB of files")
         }
         guard let contents = FileManager.default.contents(atPath: file) else { return leave(name, "it is unreadable") }
         // Root runs these, so no one else may change them.
-        files[name] = (contents, (found[.posixPermissions] as? Int ?? 0o600) & 0o755)
+        files[name] = (contents, Int(found[.posixPermissions] as? UInt ?? 0o600) & 0o755)
         if contents.starts(with: "#!".utf8) || name.hasSuffix(".sh") {
             add(namedIn: String(decoding: contents, as: UTF8.self), ownDirectory: name + "/..")
         }

@@ -1,6 +1,6 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import Ports
 
 /// The locked journal of a standalone plan, and the script that installs it on the controller's host.
@@ -67,7 +67,7 @@ struct StandaloneHistory {
             let file: String = try store.copy(to: scratch, for: node.id)
             copy = try Data(contentsOf: URL(fileURLWithPath: file), options: .mappedIfSafe)
         } catch {
-            throw CommandFailure(.failed, "cannot copy the journal to \(scratch): \(error)")
+            throw CommandFailure(.failed, "cannot copy the journal to \(scratch): \(error.systemReason)")
         }
         try directory.write(Self.script(installing: copy, on: node.host), to: directory.historyFile, .ownerOnly)
     }

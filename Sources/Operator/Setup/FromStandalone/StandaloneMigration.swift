@@ -1,6 +1,6 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import Ports
 
 /// `holdfast init --from`: turns a standalone plan, its commands and its journal into the directory of a cluster.
@@ -100,7 +100,7 @@ extension StandalonePaths {
             throw CommandFailure(.usage, "--state-dir: there is no journal in \(journal); correct the path")
         }
         guard TextFile.exists(moved) else { return history }
-        let other: String = try TextFile.read(moved).trimmingCharacters(in: .newlines)
+        let other: String = try TextFile.read(moved).trimming(while: \.isNewline)
         throw CommandFailure(
             .refused,
             "\(file) has already moved to \(other): continue with holdfast check --dir \(ShellText.word(other)). "

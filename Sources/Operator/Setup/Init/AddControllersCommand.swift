@@ -1,7 +1,7 @@
 import ArgumentParser
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
 
 /// `holdfast add-controllers`.

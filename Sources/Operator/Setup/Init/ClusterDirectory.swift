@@ -1,7 +1,7 @@
 import Client
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// The directory that `holdfast init` creates on the administrator's machine:
 ///
@@ -37,7 +37,7 @@ struct ClusterDirectory: Hashable, Sendable {
 
     /// Whether these are the settings of an operator of this cluster.
     func isTrusted(by settings: ConnectionSettings) -> Bool {
-        guard let authority = try? read(pki.certificateFile) else { return false }
+        guard let authority = try? read(pki.certificateFile), !authority.isEmpty else { return false }
         return (try? read(settings.trustFile))?.contains(authority) == true
     }
 

@@ -1,6 +1,6 @@
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 
 /// The deployment steps for the files of `holdfast init`. Stored as set-up.json for `holdfast check`.
 struct SetUp: Codable, Hashable, Sendable {

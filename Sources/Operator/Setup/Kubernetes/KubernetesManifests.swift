@@ -3,7 +3,7 @@ import ArgumentParser
 import Client
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import Reports
 
 /// `holdfast render-manifests`: needs neither a controller nor Kubernetes.

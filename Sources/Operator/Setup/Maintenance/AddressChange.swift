@@ -1,12 +1,13 @@
 import Client
 import Domain
-import Foundation
 
 /// Replaces one IP address with another in configuration text, here and on hosts. It leaves longer addresses alone,
 /// and agent IDs, which `holdfast init` derives from addresses and which never change.
 struct AddressChange: Sendable {
     let old: String
     let new: String
+    /// `Regex` is not `Sendable` because it can hold closures. These hold none.
+    private nonisolated(unsafe) var compiled: [(regex: Regex<(Substring, Substring, Substring)>, text: String)] = []
 
     init(from first: String, to second: String) throws(CommandFailure) {
         guard let old = InternetAddress(first), let new = InternetAddress(second) else {
@@ -24,6 +25,11 @@ struct AddressChange: Sendable {
             )
         }
         (self.old, self.new) = (old.description, new.description)
+        do {
+            compiled = try substitutions.map { (try Regex("(?m)" + $0.pattern), $0.text) }
+        } catch {
+            throw CommandFailure(.failed, "cannot search for \(old): \(error)")
+        }
     }
 
     /// Extended regular expressions with a group on either side of the text to replace.
@@ -39,12 +45,17 @@ struct AddressChange: Sendable {
     }
 
     func applied(to text: String) -> String {
-        substitutions.reduce(text) { text, substitution in
-            text.replacingOccurrences(
-                of: "(?m)" + substitution.pattern,
-                with: "$1\\\(substitution.text)$2",
-                options: .regularExpression
-            )
+        compiled.reduce(text) { text, substitution in
+            // Matches may end inside a `Character`, such as CR LF.
+            var result: String.UnicodeScalarView = String.UnicodeScalarView()
+            var start: String.Index = text.startIndex
+            for match in text.matches(of: substitution.regex.matchingSemantics(.unicodeScalar)) {
+                result += text.unicodeScalars[start..<match.1.endIndex]
+                result += substitution.text.unicodeScalars
+                start = match.2.startIndex
+            }
+            result += text.unicodeScalars[start...]
+            return String(result)
         }
     }
 

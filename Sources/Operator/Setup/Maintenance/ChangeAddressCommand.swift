@@ -2,7 +2,7 @@ import ArgumentParser
 import Client
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
 
 /// `holdfast change-address`.

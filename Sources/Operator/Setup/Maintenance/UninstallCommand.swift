@@ -1,7 +1,7 @@
 import ArgumentParser
 import Client
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
 
 /// `holdfast uninstall`. The pause keeps the active fences open, stopping the controllers rules out a move, and each

@@ -1,14 +1,16 @@
 import Client
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
 import OperatorAPI
 
 // Hosts renew their own certificates, but not the copies in their bundles, and controllers never see those.
 extension ClusterDirectory {
     /// The directory that would contain this CA, had `holdfast init` created it.
     init(containing pki: PKIDirectory) {
-        let parent: String = NSString(string: pki.path).deletingLastPathComponent
+        let parts: [String] = pki.path.fields(separatedBy: "/")
+        let root: String = pki.path.unicodeScalars.first == "/" ? "/" : ""
+        let parent: String = root + parts.filter { !$0.isEmpty }.dropLast().joined(separator: "/")
         path = parent.isEmpty ? "." : parent
     }
 

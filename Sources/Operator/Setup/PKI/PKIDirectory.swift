@@ -1,7 +1,8 @@
 import Client
 import Cryptography
 import Domain
-import Foundation
+import FoundationEssentials
+import Glibc
 import Ports
 
 /// The directory in which a cluster's authority lives:

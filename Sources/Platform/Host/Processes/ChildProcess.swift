@@ -251,9 +251,13 @@ final class Pipe {
             bytes.count <= Command.maxInputSize
                 && (bytes.isEmpty || write(writeEnd, bytes.baseAddress, bytes.count) == bytes.count)
         }
+        closeWriteEnd()
+        return isWritten
+    }
+
+    func closeWriteEnd() {
         close(writeEnd)
         writeEnd = -1
-        return isWritten
     }
 
     /// Writing to a pipe without a reader must not end this process, and none of its threads needs the signal.

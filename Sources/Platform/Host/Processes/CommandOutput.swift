@@ -1,3 +1,4 @@
+import Domain
 import Synchronization
 
 /// Cuts the output of a program into lines.
@@ -115,9 +116,5 @@ extension Unicode.Scalar {
 
 extension StringProtocol {
     /// Without white space at either end.
-    package var trimmed: String {
-        var text = self[...].drop(while: \.isWhitespace)
-        while text.last?.isWhitespace == true { text.removeLast() }
-        return String(text)
-    }
+    package var trimmed: String { trimming(while: \.isWhitespace) }
 }
