@@ -18,7 +18,7 @@ let isProgramsOnly = Context.environment["HOLDFAST_PROGRAMS_ONLY"] != nil
 // The simulator and the tests compute in these for minutes. Optimising them takes minutes too, which the programs alone do not repay.
 let optimized: [SwiftSetting] = isProgramsOnly ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
-// An agent is on every host. Modules without heavy computation are optimised for size.
+// Modules without heavy computation are optimised for size.
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 let smallProgram: [LinkerSetting] = [
     .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release)),
@@ -61,9 +61,9 @@ func suite(_ name: String, _ imports: [Target.Dependency], exclude: [String] = [
 let core: [Target] = [
     library("Core/Domain", [], optimized),
     // The commands of operators and their answers, for the CLI, the console and the HTTP API.
-    library("Core/OperatorAPI", ["Domain"]),
+    library("Core/OperatorAPI", ["Domain"], small),
     // The plan language, its lint, and executions.
-    library("Core/Runbook", ["Domain", "OperatorAPI"]),
+    library("Core/Runbook", ["Domain", "OperatorAPI"], small),
     // What an agent decides.
     library("Core/AgentCore", ["Domain"], optimized),
     // What a controller decides.
@@ -126,7 +126,7 @@ let formats: [Target] = [
     .systemLibrary(name: "CLibYAML", path: "Sources/Formats/CLibYAML", providers: [.apt(["libyaml-dev"])]),
     // YAML with the position of every node, for error messages.
     library("Formats/YAML", ["CLibYAML", "Domain", "Ports"], small),
-    library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "TimeZones", "YAML"]),
+    library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "TimeZones", "YAML"], small),
     library("Formats/ConfigurationFile", ["Cryptography", "Domain", "Host", "Ports", "TLS", "YAML"], small),
     // The databases, backups and services of agent.yaml, which `holdfast plan iam` reads too.
     library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], small),
@@ -267,24 +267,26 @@ let node: [Target] = [
 // The controller: one actor that knows only ports, and the adapters behind them.
 let control: [Target] = [
     library("Control/Controller", ["Decision", "Domain", "OperatorAPI", "Ports", "Runbook", logging]),
-    library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", "SQLite"]),
+    library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", "SQLite"], small),
     library(
         "Control/StoreEtcd",
         ["ConfigurationFile", "Cryptography", "Domain", "HTTP", "JournalFormat", "Ports", "TLS", logging, nio]
     ),
     // Reads the `with:` of a DNS provider or a channel, and the key files that it names.
-    library("Control/ProviderSettings", ["Cryptography", "Domain", "Ports"]),
+    library("Control/ProviderSettings", ["Cryptography", "Domain", "Ports"], small),
     library(
         "Control/DNSProviders",
-        ["AWS", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix]
+        ["AWS", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix],
+        small
     ),
     library(
         "Control/Notifiers",
-        ["Cryptography", "DNS", "Domain", "HTTP", "Host", "Ports", "ProviderSettings", logging]
+        ["Cryptography", "DNS", "Domain", "HTTP", "Host", "Ports", "ProviderSettings", logging],
+        small
     ),
-    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"]),
+    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"], small),
     // Serves metrics, and the links in pages.
-    library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio]),
+    library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio], small),
 ]
 
 // The `holdfast` command.
@@ -292,11 +294,12 @@ let operatorTools: [Target] = [
     // The console's style sheet and script, which the compiler embeds.
     library("Operator/CPages", [], exclude: ["Pages"]),
     // The connection to the controllers, the environment, styled text, failures and output.
-    library("Operator/Client", ["Cryptography", "Domain", "OperatorAPI", "Ports", "YAML", arguments]),
+    library("Operator/Client", ["Cryptography", "Domain", "OperatorAPI", "Ports", "YAML", arguments], small),
     // Documents, IAM policies, and the renderings that the console and the CLI share.
     library(
         "Operator/Reports",
-        ["AgentFile", "Client", "ConfigurationFile", "Domain", "OperatorAPI", "Ports", "Runbook", "YAML"]
+        ["AgentFile", "Client", "ConfigurationFile", "Domain", "OperatorAPI", "Ports", "Runbook", "YAML"],
+        small
     ),
     // The CloudFormation template and its scripts, which the compiler embeds.
     library("Operator/CStack", [], exclude: ["Files"]),
@@ -306,7 +309,8 @@ let operatorTools: [Target] = [
         [
             "AgentFile", "CStack", "Client", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports", "Reports",
             "Runbook", "YAML", arguments,
-        ]
+        ],
+        small
     ),
     .systemLibrary(
         name: "CMarkGFM",
@@ -314,14 +318,19 @@ let operatorTools: [Target] = [
         providers: [.apt(["libcmark-gfm-dev", "libcmark-gfm-extensions-dev"])]
     ),
     // Turns a Markdown document into the draft of a plan.
-    library("Operator/PlanImport", ["CMarkGFM", "Domain", "PlanFile", "Runbook"]),
-    library("Operator/HTTPAPI", ["Client", "Cryptography", "Domain", "OperatorAPI", "Ports", "Reports", arguments]),
+    library("Operator/PlanImport", ["CMarkGFM", "Domain", "PlanFile", "Runbook"], small),
+    library(
+        "Operator/HTTPAPI",
+        ["Client", "Cryptography", "Domain", "OperatorAPI", "Ports", "Reports", arguments],
+        small
+    ),
     library(
         "Operator/Console",
         [
             "CPages", "Client", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile", "Ports", "Reports",
             "Runbook", arguments,
-        ]
+        ],
+        small
     ),
     // The root command, and all commands that are in none of the targets above.
     library(
@@ -330,7 +339,8 @@ let operatorTools: [Target] = [
             "AgentFile", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile",
             "PlanImport", "Ports",
             "Reports", "Runbook", "Setup", arguments,
-        ]
+        ],
+        small
     ),
 ]
 
@@ -353,7 +363,8 @@ let programs: [Target] = [
             "ConfigurationFile", "Controller", "Cryptography", "DNSProviders", "Decision", "Domain", "Endpoints",
             "HTTP", "Host", "JournalFormat", "LineTransport", "Notifiers", "OnCallCalendars", "PlanFile", "Ports",
             "Program", "StoreEtcd", "StoreSQLite", "TLS", arguments, logging,
-        ]
+        ],
+        small
     ),
     program(
         "holdfast",
@@ -362,7 +373,8 @@ let programs: [Target] = [
             "Controller", "DNSProviders", "Decision", "Domain", "HTTP", "Hooks", "Host", "JournalFormat",
             "LineTransport", "Notifiers", "OperatorAPI", "PlanFile", "Ports", "PostgreSQL", "Program", "Runbook",
             "StoreEtcd", "StoreSQLite", "TLS", arguments, logging, nio, signals,
-        ]
+        ],
+        small
     ),
 ]
 
