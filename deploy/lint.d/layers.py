@@ -25,8 +25,10 @@ IMPORTS = {
 }
 #: The simulator runs these as they are, so they import nothing but Core.
 ACTORS = {"Agent", "Controller"}
+#: Each of these links ICU and its tables, which doubles the size of a program. The simulator is not shipped.
+HEAVY = {"Foundation", "FoundationInternationalization", "FoundationNetworking", "FoundationXML", "NIOFoundationCompat"}
 
-IMPORT = re.compile(r"^(?:@?\w+ )*import (\w+)", re.MULTILINE)
+IMPORT = re.compile(r"^(?:@?\w+ )*import (?:(?:struct|class|enum|protocol|typealias|func|var|let) )?(\w+)", re.MULTILINE)
 TYPE = re.compile(r"^(?:package )?(?:final )?(?:struct|enum|class|protocol|typealias) (\w+)", re.MULTILINE)
 NESTED = re.compile(r"^ +(?:\w+ )?(?:struct|enum|typealias) (\w+)", re.MULTILINE)
 EXTENSION = re.compile(r"^extension ([^\n:{]+?)(?::[^\n]*)? \{\n(.*?)^\}", re.MULTILINE | re.DOTALL)
@@ -96,6 +98,9 @@ def import_faults() -> list[str]:
         for file, text in code(Path("Sources", layer, target)).items():
             found += [f"{file}: {target} may not import {name}, which is in {layers[name]}"
                       for name in IMPORT.findall(text) if name in layers and layers[name] not in allowed]
+            if layer != "Testing" and target != "holdfast-simulate":
+                found += [f"{file}: {name} links ICU into the programs: import FoundationEssentials or Glibc"
+                          for name in IMPORT.findall(text) if name in HEAVY]
     return found
 
 
