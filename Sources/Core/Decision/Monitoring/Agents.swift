@@ -166,14 +166,14 @@ extension Monitoring {
     private static var maxEnrolledAtOnce: Int { 50 }
 
     mutating func hear(_ message: AgentMessage, from agent: AgentID, of region: RegionID) -> [Finding] {
-        guard agents[agent]?.region == region else { return [] }
         switch message {
+        case .report(let report): return take(report, from: agent, of: region)
+        case _ where agents[agent]?.region != region: return []
         case .hello(let hello):
             _ = noteWrittenDatabases(of: agent)
             var isDuplicate = false
             agents.changeConnection(agent) { isDuplicate = $0.take(hello, at: context.now.instant) }
             return (isDuplicate ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]
-        case .report(let report): return take(report, from: agent)
         case .hookOutput(let output): return [.hookPrinted(output)]
         case .hookStatus(let status): return [.hookAnswered(status, from: agent)]
         case .bye(let farewell):
@@ -186,17 +186,19 @@ extension Monitoring {
     /// An upgrade takes less time. For longer maintenance, drain the agent.
     private static var maxAbsence: Duration { .seconds(300) }
 
-    private mutating func take(_ report: AgentReport, from agent: AgentID) -> [Finding] {
+    private mutating func take(_ report: AgentReport, from agent: AgentID, of region: RegionID) -> [Finding] {
         let applications = cluster.applications
         let (silence, now) = (verdicts.minSilence, now)
-        let result = agents.change(agent) { view in
+        let result = agents.change(agent) { view -> (view: AgentView, older: AgentReport?, hasChanged: Bool)? in
+            guard view.region == region else { return nil }
             let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
             let hasChanged = view.take(report, as: context.settings.id, at: now.instant) { check in
                 applications.index(of: check.application).map { applications.values[$0].plan.isFresh(check) } ?? false
             }
-            return (older: older, hasChanged: hasChanged || wasMissed || !report.hasSameLeaseState(as: older))
+            return (view, older, hasChanged || wasMissed || !report.hasSameLeaseState(as: older))
         }
-        guard let result, let view = agents[agent] else { return [] }
+        guard case let result?? = result else { return [] }
+        let view: AgentView = result.view
         if result.hasChanged { scheduleReview() }
         reviewPermits(of: view, by: report)
         let leases = Set(report.leases.map(\.application)).sorted().compactMap { answer(report, of: view, for: $0) }
