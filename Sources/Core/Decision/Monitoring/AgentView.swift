@@ -116,8 +116,9 @@ package struct AgentView: Hashable, Sendable {
         let (home, isObserver) = (region, liveness.isObserver)
         // A non-observer probes other regions rarely, so its results for them are always stale.
         let affected = newer.affected(since: report) { (isObserver || $0.subject == home) && isFresh($0) }
-        let outside = newer.checks.filter { $0.subject != home }
-        liveness.probesOtherRegions = !outside.isEmpty && outside.allSatisfy(isFresh)
+        liveness.probesOtherRegions =
+            newer.checks.contains { $0.subject != home }
+            && newer.checks.allSatisfy { $0.subject == home || isFresh($0) }
         let sentAfter = reported.arrivals.moment(before: whole, as: controller)
         reported.arrivals.note(whole, at: now)
         if whole.process != report?.process { reported.processSince = now }
@@ -132,7 +133,7 @@ package struct AgentView: Hashable, Sendable {
         liveness.heardAt = now
         liveness.hasReported = true
         awayUntil = nil
-        guard affected != [] else { return false }
+        guard affected?.isEmpty != true else { return false }
         note(affected)
         return true
     }
@@ -163,17 +164,21 @@ package struct AgentView: Hashable, Sendable {
     }
 
     private mutating func noteFaultyChecks(of report: AgentReport, at now: Instant) {
-        func moments(of faulty: (CheckReport) -> Bool, since older: [SeenCheck: Instant]) -> [SeenCheck: Instant] {
-            // A non-observer probes other regions rarely, and keeps reporting an old result for a long time.
-            let relevant = report.checks.filter { liveness.isObserver || $0.subject == region }
-            let checks = relevant.filter(faulty).map(SeenCheck.init)
-            return Dictionary(checks.map { ($0, older[$0] ?? now) }, uniquingKeysWith: { first, _ in first })
+        var notRun: [SeenCheck: Instant] = [:]
+        var (warned, down, stopped) = (notRun, notRun, notRun)
+        // A non-observer probes other regions rarely, and keeps reporting an old result for a long time.
+        for check in report.checks where liveness.isObserver || check.subject == region {
+            var seen: SeenCheck { SeenCheck(check) }
+            if check.latest.outcome == .notRun { notRun[seen] = notRunSince[seen] ?? now }
+            if check.latest.isWarning { warned[seen] = warnedSince[seen] ?? now }
+            if check.status == .down, check.subject == region { down[seen] = downSince[seen] ?? now }
+            if check.latest.figure(.stopped) == 1 { stopped[seen] = stoppedSince[seen] ?? now }
         }
-        reported.notRunSince = moments(of: { $0.latest.outcome == .notRun }, since: notRunSince)
-        reported.warnedSince = moments(of: \.latest.isWarning, since: warnedSince)
-        reported.downSince = moments(of: { $0.status == .down && $0.subject == region }, since: downSince)
-        reported.stoppedSince = moments(of: { $0.latest.figure(.stopped) == 1 }, since: stoppedSince)
-        hasFault = !(notRunSince.isEmpty && warnedSince.isEmpty && downSince.isEmpty && stoppedSince.isEmpty)
+        reported.notRunSince = notRun
+        reported.warnedSince = warned
+        reported.downSince = down
+        reported.stoppedSince = stopped
+        hasFault = !(notRun.isEmpty && warned.isEmpty && down.isEmpty && stopped.isEmpty)
     }
 
     func hasRunChecks(of application: ApplicationID) -> Bool {
