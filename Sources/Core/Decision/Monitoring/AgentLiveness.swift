@@ -92,20 +92,25 @@ struct ReportArrivals: Hashable, Sendable {
     }
 
     private var process: ProcessNumber?
+    /// A ring buffer: once it is full, it starts at `oldest`.
     private var arrivals: [Arrival] = []
+    private var oldest: Int = 0
 
     /// A lower bound on when the report was sent, on this controller's clock; `nil` if unknown.
     func moment(before report: AgentReport, as controller: ControllerID) -> Instant? {
         guard report.process == process, let answered = report.leases.compactMap({ $0.held[controller] }).max() else {
             return nil
         }
-        return arrivals.last { $0.number == answered }?.at
+        return arrivals[..<oldest].last { $0.number == answered }?.at
+            ?? arrivals[oldest...].last { $0.number == answered }?.at
     }
 
     mutating func note(_ report: AgentReport, at now: Instant) {
-        if report.process != process { (process, arrivals) = (report.process, []) }
-        arrivals.append(Arrival(number: report.number, at: now))
-        if arrivals.count > Self.maxCount { arrivals.removeFirst() }
+        if report.process != process { (process, arrivals, oldest) = (report.process, [], 0) }
+        let arrival: Arrival = Arrival(number: report.number, at: now)
+        guard arrivals.count == Self.maxCount else { return arrivals.append(arrival) }
+        arrivals[oldest] = arrival
+        oldest = (oldest + 1) % Self.maxCount
     }
 
     /// A lease lasts for a few reports only.
