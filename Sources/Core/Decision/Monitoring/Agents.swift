@@ -187,14 +187,12 @@ extension Monitoring {
     private static var maxAbsence: Duration { .seconds(300) }
 
     private mutating func take(_ report: AgentReport, from agent: AgentID, of region: RegionID) -> [Finding] {
-        let applications = cluster.applications
+        let freshness: Freshness = freshness
         let (silence, now) = (verdicts.minSilence, now)
         let result = agents.change(agent) { view -> (view: AgentView, older: AgentReport?, hasChanged: Bool)? in
             guard view.region == region else { return nil }
             let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
-            let hasChanged = view.take(report, as: context.settings.id, at: now.instant) { check in
-                applications.index(of: check.application).map { applications.values[$0].plan.isFresh(check) } ?? false
-            }
+            let hasChanged = view.take(report, as: context.settings.id, at: now.instant, isFresh: freshness.isFresh)
             return (view, older, hasChanged || wasMissed || !report.hasSameLeaseState(as: older))
         }
         guard case let result?? = result else { return [] }

@@ -15,6 +15,7 @@ struct Assignments: Sendable {
     private var parts: [RegionID: [Part]] = [:]
     /// The shortest interval of any plan.
     private(set) var reportEvery = Detection().reportEvery
+    fileprivate private(set) var freshness: Freshness = Freshness([:])
 
     /// Clears the cache: the same version may be reused after a plan's commit has failed.
     mutating func forget() { version = nil }
@@ -23,6 +24,7 @@ struct Assignments: Sendable {
         let newest = cluster.assignmentVersion(at: cluster.plansPosition)
         guard newest != version else { return }
         (version, parts) = (newest, [:])
+        freshness = Freshness(cluster.applications)
         let periods = cluster.applications.values.map(\.plan.detection.reportEvery)
         reportEvery = periods.min() ?? Detection().reportEvery
     }
@@ -35,7 +37,27 @@ struct Assignments: Sendable {
     }
 }
 
+/// The age limits of all plans' check results. Every report needs them, and plans are expensive to copy.
+struct Freshness: Sendable {
+    private var limits: SortedDictionary<ApplicationID, [(check: CheckID, maxAge: Duration)]> = [:]
+
+    fileprivate init(_ applications: SortedDictionary<ApplicationID, ApplicationState>) {
+        for (name, state) in applications { limits[name] = state.plan.checks.map { ($0.id, $0.maxResultAge) } }
+    }
+
+    func isFresh(_ report: CheckReport) -> Bool {
+        limits[report.application]?.contains { $0.check == report.check && report.age <= $0.maxAge } ?? false
+    }
+}
+
 extension Monitoring {
+    var freshness: Freshness {
+        mutating get {
+            assignments.follow(cluster)
+            return assignments.freshness
+        }
+    }
+
     var assignmentVersion: UInt64 { cluster.assignmentVersion(at: cluster.plansPosition) }
 
     /// An observer that is silent for longer is replaced.

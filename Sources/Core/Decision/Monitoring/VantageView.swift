@@ -149,11 +149,13 @@ extension JudgedRegion {
 extension Plan {
     /// Whether a report's result is no older than allowed: by then the next one must have come.
     package func isFresh(_ report: CheckReport) -> Bool {
-        checks.contains { $0.id == report.check && report.age <= $0.every + $0.every + $0.timeout }
+        checks.contains { $0.id == report.check && report.age <= $0.maxResultAge }
     }
 }
 
 extension CheckDefinition {
+    var maxResultAge: Duration { every + every + timeout }
+
     /// Its view from other regions counts for the verdict.
     var isVantageCritical: Bool { isCritical && from.contains(.vantage) }
 }
