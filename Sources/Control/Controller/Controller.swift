@@ -108,12 +108,13 @@ package actor Controller {
 
     private func receiveAgentEvents() async {
         for await batch in ports.gateway.events {
-            for event in batch { receive(event) }
+            // Once per batch: the comparison can copy the whole state machine.
+            let hasStarted: Bool = machine != nil
+            for event in batch { if hasStarted { receive(event) } else { hearEarly(event) } }
         }
     }
 
     private func receive(_ event: GatewayEvent) {
-        guard machine != nil else { return hearEarly(event) }
         switch event {
         case .connected(_, .agent(let region, let id)): handle(.agentConnected(id, region))
         case .disconnected(_, .agent(_, let id), let reason):
