@@ -51,7 +51,14 @@ struct AckPattern {
     func line(of ack: ReportAck) -> [UInt8]? {
         var known = self.ack
         known.number = ack.number
-        return known == ack ? head + String(ack.number.rawValue).utf8 + tail : nil
+        guard known == ack else { return nil }
+        let digits: String.UTF8View = String(ack.number.rawValue).utf8
+        var line: [UInt8] = []
+        line.reserveCapacity(head.count + digits.count + tail.count)
+        line += head
+        line += digits
+        line += tail
+        return line
     }
 }
 

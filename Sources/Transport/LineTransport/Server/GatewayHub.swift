@@ -227,17 +227,21 @@ struct AgentRegistry {
     ///
     /// - Throws: a refusal when it is not newer than the last one of its process.
     mutating func accept(_ report: AgentReport, of agent: AgentID) throws(Refusal) {
-        if let number = lastReports[agent]?[report.process], report.number <= number {
+        try Self.accept(report, after: &lastReports[agent, default: [:]])
+        if lastReports.count > Self.maxAgents { lastReports = lastReports.filter { peers[$0.key] != nil } }
+    }
+
+    private static func accept(_ report: AgentReport, after last: inout [ProcessNumber: ReportNumber]) throws(Refusal) {
+        if let number = last[report.process], report.number <= number {
             throw Refusal(
                 .outOfOrder,
                 "report \(report.number) is not newer than report \(number), which came before"
             )
         }
-        lastReports[agent, default: [:]][report.process] = report.number
-        if let last = lastReports[agent], last.count > Self.maxProcesses, let oldest = last.keys.min() {
-            lastReports[agent]?[oldest] = nil
+        last[report.process] = report.number
+        if last.count > Self.maxProcesses, let oldest = last.keys.min() {
+            last[oldest] = nil
         }
-        if lastReports.count > Self.maxAgents { lastReports = lastReports.filter { peers[$0.key] != nil } }
     }
 
     /// Copies of an agent on several hosts are a mistake. No more than this many are distinguished.
