@@ -36,6 +36,7 @@ def under_load(crowd: Crowd, server: Program, address: str, agents: int, seconds
             "processor_ms_a_connection": round(1000 * (connected.processor_seconds - before.processor_seconds) / agents, 2),
             "processor_seconds_a_million_reports":
                 round(1e6 * (after.processor_seconds - connected.processor_seconds) / found["reports"]),
+            "kernel_seconds_a_million_reports": round(1e6 * (after.kernel_seconds - connected.kernel_seconds) / found["reports"]),
             "kib_a_connection": round(1024 * (full.resident - empty.resident) / agents, 1)}
 
 

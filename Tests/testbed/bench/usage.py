@@ -13,6 +13,7 @@ class Usage:
         process = Path("/proc") / str(program.process.pid)
         fields = (process / "stat").read_text().rsplit(")", 1)[1].split()
         self.processor_seconds = (int(fields[11]) + int(fields[12])) / TICKS
+        self.kernel_seconds = int(fields[12]) / TICKS
         rows = (line.split() for line in (process / "smaps_rollup").read_text().splitlines()[1:])
         sizes = {row[0].rstrip(":"): int(row[1]) for row in rows}
         # In MB.
