@@ -57,14 +57,14 @@ import Testing
         let count = 70
         let cluster = Cluster(settings: ControllerSettings(id: "c1", region: "c", mostSimultaneousFailovers: count))
         cluster.serving = ["a", "b"]
+        for region in ["a", "b", "c"] as [RegionID] {
+            for number in 1...2 { cluster.addAgent(AgentID("\(region)\(number)"), in: region, guarding: nil) }
+        }
         for index in 0..<count {
             var plan = Plan.example()
             plan.application = ApplicationID("app\(index)")
             plan.fencing = .none
             cluster.apply(plan)
-        }
-        for region in ["a", "b", "c"] as [RegionID] {
-            for number in 1...2 { cluster.addAgent(AgentID("\(region)\(number)"), in: region, guarding: nil) }
         }
         cluster.addPeers(["c2": ControllerPlace(region: "b")], beside: "c")
         cluster.run(for: .seconds(15))
