@@ -171,3 +171,13 @@ extension LedgerEntry {
         grantedAt + terms.ttl > now && fencedSince <= report
     }
 }
+
+extension LeaseGrantor {
+    var answerWithoutGrant: LeaseAnswer {
+        LeaseAnswer(
+            application: application,
+            assignment: snapshot.assignment,
+            openProposal: snapshot.openProposal?.number
+        )
+    }
+}

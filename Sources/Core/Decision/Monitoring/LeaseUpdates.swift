@@ -11,16 +11,6 @@ struct LeasePhase: Equatable {
     }
 }
 
-extension LeaseGrantor {
-    var answerWithoutGrant: LeaseAnswer {
-        LeaseAnswer(
-            application: application,
-            assignment: snapshot.assignment,
-            openProposal: snapshot.openProposal?.number
-        )
-    }
-}
-
 // Clients wait from the first fence that closes to the last that opens, so guardians learn of a proposal, its end, a new epoch
 // and its activation without waiting for their next report.
 extension Monitoring {
