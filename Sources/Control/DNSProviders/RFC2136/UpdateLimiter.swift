@@ -25,6 +25,7 @@ final class UpdateLimiter: Sendable {
         }
         await permits.take()
         defer { permits.giveBack() }
+        guard !Task.isCancelled else { throw PortError(.unavailable, "the update was cancelled; nothing was sent") }
         return try await update()
     }
 }
