@@ -39,9 +39,9 @@ extension Scenario {
         return runbook.filter { needed.contains($0.id) }
     }
 
-    /// Whether it fences a server whose writes an earlier step has certainly ended.
+    /// Whether it is optional, and fences a server whose writes an earlier step has certainly ended.
     private func repeatsFence(_ step: Step) -> Bool {
-        step.action.databaseAction == .fence
+        step.action.databaseAction == .fence && step.onFailure == .continue
             && runbook.contains { earlier in
                 step.needs.contains(earlier.id) && earlier.action.databaseAction == .fence
                     && earlier.action.server == step.action.server && earlier.onFailure != .continue
