@@ -111,6 +111,8 @@ package struct AgentMachine: Sendable {
         for index in checks.indices where !checks[index].isRunning { next = min(next, checks[index].due) }
         for leaseHolder in leaseHolders.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
+        // A batched report may fall due while the shell sleeps.
+        if leaseHolders.count > Self.maxUnbatchedFences { next = min(next, now + Self.batchInterval) }
         return next
     }
 
@@ -155,7 +157,7 @@ package struct AgentMachine: Sendable {
     /// - Returns: whether the report was postponed.
     private mutating func postponeLeaseReport(at now: Instant) -> Bool {
         guard leaseHolders.count > Self.maxUnbatchedFences, now < nextLeaseReport else {
-            nextLeaseReport = now + .milliseconds(100)
+            nextLeaseReport = now + Self.batchInterval
             return false
         }
         reportDue = min(reportDue ?? nextLeaseReport, nextLeaseReport)
@@ -163,6 +165,7 @@ package struct AgentMachine: Sendable {
     }
 
     private static var maxUnbatchedFences: Int { 10 }
+    private static var batchInterval: Duration { .milliseconds(100) }
 
     private var hostReport: HostReport {
         var report = host
