@@ -62,7 +62,8 @@ struct WorkingAgent {
             fences: fences.map(\.description),
             ledger: hooks.ledger,
             configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place),
-            configurationFile: URL(filePath: path).path
+            configurationFile: URL(filePath: path).path,
+            acceptsRepeatedAcks: true
         )
         let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
         logger.warn(of: tls)

@@ -76,7 +76,8 @@ final class SimulatedAgent {
             mostChecks: mostChecks,
             databases: databases,
             shortages: shortages,
-            configurationDefect: configurationDefect
+            configurationDefect: configurationDefect,
+            acceptsRepeatedAcks: true
         )
     }
 

@@ -30,6 +30,8 @@ package struct AgentHello: Hashable, Sendable {
     package var configurationDefect: String?
     /// The absolute path of its agent.yaml; `nil` if the agent does not report it.
     package var configurationFile: String?
+    /// Whether it handles a second answer to a report (safety contract, 3.1 rules 1 and 2).
+    package var acceptsRepeatedAcks: Bool
 
     package init(
         process: ProcessNumber,
@@ -43,7 +45,8 @@ package struct AgentHello: Hashable, Sendable {
         databases: [DatabaseDescription] = [],
         shortages: [Shortage] = [],
         configurationDefect: String? = nil,
-        configurationFile: String? = nil
+        configurationFile: String? = nil,
+        acceptsRepeatedAcks: Bool = false
     ) {
         self.process = process
         self.version = version
@@ -57,6 +60,7 @@ package struct AgentHello: Hashable, Sendable {
         self.shortages = shortages
         self.configurationDefect = configurationDefect
         self.configurationFile = configurationFile
+        self.acceptsRepeatedAcks = acceptsRepeatedAcks
     }
 
     /// The longest interval between an agent's attempts to reconnect to a controller.

@@ -142,7 +142,8 @@ final class AgentHost: @unchecked Sendable {
             version: "simulated",
             hooks: hooks,
             fences: devices.map(\.description),
-            ledger: disk.ledger
+            ledger: disk.ledger,
+            acceptsRepeatedAcks: true
         )
         world.infrastructure?.describe(self, in: &hello)
         return hello

@@ -83,6 +83,9 @@ nonisolated struct WireHello: Sendable {
   /// What may undo the effect of hooks, such as a GitOps tool, by their names; at most 256.
   var hookWarnings: Dictionary<String,String> = [:]
 
+  /// It handles a second answer to a report, and renews fenced_since after a late grant. Other agents get one answer per report.
+  var acceptsRepeatedAcks: Bool = false
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -910,7 +913,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Hello"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0\u{3}hook_warnings\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0\u{3}hook_warnings\0\u{3}accepts_repeated_acks\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -930,6 +933,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 15: try { try decoder.decodeSingularStringField(value: &self._configurationDefect) }()
       case 16: try { try decoder.decodeSingularStringField(value: &self._configurationFile) }()
       case 17: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.hookWarnings) }()
+      case 18: try { try decoder.decodeSingularBoolField(value: &self.acceptsRepeatedAcks) }()
       default: break
       }
     }
@@ -976,6 +980,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if !self.hookWarnings.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: self.hookWarnings, fieldNumber: 17)
     }
+    if self.acceptsRepeatedAcks != false {
+      try visitor.visitSingularBoolField(value: self.acceptsRepeatedAcks, fieldNumber: 18)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -992,6 +999,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs._configurationDefect != rhs._configurationDefect {return false}
     if lhs._configurationFile != rhs._configurationFile {return false}
     if lhs.hookWarnings != rhs.hookWarnings {return false}
+    if lhs.acceptsRepeatedAcks != rhs.acceptsRepeatedAcks {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

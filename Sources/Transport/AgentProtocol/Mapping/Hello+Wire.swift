@@ -16,6 +16,7 @@ extension WireHello: WireReadable {
         shortages = hello.shortages.map(WireShortage.init)
         if let place = hello.configurationDefect { configurationDefect = place.oneLine() }
         if let file = hello.configurationFile, file.oneLine() == file { configurationFile = file }
+        acceptsRepeatedAcks = hello.acceptsRepeatedAcks
     }
 
     func read() throws(FieldFault) -> AgentHello {
@@ -38,7 +39,8 @@ extension WireHello: WireReadable {
             shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.maxNames, key: \.subject),
             configurationDefect: hasConfigurationDefect
                 ? try Field.text(configurationDefect, "configurationDefect") : nil,
-            configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil
+            configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil,
+            acceptsRepeatedAcks: acceptsRepeatedAcks
         )
     }
 }
