@@ -29,12 +29,19 @@ import Testing
     }
 
     // The request timeout is long: a busy machine must not be taken for a server that is away.
-    private func fence(of server: PostgresServer, limit: String = "30s") throws -> PostgresFence {
+    private func fence(of server: PostgresServer, in region: RegionID = "east", limit: String = "30s") throws
+        -> PostgresFence
+    {
         let file = "\(server.port).dsn"
         try scratch.write(file, server.place(user: "agent"))
         let text = #"{"kind": "postgres", "dsn_file": "\#(scratch.file(file))", "limit": "\#(limit)"}"#
         let definition = try JSONDecoder().decode(FenceDefinition.self, from: Data(text.utf8))
-        let made = try definition.makeFence(for: "shop", supervision: .failure(SupervisionDefect("none")), log: silent)
+        let made = try definition.makeFence(
+            for: "shop",
+            in: region,
+            supervision: .failure(SupervisionDefect("none")),
+            log: silent
+        )
         return try #require(made as? PostgresFence)
     }
 
@@ -77,6 +84,62 @@ import Testing
         #expect(write() == nil)
         await successor.close()
         #expect(write() == readOnly)
+    }
+
+    /// Safety contract, 3.9: an agent that never saw the old primary learns of it from the new one.
+    @Test func aFormerPrimaryHoldsTheReleaseUntilConfirmedStopped() async throws {
+        let (old, first) = try guarded()
+        #expect(await first.open(until: .never))
+        let new = try PostgresServer(following: old)
+        let (successor, other) = (try fence(of: new), try fence(of: new))
+        let setup = TableFenceSetup(at: new.place(user: "agent"))
+        #expect(!(await successor.endFailOpen()))
+        #expect(refusal { _ = try setup.confirmFormerPrimariesStopped() } == .unfit)
+        try new.execute("SELECT pg_promote()")
+        #expect(await successor.open(until: .never))
+        try new.execute("INSERT INTO orders VALUES (1)")
+        #expect(await successor.uncoveredWrites().first?.contains("fence confirm-stopped shop") == true)
+        #expect(await successor.open(until: clock.instant + .seconds(600)))
+        #expect(!(await successor.endFailOpen()))
+        #expect(!(await other.endFailOpen()))
+        try old.execute("INSERT INTO orders VALUES (1)")
+        old.remove()
+        #expect(try setup.confirmFormerPrimariesStopped())
+        #expect(await successor.endFailOpen())
+        #expect(await other.endFailOpen())
+        #expect(await successor.uncoveredWrites().isEmpty)
+    }
+
+    @Test func anAgentRemembersAPermissionThatWasNotReplicated() async throws {
+        let (old, fence) = try guarded()
+        let new = try PostgresServer(following: old)
+        try new.execute("SELECT pg_promote()")
+        #expect(await fence.open(until: .never))
+        try scratch.write("\(old.port).dsn", new.place(user: "agent"))
+        old.remove()
+        #expect(!(await fence.endFailOpen()))
+        let successor = try self.fence(of: new)
+        #expect(!(await successor.endFailOpen()))
+    }
+
+    @Test(arguments: [false, true])
+    func promotionAfterAReleaseOrElsewhereNeedsNoConfirmation(isReleased: Bool) async throws {
+        let (old, first) = try guarded()
+        #expect(await first.open(until: .never))
+        if isReleased { #expect(await first.endFailOpen()) }
+        let new = try PostgresServer(following: old)
+        try new.execute("SELECT pg_promote()")
+        let next = try fence(of: new, in: isReleased ? "east" : "west")
+        #expect(await next.open(until: .never))
+        #expect(await next.uncoveredWrites().isEmpty)
+        #expect(await next.endFailOpen())
+    }
+
+    @Test func aRestartOfTheSameServerNeedsNoConfirmation() async throws {
+        let (server, fence) = try guarded()
+        #expect(await fence.open(until: .never))
+        try ServerHost().control(server, "restart").expectSuccess()
+        #expect(await fence.endFailOpen())
     }
 
     /// Rule S1: nothing is there any more that could close it.

@@ -1,4 +1,5 @@
 import Domain
+import Synchronization
 
 /// A fence inside a database: triggers on its tables refuse writes while the application has no permission.
 ///
@@ -23,12 +24,22 @@ package final class TableFence: Sendable {
         /// Whether writes were permitted just before the command.
         package var wasPermitted: Bool
         var isStandby: Bool
+        /// Whether the database records a permission without a deadline in this region.
+        package var recordsFailOpen: Bool
+        /// After a permit or a close: whether another server of this region may have a permission without a deadline.
+        package var isOpenElsewhere: Bool
     }
 
     private let connection: KeptConnection
+    private let region: RegionID?
+    /// The timeline of the last primary on which it has left a ``FailOpenRecord``, or 0.
+    private let lastTimeline: Atomic<Int64> = Atomic(0)
 
-    /// - Parameter place: gives the connection string.
-    package init(at place: @escaping @Sendable () throws(PostgresFailure) -> String) {
+    /// - Parameters:
+    ///   - region: the agent's, if permissions without a deadline are to be recorded.
+    ///   - place: gives the connection string.
+    package init(in region: RegionID? = nil, at place: @escaping @Sendable () throws(PostgresFailure) -> String) {
+        self.region = region
         connection = KeptConnection(at: place)
     }
 
@@ -142,7 +153,8 @@ package final class TableFence: Sendable {
         let statements = """
             SET LOCAL synchronous_commit = \(mode); SET LOCAL lock_timeout = 0;
             SET LOCAL statement_timeout = \(max(limit.wholeMilliseconds * 3 / 4, 1));
-            SELECT holdfast.is_permitted() AS was, \(query) AS accepted,
+            \(FailOpenRecord.settings(region: region, timeline: lastTimeline.load(ordering: .relaxed)));
+            SELECT holdfast.is_permitted() AS was, \(query) AS accepted, \(FailOpenRecord.columns),
                 (date_part('epoch', clock_timestamp()) * 1000)::bigint AS clock, holdfast.server() AS server,
                 EXISTS (SELECT FROM pg_trigger WHERE tgname = 'holdfast_lease') AS guards, pg_is_in_recovery() AS standby
             """
@@ -159,12 +171,18 @@ package final class TableFence: Sendable {
         guard row.flag("guards") else { throw PostgresFailure(.refused(state: "3F000"), "no table has the fence") }
         let result: Answer.Result =
             row.text("accepted") == nil ? .isReadOnly : row.flag("accepted") ? .done : .refused
+        let recorded: Int64 = row.text("recorded").flatMap { Int64($0) } ?? 0
+        let timeline: Int64 = row.text("timeline").flatMap { Int64($0) } ?? 0
+        lastTimeline.store(timeline, ordering: .relaxed)
+        let isOpenElsewhere: Bool = recorded != timeline || row.flag("standby") && recorded != 0
         return Answer(
             result: result,
             clock: clock,
             server: server,
             wasPermitted: row.flag("was"),
-            isStandby: row.flag("standby")
+            isStandby: row.flag("standby"),
+            recordsFailOpen: recorded != 0,
+            isOpenElsewhere: isOpenElsewhere
         )
     }
 

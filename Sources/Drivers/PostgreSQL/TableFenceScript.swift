@@ -34,6 +34,7 @@ enum TableFenceScript {
         \(questions)
         \(answers(for: application))
         \(commands)
+        \(FailOpenRecord.installation)
         -- Databases may give PUBLIC no rights by default. The tables are for those who make dumps.
         REVOKE ALL ON ALL FUNCTIONS IN SCHEMA holdfast FROM PUBLIC;
         REVOKE ALL ON ALL TABLES IN SCHEMA holdfast FROM PUBLIC;
@@ -41,7 +42,7 @@ enum TableFenceScript {
         GRANT EXECUTE ON FUNCTION holdfast.server, holdfast.is_permitted, holdfast.watch, holdfast.guard TO PUBLIC;
         GRANT SELECT ON ALL TABLES IN SCHEMA holdfast TO PUBLIC;
         GRANT SELECT ON ALL SEQUENCES IN SCHEMA holdfast TO PUBLIC;
-        GRANT EXECUTE ON FUNCTION holdfast.permit, holdfast.close TO "\(role.escaping(["\"": "\"\""]))"
+        GRANT EXECUTE ON FUNCTION holdfast.permit, holdfast.close, holdfast.confirm_stopped TO "\(role.escaping(["\"": "\"\""]))"
         """
     }
 
@@ -216,6 +217,7 @@ enum TableFenceScript {
             IF EXISTS (SELECT FROM holdfast.closed WHERE holder = asker) THEN
                 RETURN false;
             END IF;
+            PERFORM holdfast.record_fail_open(until = \(TableFence.never));
             -- No setval is undone, wherever this is interrupted: so nothing is ever permitted for longer.
             PERFORM setval('holdfast.lease_end', greatest(least(pg_sequence_last_value('holdfast.lease_end'), until), 1));
             PERFORM setval('holdfast.lease_server', holdfast.server());
@@ -251,16 +253,17 @@ enum TableFenceScript {
                     PERFORM pg_sleep(0.005), pg_stat_clear_snapshot();
                 END LOOP;
             END IF;
+            PERFORM holdfast.record_fail_open(false);
             RETURN true;
         END $$;
         """
 
     /// Who writes needs no rights to the fence.
-    private static let asOwner = "SECURITY DEFINER \(withOwnNames)"
+    static let asOwner = "SECURITY DEFINER \(withOwnNames)"
     private static let withOwnNames = "SET search_path = pg_catalog, pg_temp"
     /// Advisory locks of this fence ("hold" in ASCII): one that commits share, and one for agents' commands.
     private static let lock = "1752132708, 1"
-    private static let commandLock = "1752132708, 2"
+    static let commandLock = "1752132708, 2"
     private static let lockAgainstPreparing = "1752132708, 3"
     /// Has the permission until an agent gives the first one.
     private static let nobody = 1

@@ -69,6 +69,6 @@ extension AgentConfiguration {
         try certificates(beside: path).requireLoadable()
         _ = try (controllerAddresses, statusAddress, AgentCapabilities(self, in: path))
         let quiet: Logger = Logger(label: "holdfast-agent") { _ in SwiftLogNoOpLogHandler() }
-        _ = try fencing.makeFences(supervision: .failure(SupervisionDefect("it only validates")), log: quiet)
+        _ = try fencing.makeFences(in: nil, supervision: .failure(SupervisionDefect("it only validates")), log: quiet)
     }
 }

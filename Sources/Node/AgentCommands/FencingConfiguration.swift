@@ -58,12 +58,13 @@ extension FencingConfiguration {
     }
 
     package func makeFences(
+        in region: RegionID?,
         supervision: Result<Supervision, SupervisionDefect>,
         log: Logger
     ) throws(PortError) -> [any Fence] {
         var made: [any Fence] = []
         for (application, fence) in (fences ?? [:]).sorted(by: { $0.key < $1.key }) {
-            made.append(try fence.makeFence(for: application, supervision: supervision, log: log))
+            made.append(try fence.makeFence(for: application, in: region, supervision: supervision, log: log))
         }
         return made
     }

@@ -86,9 +86,12 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
         if let defect { throw PortError(.rejected, "fences.\(application).close: \(defect)") }
     }
 
+    /// Builds the fence. A process that releases permits must pass its region.
+    ///
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     package func makeFence(
         for application: ApplicationID,
+        in region: RegionID? = nil,
         supervision: Result<Supervision, SupervisionDefect>,
         log: Logger
     ) throws(PortError) -> any Fence {
@@ -98,7 +101,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
                 let remedy = "name the file with the connection string of the database, as dsn_file"
                 throw PortError(.rejected, "fences.\(application): \(remedy)")
             }
-            return PostgresFence(self, for: application, log: log)
+            return PostgresFence(self, for: application, in: region, log: log)
         case .nftables:
             guard ports?.isEmpty == false else {
                 let other = "or write kind: command for a fence of commands"

@@ -40,6 +40,8 @@ package actor PostgresFence: Fence {
     /// The database has confirmed that no such permission remains, and none was requested since.
     private var hasEndedFailOpen: Bool = false
     package private(set) var isFailOpenPending: Bool = true
+    /// Why a primary that was deposed within the region may accept writes, with the fix.
+    private var failOpenGap: String?
     private var reading: ClockReading?
     /// When every permission that may have been issued since the last close has expired; `nil` if there was none.
     private var lastDeadline: Instant?
@@ -58,8 +60,9 @@ package actor PostgresFence: Fence {
     /// - Parameters:
     ///   - definition: a fence of that kind.
     ///   - application: the application whose writes it stops.
+    ///   - region: the agent's; `nil` in a process that releases no permits.
     ///   - log: the log.
-    init(_ definition: FenceDefinition, for application: ApplicationID, log: Logger) {
+    init(_ definition: FenceDefinition, for application: ApplicationID, in region: RegionID?, log: Logger) {
         let place: @Sendable () throws(PostgresFailure) -> String = { () throws(PostgresFailure) in
             do throws(PortError) { return try definition.connectionString(for: application) ?? "" } catch {
                 throw PostgresFailure(.unusable, error.message)
@@ -67,6 +70,7 @@ package actor PostgresFence: Fence {
         }
         self.init(
             application,
+            in: region,
             at: place,
             definition.limit?.value,
             within: definition.fenceTimeout.value,
@@ -83,11 +87,12 @@ package actor PostgresFence: Fence {
         log: Logger
     ) {
         let own = FenceBound(selfExpiring: Self.parts, limit: ports.bound).total
-        self.init(ports.application, at: place, nil, within: own, lead: max(.zero, own - ports.bound), log)
+        self.init(ports.application, in: nil, at: place, nil, within: own, lead: max(.zero, own - ports.bound), log)
     }
 
     private init(
         _ application: ApplicationID,
+        in region: RegionID?,
         at place: @escaping @Sendable () throws(PostgresFailure) -> String,
         _ limit: Duration?,
         within fenceTimeout: Duration,
@@ -96,7 +101,7 @@ package actor PostgresFence: Fence {
     ) {
         (self.application, self.place, self.lead, self.log) = (application, place, lead, log)
         self.limit = limit ?? .seconds(1)
-        tables = TableFence(at: place)
+        tables = TableFence(in: region, at: place)
         bound = FenceBound(selfExpiring: Self.parts, limit: fenceTimeout)
     }
 
@@ -141,7 +146,11 @@ package actor PostgresFence: Fence {
 
     private func requestClose() async -> Result<TableFence.Answer, PostgresFailure> {
         let closed = lastClosed
-        return await request { (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit) }
+        let answer: Result<TableFence.Answer, PostgresFailure> = await request {
+            (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit)
+        }
+        noteGap(in: answer)
+        return answer
     }
 
     package func open(until deadline: Instant) async -> Bool { await permit(until: deadline) != .failed }
@@ -204,6 +213,7 @@ package actor PostgresFence: Fence {
                 (tables, limit) throws(PostgresFailure) in
                 try tables.permit(requester, until: TableFence.never, within: limit)
             }
+            noteGap(in: answer, failsOpen: true)
             switch answer {
             case .success(let answer): isFailOpenPending = answer.result == .refused
             case .failure(let failure): if lead != nil, failure.missesFence { isFailOpenPending = false }
@@ -226,10 +236,14 @@ package actor PostgresFence: Fence {
         let answer: Result<TableFence.Answer, PostgresFailure> = await request {
             (tables, limit) throws(PostgresFailure) in
             let closed: TableFence.Answer = try tables.close(own, within: limit)
-            return isOnLease ? closed : try tables.closeUnlimited(within: limit)
+            guard !isOnLease else { return closed }
+            let last: TableFence.Answer = try tables.closeUnlimited(within: limit)
+            guard last.server == closed.server else { throw PostgresFailure(.late, "the server changed meanwhile") }
+            return closed
         }
+        noteGap(in: answer)
         switch answer {
-        case .success: hasEndedFailOpen = true
+        case .success(let answer): hasEndedFailOpen = !answer.isOpenElsewhere
         case .failure(let failure):
             let isReachable: Bool = arePortsOpen || (try? ConnectionString(try place()))?.usesSocket == true
             hasEndedFailOpen = lead != nil && (failure.missesFence || failure.kind == .unreachable && isReachable)
@@ -239,8 +253,32 @@ package actor PostgresFence: Fence {
 
     // MARK: Coverage
 
+    /// Takes the response to a permit or a close, so that operators are paged before a move needs the release.
+    private func noteGap(in response: Result<TableFence.Answer, PostgresFailure>, failsOpen: Bool = false) {
+        guard lead == nil, case .success(let answer) = response, answer.result != .refused else { return }
+        if answer.result == .isReadOnly {
+            // A standby may only be lagging, and cannot record a confirmation.
+            if !answer.isOpenElsewhere { failOpenGap = nil }
+        } else if answer.isOpenElsewhere {
+            failOpenGap =
+                "a former primary in this region may still accept writes: make sure that it has stopped or restarted, "
+                + "then run holdfast-agent fence confirm-stopped \(application)"
+        } else if failsOpen, !answer.recordsFailOpen {
+            failOpenGap =
+                "the installed fence cannot detect a failover within the region: run holdfast-agent fence install \(application)"
+        } else {
+            failOpenGap = nil
+        }
+    }
+
     /// Writes that it does not block, each with its fix; the last known ones if the database does not respond.
     func uncoveredWrites() async -> [String] {
+        let writes: [String] = await uncoveredTables()
+        guard let failOpenGap else { return writes }
+        return [failOpenGap] + writes
+    }
+
+    private func uncoveredTables() async -> [String] {
         if let uncovered, clock.instant < uncovered.until { return uncovered.writes }
         let place = place
         let inspection = await DedicatedThread.run { () -> TableFenceSetup.Inspection? in
@@ -268,6 +306,7 @@ package actor PostgresFence: Fence {
             let answer = await request { (tables, limit) throws(PostgresFailure) in
                 try tables.permit(requester, until: end, within: limit)
             }
+            noteGap(in: answer)
             permitters.insert((try? answer.get())?.server)
             guard holder == requester, clock.instant < leaseEnd else { return .failed }
             guard case .success(let answer) = answer else { break }

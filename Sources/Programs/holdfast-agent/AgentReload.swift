@@ -99,7 +99,7 @@ actor AgentReload {
         let waiting = newer.keepWhatARestartChanges(of: present)
         let supervision = await newer.supervision(watchdog: ServiceNotifier().watchdogInterval)
         try await file.fencing.requireClosingCommands()
-        let added = try file.fencing.makeFences(supervision: supervision, log: logger)
+        let added = try file.fencing.makeFences(in: identity.region, supervision: supervision, log: logger)
             .filter { present.fencing.fences?[$0.description.application] == nil }
         try newer.fencing.keep()
         try parts.client.reloadTLS(certificates.mutualTLS)

@@ -16,7 +16,7 @@ struct TableFenceCommand: AsyncParsableCommand {
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
-            UninstallFenceCommand.self,
+            UninstallFenceCommand.self, ConfirmPrimaryStoppedCommand.self,
         ]
     )
 }
@@ -107,6 +107,25 @@ struct FenceStatusCommand: AsyncParsableCommand {
         print("writes are \(writes ?? "refused")")
         for gap in status.gaps { print("warning: \(gap)") }
         guard status.tablesWithout.isEmpty, status.isCurrent else { throw ExitCode(1) }
+    }
+}
+
+struct ConfirmPrimaryStoppedCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "confirm-stopped",
+        abstract: "States that this region's former primaries have stopped or restarted.",
+        discussion: """
+            After a failover within the region, a fail-open fence of kind postgres may stay open on the old primary, so moves are held. \
+            Make sure that every former primary has stopped or restarted since, then run this on one agent of the region. \
+            Unreachable is not stopped: a wrong statement can cause split brain.
+            """
+    )
+
+    @OptionGroup var database: FencedDatabase
+
+    func run() async throws {
+        let wasAwaited: Bool = try TableFenceSetup(at: try database.ownerPlace()).confirmFormerPrimariesStopped()
+        print(wasAwaited ? "confirmed: former primaries no longer hold moves" : "no former primary needs confirmation")
     }
 }
 

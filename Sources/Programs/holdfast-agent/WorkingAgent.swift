@@ -38,6 +38,7 @@ struct WorkingAgent {
         let identity = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
         try await file.fencing.requireClosingCommands()
         let fences = try file.fencing.makeFences(
+            in: identity.region,
             supervision: await file.supervision(watchdog: ServiceNotifier().watchdogInterval),
             log: logger
         )
