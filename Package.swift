@@ -469,9 +469,9 @@ let testing: [Target] = [
     suite(
         "PostgreSQLTests",
         [
-            "AgentFile", "AgentState", "Checks", "ConfigurationFile", "DNS", "Domain", "Driver", "DriverFactory",
-            "Fences", "Hooks", "Host", "Ports", "PostgreSQL", "PostgresDriver", "RDSDriver", "TestSupport", logging,
-            nio,
+            "AgentFile", "AgentState", "Checks", "CloudNativePGDriver", "ConfigurationFile", "DNS", "Domain", "Driver",
+            "DriverFactory", "Fences", "Hooks", "Host", "Kubernetes", "Ports", "PostgreSQL", "PostgresDriver",
+            "RDSDriver", "TestSupport", logging, nio,
         ]
     ),
     suite(
