@@ -79,7 +79,7 @@ static X509 *certificate(int number) {
     X509_set_version(one, 2);
     ASN1_INTEGER_set(X509_get_serialNumber(one), 1000000 + number);
     X509_gmtime_adj(X509_getm_notBefore(one), -60);
-    X509_gmtime_adj(X509_getm_notAfter(one), 86400);
+    X509_gmtime_adj(X509_getm_notAfter(one), 365 * 86400);
     X509_set_pubkey(one, own);
     X509_set_issuer_name(one, X509_get_subject_name(authority));
     X509_NAME_add_entry_by_txt(X509_get_subject_name(one), "CN", MBSTRING_ASC, (const unsigned char *)"agent", -1, -1, 0);

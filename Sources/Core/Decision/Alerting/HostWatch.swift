@@ -8,7 +8,9 @@ struct HostWatch: Sendable {
     fileprivate var expiries: [PeerIdentity: Timestamp] = [:]
     fileprivate var expiriesDueAt: Instant?
     /// The same for agents, with when each was last presented: a renewed one is not presented again.
-    fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant)] = [:]
+    fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant, fault: HostFault)] = [:]
+    /// The certificate problems at the last review. Thousands of certificates that were issued together expire together.
+    fileprivate var reviewed: [HostFault] = []
     /// The open problems that this leader knows were paged.
     fileprivate var paged: [IncidentSubject: [String: PagedProblem]] = [:]
     /// When shortages cleared, for as long as a recurrence counts as the same problem.
@@ -22,7 +24,7 @@ struct HostWatch: Sendable {
         var end: Instant { lastSeen + gracePeriod }
     }
 
-    mutating func stopLeading() { (paged, ended, expiriesDueAt) = ([:], [:], nil) }
+    mutating func stopLeading() { (paged, ended, reviewed, expiriesDueAt) = ([:], [:], [], nil) }
 
     /// Short, so that an operator who frees capacity sees the page resolve; long enough for a restarted agent to sample
     /// again.
@@ -63,13 +65,27 @@ private struct HostFault: Hashable {
     var region: RegionID
     /// The details and the fix.
     var displayText: String
+
+    static func expiry(of holder: String, in region: RegionID, at end: Timestamp, advice: String) -> HostFault {
+        let name: String = "the expiring certificate of \(holder)"
+        return HostFault(
+            name: name,
+            state: "ends at \(end.text)",
+            region: region,
+            displayText: "\(name) ends at \(end): \(advice)"
+        )
+    }
 }
 
 extension Alerting {
     mutating func note(_ problem: CertificateFault, of peer: PeerIdentity) {
         switch (problem, peer) {
-        case (.endsSoon(let end), .operator): hostWatch.expiries[peer] = end
-        case (.endsSoon(let end), _): (hostWatch.expiries[peer], hostWatch.expiring[peer]) = (end, (end, now.instant))
+        case (.endsSoon(let end), .operator), (.endsSoon(let end), .controller): hostWatch.expiries[peer] = end
+        case (.endsSoon(let end), .agent(let region, _)):
+            hostWatch.expiries[peer] = end
+            hostWatch.expiring[peer] = (
+                end, now.instant, .expiry(of: peer.displayText, in: region, at: end, advice: peer.renewal)
+            )
         case (_, .agent(let region, let id)):
             // A peer with a rejected certificate has not proven its key, so this can only explain why a known agent is
             // missing.
@@ -83,9 +99,19 @@ extension Alerting {
     /// Pages once for each problem, and resolves the incident when none is left.
     mutating func pageAboutHosts() {
         forgetReconnectedAgents()
-        pageAbout(refusals + expiringCertificates + expiringOnControllers, about: .certificates)
+        pageAboutCertificates()
         pageAbout(shortages, about: .shortages)
         notifyOfExpiries()
+    }
+
+    private mutating func pageAboutCertificates() {
+        let found: [HostFault] = refusals + expiringCertificates + expiringOnControllers
+        guard found.isEmpty || found != hostWatch.reviewed else { return }
+        hostWatch.reviewed = found
+        pageAbout(
+            refusals + expiringCertificates.sorted { $0.name < $1.name } + expiringOnControllers,
+            about: .certificates
+        )
     }
 
     private mutating func forgetReconnectedAgents() {
@@ -165,18 +191,12 @@ extension Alerting {
 
     /// Certificates that expire within a week. They are paged until they are renewed.
     fileprivate var expiringCertificates: [HostFault] {
-        hostWatch.expiring.compactMap { peer, shown in
-            guard now.instant < shown.shownAt + HostWatch.renewedAfter, shown.end > now.wall,
-                shown.end - now.wall < HostWatch.lastWarning, case .agent(let region, _) = peer
-            else { return nil }
-            let name = "the expiring certificate of \(peer.displayText)"
-            return HostFault(
-                name: name,
-                state: "ends at \(shown.end.text)",
-                region: region,
-                displayText: "\(name) ends at \(shown.end): \(peer.renewal)"
-            )
-        }.sorted { $0.name < $1.name }
+        let now: Moment = now
+        return hostWatch.expiring.values.compactMap { shown in
+            let isPresented: Bool = now.instant < shown.shownAt + HostWatch.renewedAfter
+            return isPresented && shown.end > now.wall && shown.end - now.wall < HostWatch.lastWarning
+                ? shown.fault : nil
+        }
     }
 
     /// Each controller publishes its own: the leader never sees a follower's certificate, or the one for etcd.
@@ -192,14 +212,8 @@ extension Alerting {
     }
 
     private var expiringOnControllers: [HostFault] {
-        publishedExpiries.filter { $0.end - now.wall < HostWatch.lastWarning }.map { holder, end, region, advice in
-            let name: String = "the expiring certificate of \(holder)"
-            return HostFault(
-                name: name,
-                state: "ends at \(end.text)",
-                region: region,
-                displayText: "\(name) ends at \(end): \(advice)"
-            )
+        publishedExpiries.filter { $0.end - now.wall < HostWatch.lastWarning }.map {
+            .expiry(of: $0.holder, in: $0.region, at: $0.end, advice: $0.advice)
         }
     }
 

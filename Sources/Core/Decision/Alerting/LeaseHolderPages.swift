@@ -169,6 +169,7 @@ extension Alerting {
     fileprivate func lostLeaseHolders(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
         let silent = monitoring.agents.all {
             $0.liveness.isUnheard(for: Detection.gracePeriod, at: now) && $0.liveness.isExpected(at: now)
+                && $0.report?.leases.isEmpty == false
         }
         guard !silent.isEmpty else { return [:] }
         let healthy = Dictionary(
