@@ -108,11 +108,15 @@ package struct AgentMachine: Sendable {
     package func nextWake(after now: Instant) -> Instant {
         let checks = checks.values
         var next = reportDue ?? now + reportEvery
-        for index in checks.indices where !checks[index].isRunning { next = min(next, checks[index].due) }
+        let batches: Bool = leaseHolders.count > Self.maxUnbatchedFences
+        for index in checks.indices where !checks[index].isRunning && checks[index].due < next {
+            // Each tick reviews every lease, so with many fences, checks that are due at about the same time share one.
+            next = min(next, checks[index].due + (batches ? checks[index].assigned.every / 50 : .zero))
+        }
         for leaseHolder in leaseHolders.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
         // A batched report may fall due while the shell sleeps.
-        if leaseHolders.count > Self.maxUnbatchedFences { next = min(next, now + Self.batchInterval) }
+        if batches { next = min(next, now + Self.batchInterval) }
         return next
     }
 

@@ -11,6 +11,7 @@ package actor Agent {
     private let logger: Logger
     private var machine: AgentMachine
     private var readiness: AgentReadiness
+    private var statuses: [LeaseHolderStatus] = []
     private var guarded: [ApplicationID: FenceLanes]
     /// Fences added since start-up.
     private let newFences = WorkQueue<any Fence>()
@@ -107,18 +108,31 @@ package actor Agent {
     private func handle(_ event: AgentMachine.Event) {
         let now = ports.time.now.instant
         feed(event, at: now)
-        ports.status.show(status(at: now))
+        updateStatuses(after: event, at: now)
+        ports.status.show(status)
     }
 
     private func feed(_ event: AgentMachine.Event, at now: Instant) {
         for effect in machine.handle(event, at: now) { dispatch(effect) }
     }
 
-    private func status(at now: Instant) -> AgentStatus {
+    /// Each of hundreds of fences has events of its own, which must not cost a pass over all the others.
+    private func updateStatuses(after event: AgentMachine.Event, at now: Instant) {
+        switch event {
+        case .leaseHolderEvent(let application, _), .fenceClosedAgain(let application, _):
+            guard let holder = machine.leaseHolders[application],
+                let index = statuses.firstIndex(where: { $0.application == application })
+            else { fallthrough }
+            statuses[index] = LeaseHolderStatus(holder, at: now)
+        default: statuses = machine.leaseHolders.values.map { LeaseHolderStatus($0, at: now) }
+        }
+    }
+
+    private var status: AgentStatus {
         AgentStatus(
             agent: machine.settings.id,
             region: machine.settings.region,
-            leaseHolders: machine.leaseHolders.values.map { LeaseHolderStatus($0, at: now) },
+            leaseHolders: statuses,
             readinessObstacle: readiness.obstacle
         )
     }

@@ -105,6 +105,29 @@ struct CheckTimesTests {
         #expect(reports(machine.handle(.ticked, at: next)).map { $0.checks.count { $0.status == .down } } == [200])
     }
 
+    @Test func anAgentWithManyFencesStartsItsChecksInBatches() {
+        let names = (1...200).map { ApplicationID("app\($0)") }
+        let fences = names.map { FenceDescription(application: $0, kind: "test", bound: .seconds(1)) }
+        var machine = AgentMachine(
+            AgentSettings(id: "east-1", region: "east", fences: fences, savedState: SavedLeaseState(process: 1))
+        )
+        _ = machine.handle(.started, at: .at(0))
+        let checks = names.map { name in
+            var check = check
+            check.application = name
+            return check
+        }
+        let assignment = CheckAssignment(version: 1, reportEvery: .seconds(1), checks: checks)
+        var effects = machine.handle(.received("c1", .assignment(assignment)), at: .at(0))
+        var now = Instant.at(0)
+        for _ in 1...45 where now < .at(1) {
+            now = machine.nextWake(after: now)
+            effects += machine.handle(.ticked, at: now)
+        }
+        let started = effects.count { if case .run = $0 { true } else { false } }
+        #expect(started == 200 && now <= .at(1.02))
+    }
+
     private static func runs(_ machine: inout AgentMachine, at seconds: Double) -> Bool {
         machine.handle(.ticked, at: .at(seconds)).contains { if case .run = $0 { true } else { false } }
     }
