@@ -142,9 +142,9 @@ package struct DatabasePromotion: DatabaseWork {
     /// `at_least` is the output of a fence. If that fenced another server than this one's source, the source still
     /// accepts writes, which would be lost.
     private static func requireFenced(_ source: String, of place: String) throws(PostgresFailure) {
-        guard case .standby(let standby)? = try? ReplicationState(of: place, within: shortTimeout) else { return }
         for other in try ConnectionString(source).servers {
             guard case .primary(let primary)? = try? ReplicationState(of: other.text, within: shortTimeout),
+                case .standby(let standby)? = try? ReplicationState(of: place, within: shortTimeout),
                 // A server on an earlier timeline was replaced, and is not fenced yet.
                 primary.timeline ?? 0 >= standby.timeline ?? 0
             else { continue }
