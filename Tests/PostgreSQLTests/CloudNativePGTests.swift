@@ -1,3 +1,4 @@
+import Ports
 import Domain
 import Foundation
 import Kubernetes
