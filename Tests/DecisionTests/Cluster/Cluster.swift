@@ -15,9 +15,8 @@ final class Cluster {
     private(set) var store: CoordinationState
     private(set) var controller: ControllerMachine
     /// The same machine with idling disabled: it evaluates everything at every tick, and must reach the same result.
+    /// That doubles the run time, so `deploy/test` compares only when it runs whole suites.
     private var sleepless: ControllerMachine
-    /// That doubles the run time, so `deploy/test` compares only the first minute unless it runs whole suites.
-    private let comparedUntil = Instant(sinceBoot: .seconds(isQuickRun ? 1060 : Int32.max))
     private(set) var journal: [JournalRecord] = []
     private var process: ControllerProcess
     var isControllerUp = true
@@ -246,7 +245,7 @@ final class Cluster {
     func handle(_ event: ControllerMachine.Event) {
         guard isControllerUp else { return }
         let outcome = controller.handle(event, at: moment)
-        if now < comparedUntil { expectTheSameOfTheSleepless(event, outcome) }
+        if !isQuickRun { expectTheSameOfTheSleepless(event, outcome) }
         for effect in outcome.immediate { carryOut(effect) }
         if !outcome.records.isEmpty {
             guard commit(outcome.records) else { return }
