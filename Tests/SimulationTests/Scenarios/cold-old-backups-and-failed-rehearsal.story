@@ -46,13 +46,14 @@
   45.01  controller1  app1-2: runbook region-failure begins (manual, a to b, epoch 2)
   45.01  controller1  app1-2: database begins, try 1 on b1
   45.01  controller1  app1-2: files begins, try 1 on b1
-  45.02  b1           runs backup.restore.database for app1-2
-  45.02  b1           runs backup.restore.files for app1-2
   45.02  b1           lets app1 be written in b
-  45.04  b1           has done backup.restore.database for app1-2
-  45.04  controller1  app1-2: database succeeded
-  45.32  b1           has done backup.restore.files for app1-2
-  45.33  controller1  app1-2: files succeeded
+  45.02  b2           lets app1 be written in b
+  45.02  b1           runs backup.restore.files for app1-2
+  45.02  b1           runs backup.restore.database for app1-2
+  45.04  b1           has done backup.restore.files for app1-2
+  45.04  controller1  app1-2: files succeeded
+  45.32  b1           has done backup.restore.database for app1-2
+  45.33  controller1  app1-2: database succeeded
   45.33  controller1  app1-2: deploy begins, try 1 on c1
   45.33  c1           runs deploy for app1-2
   45.35  c1           has done deploy for app1-2
@@ -61,9 +62,8 @@
   45.35  controller1  app1 activated under epoch 2
   45.35  controller1  app1-2: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   45.35  controller1  app1-2: dns begins, try 1
-  45.36  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  45.47  b2           lets app1 be written in b
-  45.48  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  45.37  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  45.49  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
   46.51  controller1  app1-2 ended, succeeded: every step is done
   46.51  people       are told: app1 runs in b (app1-2, succeeded)
   47.30  customers    49 acknowledged writes of 24s of app1 are not in b

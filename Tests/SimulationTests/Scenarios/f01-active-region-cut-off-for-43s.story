@@ -11,17 +11,18 @@
   16.62  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   16.62  controller2  votes for proposal 1 of app1
   16.62  controller3  votes for proposal 1 of app1
-  16.63  people       are paged: Customers cannot use app1: active region a is failed
+  16.62  people       are paged: Customers cannot use app1: active region a is failed
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  16.63  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
-  16.63  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  16.63  controller2  app1-1: deploy begins, try 1 on b1
-  16.63  b1           runs deploy for app1-1
+  16.64  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  16.64  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  16.64  controller2  app1-1: deploy begins, try 1 on b1
   16.64  b1           lets app1 be written in b
+  16.64  b1           runs deploy for app1-1
+  16.64  b2           lets app1 be written in b
   16.64  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
-  16.93  b1           has done deploy for app1-1
+  16.94  b1           has done deploy for app1-1
   16.94  controller2  app1-1: deploy succeeded
   16.94  controller2  app1-1: activate begins, try 1
   16.94  controller2  app1 activated under epoch 2
@@ -32,15 +33,14 @@
   17.07  controller2  app1-1: smoke begins, try 1
   17.08  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   17.08  controller2  app1-1 ended, succeeded: every step is done
-  17.08  people       are told: app1 runs in b (app1-1, succeeded)
+  17.09  people       are told: app1 runs in b (app1-1, succeeded)
   17.30  customers    1 acknowledged writes of 0s of app1 are not in b
   17.30  customers    write app1 in b again, after 7s500ms without
-  17.56  b2           lets app1 be written in b
-  31.72  people       are told: losing one more controller fences b
+  31.71  people       are told: losing one more controller fences b
   53.00  WORLD        heal a
   53.01  people       are paged: Customers may be without app1: b is down, or cut off from a; c is down, or cut off from a; and 1 more; no decisions possible
                        - holdfast controllers
-  53.11  controller2  a is unreachable for app1
+  53.12  controller2  a is unreachable for app1
                        - 1 of 2 agents report
                        - agent a2 silent for 44s
                        - b votes down: 2 of 2 agents see it down

@@ -14,36 +14,36 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  11.51  controller1  votes for proposal 1 of app1
-  11.51  controller3  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
-  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  11.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.51  controller1  app1-1: deploy begins, try 1 on b1
-  11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.52  b1           runs deploy for app1-1
-  11.53  b1           lets app1 be written in b
-  11.82  b1           has done deploy for app1-1
-  11.82  controller1  app1-1: deploy succeeded
-  11.82  controller1  app1-1: activate begins, try 1
-  11.82  controller1  app1 activated under epoch 2
-  11.82  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  11.82  controller1  app1-1: dns begins, try 1
-  11.82  WORLD        power off h
-  11.82  controller1  is gone
-  12.37  b2           lets app1 be written in b
+  11.47  controller2  votes for proposal 1 of app1
+  11.47  controller1  votes for proposal 1 of app1
+  11.47  controller3  votes for proposal 1 of app1
+  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.48  controller1  app1-1: deploy begins, try 1 on b1
+  11.48  b1           lets app1 be written in b
+  11.48  b2           lets app1 be written in b
+  11.48  b1           runs deploy for app1-1
+  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
+  11.78  b1           has done deploy for app1-1
+  11.79  controller1  app1-1: deploy succeeded
+  11.79  controller1  app1-1: activate begins, try 1
+  11.79  controller1  app1 activated under epoch 2
+  11.79  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  11.79  controller1  app1-1: dns begins, try 1
+  11.79  WORLD        power off h
+  11.79  controller1  is gone
   13.52  controller2  leads, term 2
   13.53  controller2  app1-1: dns interrupted
   13.53  controller2  app1-1: dns begins, try 2
   13.54  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  13.65  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  13.65  controller2  app1-1: smoke begins, try 1
-  13.66  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  13.66  controller2  app1-1 ended, succeeded: every step is done
-  13.67  people       are told: app1 runs in b (app1-1, succeeded)
+  13.66  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  13.66  controller2  app1-1: smoke begins, try 1
+  13.67  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  13.67  controller2  app1-1 ended, succeeded: every step is done
+  13.68  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  28.62  people       are paged: Customers can use app1: controller controller1 in h is down or cut off; losing one more controller fences b
+  31.52  people       are paged: Customers can use app1: controller controller1 in h is down or cut off; losing one more controller fences b
                        - systemctl start holdfast-controller
 
 held    expect app1 moves to b between 9s and 20s

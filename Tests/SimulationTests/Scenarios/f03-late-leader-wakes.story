@@ -14,83 +14,86 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  11.51  controller1  votes for proposal 1 of app1
-  11.51  controller3  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
-  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  11.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.51  controller1  app1-1: deploy begins, try 1 on b1
-  11.52  b1           runs deploy for app1-1
-  11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.52  b1           lets app1 be written in b
-  11.82  b1           has done deploy for app1-1
-  11.82  controller1  app1-1: deploy succeeded
-  11.82  controller1  app1-1: activate begins, try 1
-  11.82  controller1  app1 activated under epoch 2
-  11.82  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  11.82  controller1  app1-1: dns begins, try 1
-  11.82  WORLD        freeze the leader for 40s
-  12.37  b2           lets app1 be written in b
+  11.47  controller2  votes for proposal 1 of app1
+  11.47  controller1  votes for proposal 1 of app1
+  11.47  controller3  votes for proposal 1 of app1
+  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.48  controller1  app1-1: deploy begins, try 1 on b1
+  11.48  b2           lets app1 be written in b
+  11.48  b1           lets app1 be written in b
+  11.48  b1           runs deploy for app1-1
+  11.49  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
+  11.78  b1           has done deploy for app1-1
+  11.78  controller1  app1-1: deploy succeeded
+  11.78  controller1  app1-1: activate begins, try 1
+  11.78  controller1  app1 activated under epoch 2
+  11.78  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  11.78  controller1  app1-1: dns begins, try 1
+  11.79  WORLD        freeze the leader for 40s
   13.52  controller2  leads, term 2
-  13.52  controller2  app1-1: dns interrupted
-  13.52  controller2  app1-1: dns begins, try 2
-  13.54  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  13.65  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  13.65  controller2  app1-1: smoke begins, try 1
-  13.66  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  13.66  controller2  app1-1 ended, succeeded: every step is done
-  13.67  people       are told: app1 runs in b (app1-1, succeeded)
+  13.54  controller2  app1-1: dns interrupted
+  13.54  controller2  app1-1: dns begins, try 2
+  13.55  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  13.66  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  13.66  controller2  app1-1: smoke begins, try 1
+  13.68  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  13.68  controller2  app1-1 ended, succeeded: every step is done
+  13.68  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
   15.00  a1           starts
   15.00  a2           starts
   15.00  WORLD        over: power off a for 10s
-  15.42  controller2  a is unknown for app1
+  15.32  controller2  a is unknown for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 12s
+                       - agent a1 silent for 11s
                        - agent a2 silent for 12s
-                       - b abstains: checks not decided
+                       - b votes down: 2 of 2 agents see it down
                        - c abstains: checks not decided
   25.72  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
   25.72  people       are told: resolved: app1: active region a is failed
-  28.61  people       are paged: Customers can use app1: controller controller1 in beside-controller1 is down or cut off; losing one more controller fences b
+  31.51  people       are paged: Customers can use app1: controller controller1 in beside-controller1 is down or cut off; losing one more controller fences b
                        - systemctl start holdfast-controller
   35.00  WORLD        order failback of app1
   35.00  controller2  proposal 2: app1 from b to a, failback by ada: as ordered
+  35.00  b2           fences app1 in b
   35.00  ada          is told: moving app1 to a
-  35.36  b2           fences app1 in b
-  35.63  b1           fences app1 in b
-  35.64  controller2  votes for proposal 2 of app1
-  35.64  controller3  votes for proposal 2 of app1
-  35.64  controller2  epoch 3: app1 is active in a, by the votes of controller2, controller3
-  35.64  controller2  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
-  35.64  controller2  app1-2: deploy begins, try 1 on a1
-  35.65  a1           runs deploy for app1-2
-  35.66  a1           lets app1 be written in a
-  35.67  a1           has done deploy for app1-2
-  35.68  controller2  app1-2: deploy succeeded
-  35.68  controller2  app1-2: activate begins, try 1
-  35.68  controller2  app1 activated under epoch 3
-  35.68  controller2  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
-  35.68  controller2  app1-2: dns begins, try 1
-  35.69  controller2  writes DNS: app1.example.com is 192.0.2.1, epoch 3
-  36.02  controller2  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
-  36.02  controller2  app1-2: smoke begins, try 1
-  36.03  controller2  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
-  36.03  controller2  app1-2 ended, succeeded: every step is done
-  36.04  people       are told: app1 runs in a (app1-2, succeeded)
-  36.30  a2           lets app1 be written in a
-  38.30  customers    write app1 in a again, after 3s without
-  51.82  WORLD        over: freeze the leader for 40s
-  51.83  dns          refuses what controller1 writes: app1.example.com is 192.0.2.2, epoch 2
-                       - a record or token of app1.example.com. is no longer what was read
-  51.83  people       are paged: Customers may be without app1: a is down or cut off; the coordination store does not answer; no decisions possible
+  35.00  b1           fences app1 in b
+  35.01  controller2  votes for proposal 2 of app1
+  35.01  controller3  votes for proposal 2 of app1
+  35.02  controller2  epoch 3: app1 is active in a, by the votes of controller2, controller3
+  35.02  controller2  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
+  35.02  controller2  app1-2: deploy begins, try 1 on a1
+  35.02  people       are told: resolved: losing one more controller fences b
+  35.03  a1           runs deploy for app1-2
+  35.03  a2           lets app1 be written in a
+  35.03  a1           lets app1 be written in a
+  35.05  a1           has done deploy for app1-2
+  35.05  controller2  app1-2: deploy succeeded
+  35.05  controller2  app1-2: activate begins, try 1
+  35.05  controller2  app1 activated under epoch 3
+  35.05  controller2  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
+  35.05  controller2  app1-2: dns begins, try 1
+  35.06  controller2  writes DNS: app1.example.com is 192.0.2.1, epoch 3
+  35.39  controller2  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  35.39  controller2  app1-2: smoke begins, try 1
+  35.40  controller2  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
+  35.40  controller2  app1-2 ended, succeeded: every step is done
+  35.41  people       are told: app1 runs in a (app1-2, succeeded)
+  38.30  customers    write app1 in a again, after 3s500ms without
+  50.11  people       are paged: Customers can use app1: controller controller1 in beside-controller1 is down or cut off; losing one more controller fences a (flapping: 2 times in 18s)
+                       - systemctl start holdfast-controller
+  51.79  WORLD        over: freeze the leader for 40s
+  51.79  people       are paged: Customers may be without app1: a is down or cut off; the coordination store does not answer; no decisions possible
                        - holdfast controllers
-  51.93  people       are told: resolved: no decisions possible
-  53.72  people       are told: resolved: losing one more controller fences b
+  51.79  dns          refuses what controller1 writes: app1.example.com is 192.0.2.2, epoch 2
+                       - a record or token of app1.example.com. is no longer what was read
+  51.89  people       are told: resolved: no decisions possible
+  52.12  people       are told: resolved: losing one more controller fences a
 
 held    expect app1 moves to b before 15s
 held    expect app1 moves to a between 35s and 45s

@@ -18,23 +18,24 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  46.51  controller1  votes for proposal 1 of app1
-  46.51  controller3  votes for proposal 1 of app1
-  46.51  controller2  votes for proposal 1 of app1
-  46.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  46.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  46.51  controller1  app1-1: deploy begins, try 1 on b1
-  46.52  b1           runs deploy for app1-1
-  46.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
-  46.53  b1           lets app1 be written in b
-  46.82  b1           has done deploy for app1-1
-  46.83  controller1  app1-1: deploy succeeded
-  46.83  controller1  app1-1: activate begins, try 1
-  46.83  controller1  app1 activated under epoch 2
-  46.83  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  46.83  controller1  app1-1: dns begins, try 1
-  46.84  controller1  app1-1: dns refused: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
-  46.85  people       are paged: Customers cannot use app1: app1-1: dns needs an operator
+  46.47  controller1  votes for proposal 1 of app1
+  46.47  controller2  votes for proposal 1 of app1
+  46.47  controller3  votes for proposal 1 of app1
+  46.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  46.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  46.48  controller1  app1-1: deploy begins, try 1 on b1
+  46.48  b1           lets app1 be written in b
+  46.48  b1           runs deploy for app1-1
+  46.48  b2           lets app1 be written in b
+  46.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
+  46.78  b1           has done deploy for app1-1
+  46.79  controller1  app1-1: deploy succeeded
+  46.79  controller1  app1-1: activate begins, try 1
+  46.79  controller1  app1 activated under epoch 2
+  46.79  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  46.79  controller1  app1-1: dns begins, try 1
+  46.81  controller1  app1-1: dns refused: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
+  46.81  people       are paged: Customers cannot use app1: app1-1: dns needs an operator
                        - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 dns --reason INC-2
@@ -44,7 +45,6 @@
                        - holdfast executions abort app1-1 --reason INC-2
                        - to try it again, once the cause is repaired:
                        - holdfast executions retry app1-1 dns --reason INC-2
-  47.37  b2           lets app1 be written in b
 
 held    expect a page about "drifted, but Holdfast may not change it" between 5s and 40s
 held    expect app1 moves to b between 44s and 60s

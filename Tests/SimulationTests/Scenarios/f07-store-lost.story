@@ -21,18 +21,19 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.52  controller3  proposal 1: app1 from a to b, scenario region-failure on verdict failed
+  50.52  controller2  votes for proposal 1 of app1
+  50.52  controller1  votes for proposal 1 of app1
+  50.52  controller3  votes for proposal 1 of app1
   50.52  people       are paged: Customers cannot use app1: active region a is failed
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  50.52  controller2  votes for proposal 1 of app1
-  50.52  controller1  votes for proposal 1 of app1
-  50.52  controller3  votes for proposal 1 of app1
   50.53  controller3  epoch 2: app1 is active in b, by the votes of controller1, controller2
   50.53  controller3  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   50.53  controller3  app1-1: deploy begins, try 1 on b1
   50.54  b1           runs deploy for app1-1
   50.54  people       are told: app1 moves to b, and loses at most 18s of writes (measured 2s ago)
+  50.54  b2           lets app1 be written in b
   50.54  b1           lets app1 be written in b
   50.84  b1           has done deploy for app1-1
   50.84  controller3  app1-1: deploy succeeded
@@ -40,14 +41,13 @@
   50.84  controller3  app1 activated under epoch 2
   50.84  controller3  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   50.84  controller3  app1-1: dns begins, try 1
-  50.85  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  50.97  controller3  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  50.97  controller3  app1-1: smoke begins, try 1
-  50.98  controller3  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  50.98  controller3  app1-1 ended, succeeded: every step is done
+  50.86  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  50.98  controller3  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  50.98  controller3  app1-1: smoke begins, try 1
+  50.99  controller3  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  50.99  controller3  app1-1 ended, succeeded: every step is done
   50.99  people       are told: app1 runs in b (app1-1, succeeded)
   51.01  people       are told: resolved: no decisions possible
-  51.37  b2           lets app1 be written in b
   53.30  customers    1 acknowledged writes of 0s of app1 are not in b
   53.30  customers    write app1 in b again, after 13s500ms without
 

@@ -32,13 +32,13 @@
   70.00  WORLD        order declaration of app1 in b
   70.00  controller3  proposal 1700001065: app1 from a to b, declared by ada: writes are to go there
   70.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 13s from now)
-  72.31  controller3  votes for proposal 1700001065 of app1
-  72.32  controller3  epoch 1700001065: app1 is active in b, by the votes of controller3
-  72.32  controller3  app1 activated under epoch 1700001065
-  72.33  people       are told: resolved: app1: the control plane was restored; say which region is active
-  72.43  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 1700001065
-  72.70  b2           lets app1 be written in b
-  72.77  b1           lets app1 be written in b
+  72.26  controller3  votes for proposal 1700001065 of app1
+  72.27  controller3  epoch 1700001065: app1 is active in b, by the votes of controller3
+  72.27  controller3  app1 activated under epoch 1700001065
+  72.27  b1           lets app1 be written in b
+  72.27  b2           lets app1 be written in b
+  72.27  people       are told: resolved: app1: the control plane was restored; say which region is active
+  72.32  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 1700001065
   74.30  customers    1 acknowledged writes of 0s of app1 are not in b
   74.30  customers    write app1 in b again, after 1m9s500ms without
 

@@ -38,8 +38,9 @@
   65.01  controller1  epoch 2: app1 is active in b, by the votes of controller2, controller3
   65.01  controller1  app1-1: runbook region-failure begins (manual, a to b, epoch 2)
   65.01  controller1  app1-1: deploy begins, try 1 on b1
+  65.02  b1           lets app1 be written in b
+  65.02  b2           lets app1 be written in b
   65.02  b1           runs deploy for app1-1
-  65.03  b1           lets app1 be written in b
   65.32  b1           has done deploy for app1-1
   65.32  controller1  app1-1: deploy succeeded
   65.32  controller1  app1-1: activate begins, try 1
@@ -47,12 +48,11 @@
   65.32  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   65.32  controller1  app1-1: dns begins, try 1
   65.34  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  65.37  b2           lets app1 be written in b
   65.46  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   65.46  controller1  app1-1: smoke begins, try 1
   65.47  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   65.47  controller1  app1-1 ended, succeeded: every step is done
-  65.47  people       are told: app1 runs in b (app1-1, succeeded)
+  65.48  people       are told: app1 runs in b (app1-1, succeeded)
   68.30  customers    69 acknowledged writes of 34s of app1 are not in b
   68.30  customers    write app1 in b again, after 28s500ms without
   81.12  people       are told: app1: the loss of b would cost 43s of writes now; the objective is 20s

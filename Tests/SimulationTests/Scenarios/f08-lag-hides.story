@@ -31,6 +31,8 @@
   65.01  controller2  app1-1: runbook region-failure begins (manual, a to b, epoch 2)
   65.01  controller2  app1-1: deploy begins, try 1 on b1
   65.01  b1           runs deploy for app1-1
+  65.01  b1           lets app1 be written in b
+  65.02  b2           lets app1 be written in b
   65.03  b1           has done deploy for app1-1
   65.03  controller2  app1-1: deploy succeeded
   65.03  controller2  app1-1: activate begins, try 1
@@ -40,14 +42,12 @@
   65.04  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   65.16  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   65.16  controller2  app1-1: smoke begins, try 1
-  65.17  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  65.17  controller2  app1-1 ended, succeeded: every step is done
-  65.17  people       are told: app1 runs in b (app1-1, succeeded)
-  65.37  b2           lets app1 be written in b
-  65.63  b1           lets app1 be written in b
-  65.80  customers    61 acknowledged writes of 30s of app1 are not in b
-  65.80  customers    write app1 in b again, after 31s without
-  80.42  people       are told: losing one more controller fences b
+  65.18  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  65.18  controller2  app1-1 ended, succeeded: every step is done
+  65.19  people       are told: app1 runs in b (app1-1, succeeded)
+  65.30  customers    61 acknowledged writes of 30s of app1 are not in b
+  65.30  customers    write app1 in b again, after 30s500ms without
+  80.12  people       are told: losing one more controller fences b
   81.02  people       are told: app1: the loss of b would cost 47s of writes now; the objective is 20s
 
 held    expect app1 stays in a until 64s

@@ -14,28 +14,28 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  11.51  controller1  votes for proposal 1 of app1
-  11.51  controller3  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
-  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  11.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.51  controller1  app1-1: deploy begins, try 1 on b1
-  11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
-  11.52  b1           runs deploy for app1-1
-  11.52  b1           lets app1 be written in b
-  11.82  b1           has done deploy for app1-1
-  11.82  controller1  app1-1: deploy succeeded
-  11.82  controller1  app1-1: activate begins, try 1
-  11.82  controller1  app1 activated under epoch 2
-  11.82  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  11.82  controller1  app1-1: dns begins, try 1
-  11.83  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  11.96  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  11.96  controller1  app1-1: smoke begins, try 1
-  11.97  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  11.97  controller1  app1-1 ended, succeeded: every step is done
-  11.98  people       are told: app1 runs in b (app1-1, succeeded)
-  12.37  b2           lets app1 be written in b
+  11.47  controller2  votes for proposal 1 of app1
+  11.47  controller1  votes for proposal 1 of app1
+  11.47  controller3  votes for proposal 1 of app1
+  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.48  controller1  app1-1: deploy begins, try 1 on b1
+  11.48  b2           lets app1 be written in b
+  11.48  b1           runs deploy for app1-1
+  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
+  11.49  b1           lets app1 be written in b
+  11.78  b1           has done deploy for app1-1
+  11.79  controller1  app1-1: deploy succeeded
+  11.79  controller1  app1-1: activate begins, try 1
+  11.79  controller1  app1 activated under epoch 2
+  11.79  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  11.79  controller1  app1-1: dns begins, try 1
+  11.80  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  11.92  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  11.92  controller1  app1-1: smoke begins, try 1
+  11.94  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  11.94  controller1  app1-1 ended, succeeded: every step is done
+  11.94  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
   25.00  a1           starts
@@ -44,13 +44,13 @@
   25.41  controller1  a is unreachable for app1
                        - 1 of 2 agents report
                        - agent a2 silent for 22s
-                       - b abstains: checks not decided
-                       - c votes down: 2 of 2 agents see it down
+                       - b votes down: 2 of 2 agents see it down
+                       - c abstains: checks not decided
   25.42  controller1  a is unknown for app1
                        - 1 of 2 agents report
                        - agent a2 silent for 22s
-                       - b abstains: checks not decided
-                       - c votes down: 2 of 2 agents see it down
+                       - b votes down: 2 of 2 agents see it down
+                       - c abstains: checks not decided
   35.72  controller1  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
@@ -85,7 +85,8 @@
   70.01  controller1  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
   70.01  controller1  app1-2: deploy begins, try 1 on a1
   70.01  a1           runs deploy for app1-2
-  70.02  a1           lets app1 be written in a
+  70.01  a1           lets app1 be written in a
+  70.02  a2           lets app1 be written in a
   70.03  a1           has done deploy for app1-2
   70.04  controller1  app1-2: deploy succeeded
   70.04  controller1  app1-2: activate begins, try 1
@@ -93,12 +94,11 @@
   70.04  controller1  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
   70.04  controller1  app1-2: dns begins, try 1
   70.05  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
-  70.30  a2           lets app1 be written in a
-  70.39  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
-  70.39  controller1  app1-2: smoke begins, try 1
-  70.41  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
-  70.41  controller1  app1-2 ended, succeeded: every step is done
-  70.41  people       are told: app1 runs in a (app1-2, succeeded)
+  70.38  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  70.38  controller1  app1-2: smoke begins, try 1
+  70.39  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
+  70.39  controller1  app1-2 ended, succeeded: every step is done
+  70.40  people       are told: app1 runs in a (app1-2, succeeded)
   71.30  customers    1 acknowledged writes of 0s of app1 are not in a
   71.30  customers    write app1 in a again, after 26s500ms without
 

@@ -23,22 +23,22 @@
   39.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
   39.02  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   39.02  controller1  app1-1: deploy begins, try 1 on b1
-  39.02  people       are told: app1 moves to b, and loses at most 42s of writes (measured 1s ago)
-  39.03  b1           runs deploy for app1-1
+  39.02  b1           runs deploy for app1-1
+  39.03  people       are told: app1 moves to b, and loses at most 42s of writes (measured 1s ago)
   39.03  b1           lets app1 be written in b
-  39.33  b1           has done deploy for app1-1
+  39.03  b2           lets app1 be written in b
+  39.32  b1           has done deploy for app1-1
   39.33  controller1  app1-1: deploy succeeded
   39.33  controller1  app1-1: activate begins, try 1
   39.33  controller1  app1 activated under epoch 2
   39.33  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   39.33  controller1  app1-1: dns begins, try 1
   39.34  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  39.46  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  39.46  controller1  app1-1: smoke begins, try 1
-  39.47  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  39.47  controller1  app1-1 ended, succeeded: every step is done
-  39.47  people       are told: app1 runs in b (app1-1, succeeded)
-  39.70  b2           lets app1 be written in b
+  39.47  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  39.47  controller1  app1-1: smoke begins, try 1
+  39.48  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  39.48  controller1  app1-1 ended, succeeded: every step is done
+  39.48  people       are told: app1 runs in b (app1-1, succeeded)
   41.30  customers    1 acknowledged writes of 0s of app1 are not in b
   41.30  customers    write app1 in b again, after 36s500ms without
 

@@ -14,16 +14,19 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  11.51  controller1  votes for proposal 1 of app1
-  11.51  controller3  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
-  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  11.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.51  controller1  app1-1: drain.a1 begins, try 1
-  11.51  controller1  app1-1: drain.a2 begins, try 1
-  11.51  controller1  app1-1: drain.a1 failed: agent a1 of a is not connected
-  11.51  controller1  app1-1: drain.a2 failed: agent a2 of a is not connected
-  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a1 needs an operator
+  11.47  controller2  votes for proposal 1 of app1
+  11.47  controller1  votes for proposal 1 of app1
+  11.47  controller3  votes for proposal 1 of app1
+  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.48  controller1  app1-1: drain.a1 begins, try 1
+  11.48  controller1  app1-1: drain.a2 begins, try 1
+  11.48  controller1  app1-1: drain.a1 failed: agent a1 of a is not connected
+  11.48  controller1  app1-1: drain.a2 failed: agent a2 of a is not connected
+  11.48  b1           lets app1 be written in b
+  11.48  b2           lets app1 be written in b
+  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
+  11.48  people       are paged: Customers cannot use app1: app1-1: drain.a1 needs an operator
                        - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
@@ -33,8 +36,7 @@
                        - holdfast executions abort app1-1 --reason INC-1
                        - to try it again, once the cause is repaired:
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
-  11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a2 needs an operator
+  11.49  people       are paged: Customers cannot use app1: app1-1: drain.a2 needs an operator
                        - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
@@ -44,8 +46,6 @@
                        - holdfast executions abort app1-1 --reason INC-1
                        - to try it again, once the cause is repaired:
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
-  11.63  b1           lets app1 be written in b
-  12.37  b2           lets app1 be written in b
   45.00  WORLD        order skip of app1
   45.00  controller1  app1-1: drain.a1 skipped by ada: done by hand
   45.00  controller1  app1-1: drain.a2 skipped by ada: done by hand
@@ -62,11 +62,11 @@
   45.31  controller1  app1 activated under epoch 2
   45.31  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   45.31  controller1  app1-1: dns begins, try 1
-  45.32  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  45.44  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  45.44  controller1  app1-1: smoke begins, try 1
-  45.45  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  45.45  controller1  app1-1 ended, succeededWithFailures: drain.a1 was skipped by ada: done by hand; drain.a2 was skipped by ada: done by hand
+  45.33  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  45.45  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  45.45  controller1  app1-1: smoke begins, try 1
+  45.46  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  45.46  controller1  app1-1 ended, succeededWithFailures: drain.a1 was skipped by ada: done by hand; drain.a2 was skipped by ada: done by hand
   45.46  people       are told: resolved: app1-1: drain.a1 needs an operator
   45.46  people       are told: app1 runs in b (app1-1, but some steps failed)
   47.30  customers    1 acknowledged writes of 0s of app1 are not in b

@@ -23,22 +23,22 @@
   11.54  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
   11.54  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   11.54  controller2  app1-1: deploy begins, try 1 on b1
-  11.54  b1           runs deploy for app1-1
+  11.55  b1           runs deploy for app1-1
   11.55  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
   11.55  b1           lets app1 be written in b
-  11.84  b1           has done deploy for app1-1
+  11.55  b2           lets app1 be written in b
+  11.85  b1           has done deploy for app1-1
   11.85  controller2  app1-1: deploy succeeded
   11.85  controller2  app1-1: activate begins, try 1
   11.85  controller2  app1 activated under epoch 2
   11.85  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   11.85  controller2  app1-1: dns begins, try 1
   11.86  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  11.97  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  11.97  controller2  app1-1: smoke begins, try 1
+  11.98  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  11.98  controller2  app1-1: smoke begins, try 1
   11.99  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   11.99  controller2  app1-1 ended, succeeded: every step is done
   11.99  people       are told: app1 runs in b (app1-1, succeeded)
-  12.50  b2           lets app1 be written in b
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
   26.62  people       are told: losing one more controller fences b
@@ -53,11 +53,11 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   37.01  people       are told: resolved: no decisions possible
-  46.12  controller2  a is healthy for app1
+  46.11  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  46.13  people       are told: resolved: app1: active region a is failed
+  46.12  people       are told: resolved: app1: active region a is failed
 
 held    expect app1 moves to b between 9s and 25s
 held    expect app1 is not written in a after 10s

@@ -20,30 +20,30 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  13.51  controller1  votes for proposal 1 of app1
-  13.51  controller3  votes for proposal 1 of app1
-  13.51  controller2  votes for proposal 1 of app1
-  13.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  13.51  controller1  app1-2: runbook region-failure begins (automatic, a to b, epoch 2)
-  13.51  controller1  app1-2: deploy begins, try 1 on b1
-  13.52  b1           runs deploy for app1-2
-  13.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
-  13.52  b1           lets app1 be written in b
-  13.54  b1           has done deploy for app1-2
-  13.55  controller1  app1-2: deploy succeeded
-  13.55  controller1  app1-2: activate begins, try 1
-  13.55  controller1  app1 activated under epoch 2
-  13.55  controller1  app1-2: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  13.55  controller1  app1-2: dns begins, try 1
-  13.56  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  13.67  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
-  13.67  controller1  app1-2: smoke begins, try 1
-  13.69  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
-  13.69  controller1  app1-2 ended, succeeded: every step is done
-  13.69  people       are told: app1 runs in b (app1-2, succeeded)
+  13.47  controller3  votes for proposal 1 of app1
+  13.47  controller2  votes for proposal 1 of app1
+  13.47  controller1  votes for proposal 1 of app1
+  13.48  controller1  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  13.48  controller1  app1-2: runbook region-failure begins (automatic, a to b, epoch 2)
+  13.48  controller1  app1-2: deploy begins, try 1 on b1
+  13.48  b1           lets app1 be written in b
+  13.48  b2           lets app1 be written in b
+  13.49  b1           runs deploy for app1-2
+  13.49  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
+  13.51  b1           has done deploy for app1-2
+  13.51  controller1  app1-2: deploy succeeded
+  13.51  controller1  app1-2: activate begins, try 1
+  13.51  controller1  app1 activated under epoch 2
+  13.51  controller1  app1-2: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  13.51  controller1  app1-2: dns begins, try 1
+  13.53  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  13.65  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  13.65  controller1  app1-2: smoke begins, try 1
+  13.66  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
+  13.66  controller1  app1-2 ended, succeeded: every step is done
+  13.66  people       are told: app1 runs in b (app1-2, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 7s500ms without
-  14.37  b2           lets app1 be written in b
   15.11  b1           has done rehearse for app1-1
 
 held    expect "runbook rehearsal begins (drill rehearsal"

@@ -18,14 +18,14 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - to see the evidence about a:
                        - holdfast explain a
-  11.51  controller3  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
-  11.51  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
-  11.51  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.51  controller2  app1-1: deploy begins, try 1 on b1
-  11.52  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
-  11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.53  people       are paged: Customers cannot use app1: app1-1: deploy needs an operator
+  11.47  controller3  votes for proposal 1 of app1
+  11.47  controller2  votes for proposal 1 of app1
+  11.47  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  11.47  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.47  controller2  app1-1: deploy begins, try 1 on b1
+  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
+  11.48  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
+  11.49  people       are paged: Customers cannot use app1: app1-1: deploy needs an operator
                        - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 deploy --reason INC-1
@@ -35,40 +35,46 @@
                        - holdfast executions abort app1-1 --reason INC-1
                        - to try it again, once the cause is repaired:
                        - holdfast executions retry app1-1 deploy --reason INC-1
+  14.36  b2           is gone
   14.45  b1           is gone
-  15.36  b2           is gone
-  15.45  b1           starts
-  15.62  controller2  b is degraded for app1
-                       - 2 of 2 agents report
-                       - a abstains: agents not heard
-                       - c votes up: 2 of 2 agents see it up
-  15.62  people       are paged: Customers cannot use app1: active region b is degraded
-                       - waits for: your decision: nothing happens automatically
-                       - either: retry: the step runs again, and the rest after it
-                       - holdfast executions retry app1-1 deploy --reason INC-1
-                       - or: skip: the rest runs without what deploy does
-                       - holdfast executions skip app1-1 deploy --reason INC-1
-                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
-                       - holdfast executions abort app1-1 --reason INC-1
-                       - to try it again, once the cause is repaired:
-                       - holdfast executions retry app1-1 deploy --reason INC-1
-  16.02  controller2  a is unknown for app1
+  14.50  b1           starts
+  15.36  b2           starts
+  15.41  controller2  a is unknown for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 12s
                        - agent a2 silent for 12s
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
-  16.36  b2           starts
-  18.40  b1           is gone
-  19.16  b2           is gone
-  20.16  b2           starts
-  22.40  b1           starts
-  23.06  b2           is gone
+  15.52  controller2  b is degraded for app1
+                       - 2 of 2 agents report
+                       - a abstains: agents not heard
+                       - c votes up: 2 of 2 agents see it up
+  15.52  people       are paged: Customers cannot use app1: active region b is degraded
+                       - waits for: your decision: nothing happens automatically
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 deploy --reason INC-1
+                       - or: skip: the rest runs without what deploy does
+                       - holdfast executions skip app1-1 deploy --reason INC-1
+                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
+                       - holdfast executions abort app1-1 --reason INC-1
+                       - to try it again, once the cause is repaired:
+                       - holdfast executions retry app1-1 deploy --reason INC-1
+  17.44  b1           is gone
+  18.33  b2           is gone
+  18.44  b1           starts
+  21.40  b1           is gone
+  21.45  b1           starts
+  22.33  b2           starts
   24.00  WORLD        over: fill the disk of b1 for 20s
   24.00  WORLD        over: fill the disk of b2 for 20s
-  24.01  b1           lets app1 be written in b
-  27.06  b2           starts
-  27.51  b2           lets app1 be written in b
+  24.03  b2           lets app1 be written in b
+  24.06  b1           lets app1 be written in b
+  26.52  controller2  a is failed for app1
+                       - 0 of 2 agents report
+                       - agent a1 silent for 23s
+                       - agent a2 silent for 23s
+                       - b votes down: 2 of 2 agents see it down
+                       - c votes down: 2 of 2 agents see it down
   30.00  WORLD        order retry of app1
   30.00  controller2  app1-1: deploy tried again by ada: once more
   30.00  controller2  app1-1: deploy begins, try 2 on b1
@@ -77,33 +83,27 @@
   30.00  ada          is told: step dns is waiting; only one that failed or is in doubt can be tried again
   30.00  ada          is told: step smoke is waiting; only one that failed or is in doubt can be tried again
   30.00  b1           runs deploy for app1-1
-  31.42  controller2  a is failed for app1
-                       - 0 of 2 agents report
-                       - agent a1 silent for 28s
-                       - agent a2 silent for 28s
-                       - b votes down: 2 of 2 agents see it down
-                       - c votes down: 2 of 2 agents see it down
   32.00  b1           has done deploy for app1-1
-  32.00  controller2  app1-1: deploy succeeded
-  32.00  controller2  app1-1: activate begins, try 1
-  32.00  controller2  app1 activated under epoch 2
-  32.00  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  32.00  controller2  app1-1: dns begins, try 1
+  32.01  controller2  app1-1: deploy succeeded
+  32.01  controller2  app1-1: activate begins, try 1
+  32.01  controller2  app1 activated under epoch 2
+  32.01  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  32.01  controller2  app1-1: dns begins, try 1
   32.02  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  32.14  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  32.14  controller2  app1-1: smoke begins, try 1
-  32.15  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  32.15  controller2  app1-1 ended, succeeded: every step is done
-  32.16  people       are told: resolved: app1-1: deploy needs an operator
-  32.16  people       are told: app1 runs in b (app1-1, succeeded)
+  32.13  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  32.13  controller2  app1-1: smoke begins, try 1
+  32.14  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  32.14  controller2  app1-1 ended, succeeded: every step is done
+  32.15  people       are told: resolved: app1-1: deploy needs an operator
+  32.15  people       are told: app1 runs in b (app1-1, succeeded)
   32.30  customers    1 acknowledged writes of 0s of app1 are not in b
   32.30  customers    write app1 in b again, after 27s500ms without
-  37.62  controller2  b is healthy for app1
+  34.11  controller2  b is healthy for app1
                        - 2 of 2 agents report
                        - a abstains: agents not heard
                        - c votes up: 2 of 2 agents see it up
-  37.62  people       are told: resolved: app1: active region b is degraded
-  39.11  people       are told: losing one more controller fences b
+  34.12  people       are told: resolved: app1: active region b is degraded
+  37.22  people       are told: losing one more controller fences b
 
 held    expect "deploy refused: this agent cannot write its state to disk"
 held    expect a page about "deploy needs an operator"

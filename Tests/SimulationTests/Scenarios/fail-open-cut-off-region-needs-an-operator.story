@@ -29,7 +29,8 @@
   50.01  controller2  app1-1: runbook region-failure begins (manual, a to b, epoch 2)
   50.01  controller2  app1-1: deploy begins, try 1 on b1
   50.01  b1           runs deploy for app1-1
-  50.02  b1           lets app1 be written in b
+  50.01  b1           lets app1 be written in b
+  50.02  b2           lets app1 be written in b
   50.31  b1           has done deploy for app1-1
   50.32  controller2  app1-1: deploy succeeded
   50.32  controller2  app1-1: activate begins, try 1
@@ -39,12 +40,11 @@
   50.33  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   50.44  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   50.44  controller2  app1-1: smoke begins, try 1
-  50.45  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  50.45  controller2  app1-1 ended, succeeded: every step is done
+  50.46  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  50.46  controller2  app1-1 ended, succeeded: every step is done
   50.46  people       are told: app1 runs in b (app1-1, succeeded)
-  50.55  controller2  app1: the fence of agent b2 may stay open without a lease
-  50.56  b2           lets app1 be written in b
   51.02  controller2  app1: the fence of agent b1 may stay open without a lease
+  51.03  controller2  app1: the fence of agent b2 may stay open without a lease
   53.30  customers    1 acknowledged writes of 0s of app1 are not in b
   53.30  customers    write app1 in b again, after 43s500ms without
   70.00  WORLD        over: cut a from everything for 60s
@@ -57,7 +57,7 @@
                        - agent a1 silent for 1m1s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  70.23  controller2  app1: agent a1 confirms that its fence is closed or back on a lease
+  70.24  controller2  app1: agent a1 confirms that its fence is closed or back on a lease
   81.01  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up

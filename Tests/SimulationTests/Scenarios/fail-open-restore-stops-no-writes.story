@@ -13,44 +13,44 @@
   36.00  controller1  proposal 1700001035: app1 from a to a, declared by ada: writes go there
   36.00  ada          is told: app1 will be active in a when all earlier leases have ended (at most 13s from now)
   42.00  ada          is told: that has been declared already: see holdfast status
-  42.31  controller2  votes for proposal 1700001035 of app1
-  42.31  controller3  votes for proposal 1700001035 of app1
-  42.31  controller1  votes for proposal 1700001035 of app1
-  42.32  controller1  epoch 1700001035: app1 is active in a, by the votes of controller1, controller2, controller3
-  42.32  controller1  app1 activated under epoch 1700001035
-  42.32  people       are told: resolved: app1: the control plane was restored; say which region is active
-  42.42  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 1700001035
+  42.25  controller2  votes for proposal 1700001035 of app1
+  42.25  controller3  votes for proposal 1700001035 of app1
+  42.25  controller1  votes for proposal 1700001035 of app1
+  42.26  controller1  epoch 1700001035: app1 is active in a, by the votes of controller1, controller2, controller3
+  42.26  controller1  app1 activated under epoch 1700001035
+  42.27  people       are told: resolved: app1: the control plane was restored; say which region is active
+  42.32  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 1700001035
   70.00  WORLD        order switchover of app1 to b
   70.00  controller1  proposal 1700001036: app1 from a to b, switchover by ada: as ordered
   70.00  ada          is told: moving app1 to b
-  70.54  a1           fences app1 in a
-  70.54  controller1  app1: agent a1 confirms that its fence is closed or back on a lease
-  70.69  a2           fences app1 in a
-  70.69  controller1  votes for proposal 1700001036 of app1
-  70.69  controller3  votes for proposal 1700001036 of app1
-  70.69  controller1  app1: agent a2 confirms that its fence is closed or back on a lease
-  70.69  controller2  votes for proposal 1700001036 of app1
-  70.70  controller1  epoch 1700001036: app1 is active in b, by the votes of controller1, controller3
-  70.70  controller1  app1-1700001035: runbook region-failure begins (manual, a to b, epoch 1700001036)
-  70.70  controller1  app1-1700001035: deploy begins, try 1 on b1
-  70.70  b1           runs deploy for app1-1700001035
-  70.71  b1           lets app1 be written in b
-  71.00  b1           has done deploy for app1-1700001035
-  71.01  controller1  app1-1700001035: deploy succeeded
-  71.01  controller1  app1-1700001035: activate begins, try 1
-  71.01  controller1  app1 activated under epoch 1700001036
-  71.01  controller1  app1-1700001035: activate succeeded: b is active under epoch 1700001036; /active answers 200 there in a moment
-  71.01  controller1  app1-1700001035: dns begins, try 1
-  71.02  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 1700001036
-  71.30  customers    write app1 in b again, after 1s without
-  71.34  controller1  app1-1700001035: dns succeeded: every authoritative server that can be reached answers the new values
-  71.34  controller1  app1-1700001035: smoke begins, try 1
-  71.36  controller1  app1-1700001035: smoke succeeded: http://app1.example.com/health answers as expected
-  71.36  controller1  app1-1700001035 ended, succeeded: every step is done
-  71.36  people       are told: app1 runs in b (app1-1700001035, succeeded)
-  71.61  b2           lets app1 be written in b
-  71.61  controller1  app1: the fence of agent b2 may stay open without a lease
-  71.72  controller1  app1: the fence of agent b1 may stay open without a lease
+  70.01  a2           fences app1 in a
+  70.01  a1           fences app1 in a
+  70.01  controller1  votes for proposal 1700001036 of app1
+  70.01  controller1  app1: agent a2 confirms that its fence is closed or back on a lease
+  70.01  controller2  votes for proposal 1700001036 of app1
+  70.01  controller3  votes for proposal 1700001036 of app1
+  70.02  controller1  app1: agent a1 confirms that its fence is closed or back on a lease
+  70.02  controller1  epoch 1700001036: app1 is active in b, by the votes of controller1, controller2
+  70.02  controller1  app1-1700001035: runbook region-failure begins (manual, a to b, epoch 1700001036)
+  70.02  controller1  app1-1700001035: deploy begins, try 1 on b1
+  70.03  b1           runs deploy for app1-1700001035
+  70.03  b1           lets app1 be written in b
+  70.03  b2           lets app1 be written in b
+  70.33  b1           has done deploy for app1-1700001035
+  70.33  controller1  app1-1700001035: deploy succeeded
+  70.33  controller1  app1-1700001035: activate begins, try 1
+  70.33  controller1  app1 activated under epoch 1700001036
+  70.33  controller1  app1-1700001035: activate succeeded: b is active under epoch 1700001036; /active answers 200 there in a moment
+  70.33  controller1  app1-1700001035: dns begins, try 1
+  70.34  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 1700001036
+  70.68  controller1  app1-1700001035: dns succeeded: every authoritative server that can be reached answers the new values
+  70.68  controller1  app1-1700001035: smoke begins, try 1
+  70.69  controller1  app1-1700001035: smoke succeeded: http://app1.example.com/health answers as expected
+  70.69  controller1  app1-1700001035 ended, succeeded: every step is done
+  70.69  people       are told: app1 runs in b (app1-1700001035, succeeded)
+  71.04  controller1  app1: the fence of agent b2 may stay open without a lease
+  71.04  controller1  app1: the fence of agent b1 may stay open without a lease
+  71.30  customers    write app1 in b again, after 1s500ms without
 
 held    expect "declared by ada" before 70s
 held    expect never "fences app1 in a" before 70s

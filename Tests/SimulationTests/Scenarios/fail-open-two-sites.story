@@ -17,20 +17,20 @@
   80.01  controller1  app1-1: runbook region-failure begins (manual, a to b, epoch 2)
   80.01  controller1  app1-1: deploy begins, try 1 on b1
   80.01  b1           runs deploy for app1-1
+  80.02  b1           lets app1 be written in b
   80.31  b1           has done deploy for app1-1
-  80.31  controller1  app1-1: deploy succeeded
-  80.31  controller1  app1-1: activate begins, try 1
-  80.31  controller1  app1 activated under epoch 2
-  80.31  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  80.31  controller1  app1-1: dns begins, try 1
+  80.32  controller1  app1-1: deploy succeeded
+  80.32  controller1  app1-1: activate begins, try 1
+  80.32  controller1  app1 activated under epoch 2
+  80.32  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  80.32  controller1  app1-1: dns begins, try 1
   80.33  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   80.45  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   80.45  controller1  app1-1: smoke begins, try 1
   80.46  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   80.46  controller1  app1-1 ended, succeeded: every step is done
   80.47  people       are told: app1 runs in b (app1-1, succeeded)
-  80.56  b1           lets app1 be written in b
-  80.56  controller1  app1: the fence of agent b1 may stay open without a lease
+  81.02  controller1  app1: the fence of agent b1 may stay open without a lease
   83.30  customers    1 acknowledged writes of 0s of app1 are not in b
   83.30  customers    write app1 in b again, after 1m13s500ms without
  100.00  a1           starts

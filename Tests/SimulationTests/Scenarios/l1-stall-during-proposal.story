@@ -30,10 +30,10 @@
   20.53  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
   20.53  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   20.53  controller2  app1-1: deploy begins, try 1 on b1
+  20.53  b1           lets app1 be written in b
   20.53  b1           runs deploy for app1-1
+  20.53  b2           lets app1 be written in b
   20.53  people       are told: app1 moves to b, and loses at most 31s of writes (measured 2s ago)
-  20.54  b1           lets app1 be written in b
-  21.36  b2           lets app1 be written in b
   22.53  b1           has done deploy for app1-1
   22.54  controller2  app1-1: deploy succeeded
   22.54  controller2  app1-1: activate begins, try 1

@@ -24,26 +24,26 @@
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  51.71  controller1  votes for proposal 1 of app1
-  51.71  controller1  epoch 2: app1 is active in b, by the votes of controller1
-  51.71  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  51.71  controller1  app1-1: deploy begins, try 1 on b1
-  51.72  people       are told: app1 moves to b, and loses at most 35s of writes (measured 1s ago)
-  51.72  b1           runs deploy for app1-1
-  51.72  b1           lets app1 be written in b
-  51.74  b1           has done deploy for app1-1
-  51.74  controller1  app1-1: deploy succeeded
-  51.74  controller1  app1-1: activate begins, try 1
-  51.74  controller1  app1 activated under epoch 2
-  51.74  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  51.74  controller1  app1-1: dns begins, try 1
-  51.76  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  51.87  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  51.87  controller1  app1-1: smoke begins, try 1
-  51.89  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  51.89  controller1  app1-1 ended, succeeded: every step is done
-  51.89  people       are told: app1 runs in b (app1-1, succeeded)
-  52.37  b2           lets app1 be written in b
+  51.67  controller1  votes for proposal 1 of app1
+  51.68  controller1  epoch 2: app1 is active in b, by the votes of controller1
+  51.68  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  51.68  controller1  app1-1: deploy begins, try 1 on b1
+  51.68  b1           lets app1 be written in b
+  51.68  b2           lets app1 be written in b
+  51.69  b1           runs deploy for app1-1
+  51.69  people       are told: app1 moves to b, and loses at most 35s of writes (measured 1s ago)
+  51.71  b1           has done deploy for app1-1
+  51.71  controller1  app1-1: deploy succeeded
+  51.71  controller1  app1-1: activate begins, try 1
+  51.71  controller1  app1 activated under epoch 2
+  51.71  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  51.71  controller1  app1-1: dns begins, try 1
+  51.72  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  51.84  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  51.84  controller1  app1-1: smoke begins, try 1
+  51.85  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  51.85  controller1  app1-1 ended, succeeded: every step is done
+  51.86  people       are told: app1 runs in b (app1-1, succeeded)
   53.30  customers    1 acknowledged writes of 0s of app1 are not in b
   53.30  customers    write app1 in b again, after 18s500ms without
 

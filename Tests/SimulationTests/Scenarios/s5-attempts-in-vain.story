@@ -45,7 +45,7 @@
                        - holdfast ready app1
   30.01  WORLD        over: unready app1 in b for 5s
   35.71  controller1  failover of app1 to b held: readiness: checks of b are down: ready, but pass again: try again in a moment (accept it with --override readiness)
-  35.72  people       are paged: Customers cannot use app1: failover held
+  35.71  people       are paged: Customers cannot use app1: failover held
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
                        - holdfast ready app1
@@ -56,7 +56,7 @@
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
                        - holdfast ready app1
-  42.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
+  42.72  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
   42.72  people       are paged: Customers cannot use app1: failover held
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
@@ -77,9 +77,10 @@
  129.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2, controller3
  129.02  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
  129.02  controller1  app1-1: deploy begins, try 1 on b1
+ 129.02  b1           lets app1 be written in b
+ 129.02  b2           lets app1 be written in b
  129.02  b1           runs deploy for app1-1
  129.03  people       are told: app1 moves to b, and loses at most 3m8s of writes (measured 1s ago)
- 129.03  b1           lets app1 be written in b
  129.32  b1           has done deploy for app1-1
  129.33  controller1  app1-1: deploy succeeded
  129.33  controller1  app1-1: activate begins, try 1
@@ -87,12 +88,11 @@
  129.33  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
  129.33  controller1  app1-1: dns begins, try 1
  129.34  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
- 129.46  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
- 129.46  controller1  app1-1: smoke begins, try 1
- 129.47  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
- 129.47  controller1  app1-1 ended, succeeded: every step is done
- 129.47  people       are told: app1 runs in b (app1-1, succeeded)
- 129.70  b2           lets app1 be written in b
+ 129.47  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+ 129.47  controller1  app1-1: smoke begins, try 1
+ 129.48  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+ 129.48  controller1  app1-1 ended, succeeded: every step is done
+ 129.48  people       are told: app1 runs in b (app1-1, succeeded)
  131.30  customers    1 acknowledged writes of 0s of app1 are not in b
  131.30  customers    write app1 in b again, after 2m6s500ms without
 
