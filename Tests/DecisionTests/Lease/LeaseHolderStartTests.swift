@@ -58,7 +58,7 @@ struct LeaseHolderStartTests {
         var bench = LeaseHolderBench.fenced()
         bench.report(at: 10)
         bench.grant(by: "c", over: 0, at: 10)
-        bench.hear(ofProposal: 1, at: 10)
+        bench.hear(ofProposal: 1, by: "a", at: 10)
         bench.grant(by: "a", over: 1, at: 10)
         #expect(
             bench.grant(by: "b", over: 1, at: 10).first == .saveLeaseForSuccessor(inherited(until: ["a": 13, "b": 13]))

@@ -3,18 +3,22 @@ import Runbook
 import Testing
 
 struct RepeatedFenceTests {
-    @Test(arguments: [("main", false, false), ("other", false, true), ("main", true, true)])
-    func activationWaitsOnlyForFencesThatMayEndWrites(database: String, firstMayFail: Bool, isAwaited: Bool) throws {
+    @Test(arguments: [
+        ("main", ["second"], false), ("other", ["second"], true), ("main", ["fence", "second"], true),
+        ("main", [], true),
+    ])
+    func activationWaitsOnlyForFencesThatMayEndWrites(database: String, mayFail: [String], isAwaited: Bool) throws {
         func step(_ id: StepID, _ uses: Use<StepKind>, _ database: String, needs: [StepID]) -> Step {
-            Step(
+            var step = Step(
                 id: id,
                 action: Action(uses: uses, with: ["database": .text(database)]),
                 needs: needs,
                 timeout: .seconds(60)
             )
+            if mayFail.contains(id.rawValue) { step.onFailure = .continue }
+            return step
         }
-        var fence = step("fence", "postgres.fence", "main", needs: [])
-        if firstMayFail { fence.onFailure = .continue }
+        let fence = step("fence", "postgres.fence", "main", needs: [])
         let runbook = [
             fence, step("second", "postgres.fence", database, needs: ["fence"]),
             step("promote", "postgres.promote", "main", needs: ["fence"]),
