@@ -132,7 +132,7 @@ let formats: [Target] = [
     library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], small),
     // What an agent keeps on its disk.
     library("Formats/AgentState", ["Cryptography", "Domain", "Host", "Ports"], small),
-    library("Formats/JournalFormat", ["Cryptography", "Domain", "Ports"]),
+    library("Formats/JournalFormat", ["Cryptography", "Domain", "Ports"], small),
 ]
 
 // Line-delimited JSON over TLS.
@@ -270,7 +270,8 @@ let control: [Target] = [
     library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", "SQLite"], small),
     library(
         "Control/StoreEtcd",
-        ["ConfigurationFile", "Cryptography", "Domain", "HTTP", "JournalFormat", "Ports", "TLS", logging, nio]
+        ["ConfigurationFile", "Cryptography", "Domain", "HTTP", "JournalFormat", "Ports", "TLS", logging, nio],
+        small
     ),
     // Reads the `with:` of a DNS provider or a channel, and the key files that it names.
     library("Control/ProviderSettings", ["Cryptography", "Domain", "Ports"], small),

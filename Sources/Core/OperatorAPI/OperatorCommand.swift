@@ -6,7 +6,7 @@ import Domain
 /// An operator's command to a controller. The certificate identifies the operator.
 ///
 /// On the wire it is one JSON document, carried by `chunk` frames (handbook, 4.1).
-package enum OperatorCommand: Hashable, Codable, Sendable {
+package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     case status
     case explain(region: RegionID)
     case agents
@@ -242,7 +242,7 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
 }
 
 /// The views for operators. Every view is also the output of `--output json`.
-package enum OperatorView: Hashable, Codable, Sendable {
+package indirect enum OperatorView: Hashable, Codable, Sendable {
     case status(StatusView)
     case explanation(ExplanationView)
     case agents([AgentStateView])

@@ -70,7 +70,7 @@ extension AgentEvent {
 }
 
 /// Records about a plan.
-package enum PlanEvent: Hashable, Codable, Sendable {
+package indirect enum PlanEvent: Hashable, Codable, Sendable {
     /// A plan was applied.
     /// - Parameter source: the text of the plan file.
     case applied(version: PlanVersion, plan: Plan, source: String, by: OperatorName, reason: String)

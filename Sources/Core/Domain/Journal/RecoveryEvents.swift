@@ -1,5 +1,5 @@
 /// Records about the active region of an application, and about every attempt to move it (safety contract, 3.1).
-package enum FailoverEvent: Hashable, Codable, Sendable {
+package indirect enum FailoverEvent: Hashable, Codable, Sendable {
     /// The first epoch of an application, made by the first apply of its plan.
     case epochCreated(application: ApplicationID, epoch: Epoch, region: RegionID)
     /// A verdict on a region took effect.
@@ -86,7 +86,7 @@ extension FreezeEvent {
 }
 
 /// Records about an execution: a step is journalled before it starts and after it ends (rule S4).
-package enum ExecutionEvent: Hashable, Codable, Sendable {
+package indirect enum ExecutionEvent: Hashable, Codable, Sendable {
     /// An execution started.
     case started(ExecutionHeader)
     /// An attempt of a step started.
