@@ -27,8 +27,12 @@ struct RestoreHost {
 
     var directories: AgentDirectories { AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run")) }
 
+    var records: [RestoreRecord] {
+        get throws { try RestoreLedger(of: "main", in: directories).records() }
+    }
+
     var phases: [RestoreRecord.Phase] {
-        get throws { try RestoreLedger(of: "main", in: directories).records().map(\.phase) }
+        get throws { try records.map(\.phase) }
     }
 
     var definition: BackupDefinition {

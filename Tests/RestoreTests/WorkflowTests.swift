@@ -46,6 +46,17 @@ struct WorkflowTests {
         }
     }
 
+    @Test func manualRestoresInOneSecondGetDifferentNames() async throws {
+        try await withHost { host throws in
+            let now = Timestamp(milliseconds: 1_700_000_000_000)
+            for _ in 1...3 {
+                let name = try RestoreOperation.restore.defaultCopy(among: host.records, at: now)
+                try await host.succeed("restore --copy \(name)")
+            }
+            #expect(try host.phases == [.verified, .verified, .verified])
+        }
+    }
+
     @Test func invalidRequestsAreRefusedAndLeaveNothing() async throws {
         try await withHost { host throws in
             await host.fail("restore --to 2019-01-01T00:00:00Z", with: "is before the oldest backup")

@@ -228,7 +228,11 @@ extension RestoreOperation {
         switch self {
         case .restore:
             let interrupted: RestoreRecord? = records.last { $0.phase == .restoring && $0.name.hasPrefix("manual-") }
-            return interrupted?.name ?? "manual-\(now.description.filter(\.isNumber).prefix(14))"
+            let name: String = "manual-\(now.description.filter(\.isNumber).prefix(14))"
+            guard interrupted == nil, records.contains(where: { $0.name == name }) else {
+                return interrupted?.name ?? name
+            }
+            return try defaultCopy(among: records, at: now + .seconds(1))
         case .switchOver:
             let interrupted: [RestoreRecord] = records.filter { $0.phase == .switching }
             candidates = interrupted.isEmpty ? records.filter { $0.phase == .verified } : interrupted

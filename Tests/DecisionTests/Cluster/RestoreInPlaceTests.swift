@@ -79,6 +79,26 @@ import Testing
         #expect(Self.ran(cluster) == ["backup.restore.main", "stop", "backup.switch.main", "start"])
     }
 
+    /// Each has a new journal, so both executions have the same ID.
+    @Test func standaloneRunsInOneSecondNameTheirCopiesDifferently() throws {
+        var settings = ControllerSettings(id: "c1", region: "c")
+        settings.isStandalone = true
+        let names = try [0, 1].map { offset in
+            let cluster = Cluster(settings: settings)
+            cluster.clockAhead = .milliseconds(offset)
+            for region in ["a", "b", "c"] as [RegionID] {
+                cluster.addAgent(AgentID("\(region)1"), in: region, hooks: ["deploy"] + Self.hooks)
+            }
+            cluster.backups.points = [RecoveryPoint(backup: "old", time: cluster.wall, until: cluster.wall)]
+            cluster.apply(Self.plan())
+            cluster.run(for: .seconds(15))
+            try Self.run(cluster) { $0.restoreOnly = true }
+            #expect(Self.ran(cluster) == ["backup.restore.main"])
+            return try #require(cluster.agents["a1"]?.hookParameters["copy"])
+        }
+        #expect(names[0] != names[1])
+    }
+
     @Test func theScenariosOwnObjectiveDecides() throws {
         let cluster = Self.cluster(Self.plan { $0.objectives = Objectives(rpo: .seconds(86_400)) })
         #expect(try Self.run(cluster, to: "old").outcome == .done)

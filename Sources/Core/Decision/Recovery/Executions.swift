@@ -50,9 +50,7 @@ extension Recovery {
         header.lossBound = lossBound
         // A lost journal numbers executions from 1 again, while their copies still exist.
         if settings.isStandalone {
-            header.runbook = header.runbook.namingCopies(
-                "\(header.id)-\(String(now.wall.milliseconds / 1000, radix: 36))"
-            )
+            header.runbook = header.runbook.namingCopies("\(header.id)-\(String(now.wall.milliseconds, radix: 36))")
         }
         if source == target { header.runbook = header.runbook.confirmingRejoins }
         var (execution, outcome) = Execution.start(header, hookAgents: hookAgents(for: application), at: now)
