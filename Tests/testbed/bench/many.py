@@ -27,14 +27,14 @@ PLAN = """version: 1
 application: {name}
 priority: {priority}
 regions:
-  us-east-1: {{role: active, endpoints: {{web: "192.0.2.10:80"}}}}
-  us-west-2: {{role: standby, endpoints: {{web: "198.51.100.10:80"}}}}
+  us-east-1: {{role: active, endpoints: {{host: "192.0.2.10:9"}}}}
+  us-west-2: {{role: standby, endpoints: {{host: "198.51.100.10:9"}}}}
   eu-west-1: {{role: witness}}
 detection: {{lease: {{fence_timeout: 8s}}}}
 checks:
-  web:
+  host:
     uses: tcp
-    with: {{address: "{{{{region.endpoints.web}}}}"}}
+    with: {{address: "{{{{region.endpoints.host}}}}", allow_refused: true}}
     every: {every}
     critical: true
     from: [local, vantage]
