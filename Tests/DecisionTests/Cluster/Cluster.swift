@@ -66,6 +66,8 @@ final class Cluster {
     var dns = DNSObservation.asWanted
     /// What a repair makes of it, if it makes anything of it.
     var repairedDNS: DNSObservation?
+    var dnsReads: [(application: ApplicationID, at: Instant)] = []
+    var dnsKeyProbes: [(application: ApplicationID, at: Instant)] = []
     private(set) var pages: [Notification] = []
     /// The pages among them, as operators get them.
     private(set) var shown: [Notification] = []
@@ -316,7 +318,9 @@ final class Cluster {
         case .perform(let operatorRequest): later(.milliseconds(100)) { self.perform(operatorRequest) }
         case .inspect(let operatorRequest): later(.milliseconds(100)) { self.inspect(operatorRequest) }
         case .stop: break
-        case .observeDNS(let task): later { self.handle(.dnsSeen(task, self.dns, isAfterRepair: false)) }
+        case .observeDNS(let task):
+            dnsReads.append((task.application, now))
+            later { self.handle(.dnsSeen(task, self.dns, isAfterRepair: false)) }
         case .repairDNS(let task):
             later {
                 self.dns = self.repairedDNS ?? self.dns
@@ -329,6 +333,7 @@ final class Cluster {
             }
         case .refold: break
         case .measureDNSClock(let task):
+            dnsKeyProbes.append((task.application, now))
             later {
                 self.handle(.dnsClockMeasured(task, self.dnsKey ?? .ahead(self.dnsClockAhead)))
                 if self.dnsKey == nil { self.handle(.dnsNeighboursSeen(task, self.dnsNeighbours)) }

@@ -53,6 +53,29 @@ import Testing
         #expect(Set(Self.proposed(cluster).prefix(5)) == Set(Self.names.prefix(5)), "\(Self.proposed(cluster))")
     }
 
+    @Test func nameServersAreNotFloodedByNewPlansOrANewLeader() {
+        let names = (1...30).map { ApplicationID("app\($0)") }
+        let cluster = Cluster()
+        for name in names {
+            var plan = Plan.example()
+            plan.application = name
+            plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [])]
+            cluster.apply(plan)
+            _ = cluster.ask(.adoptDNS(application: name, group: "public", override: nil, reason: "ours"))
+            cluster.run(for: .milliseconds(100))
+        }
+        cluster.run(for: .seconds(1))
+        #expect(cluster.dnsKeyProbes.map(\.application) == names)
+
+        (cluster.dnsReads, cluster.dnsKeyProbes) = ([], [])
+        cluster.restartController()
+        cluster.run(for: .seconds(5))
+        for probes in [cluster.dnsReads, cluster.dnsKeyProbes] {
+            #expect(probes.map(\.application).sorted() == names.sorted())
+            #expect(probes.count { $0.at == probes[0].at } == 20)
+        }
+    }
+
     @Test func withoutALimitAllAreProposedAndCommitsAreSpread() throws {
         let count = 70
         let cluster = Cluster(settings: ControllerSettings(id: "c1", region: "c", mostSimultaneousFailovers: count))

@@ -95,6 +95,9 @@ struct DependencyProbes: Sendable {
     }
 
     private struct Probe {
+        /// What it was scheduled for. A cold region's DNS records change without a new plan.
+        var planPosition: JournalPosition?
+        var dns: [DNSGroup] = []
         var due = Instant.boot
         var silentSince: Instant?
         var isDecided = false
@@ -104,7 +107,8 @@ struct DependencyProbes: Sendable {
     }
 
     private var probes: SortedDictionary<Need, Probe> = [:]
-    /// The journal position of the last plan, at which all probes were restarted.
+    private var rateLimit: ProbeRateLimit<Need> = ProbeRateLimit()
+    /// The journal position of the last change to any plan, at which the probes were listed.
     private var plansPosition: JournalPosition?
 
     /// Often enough to find a lost key days before it matters. Failures are retried sooner, so that a fix shows quickly.
@@ -121,27 +125,34 @@ struct DependencyProbes: Sendable {
 
     var dues: [Instant] { probes.values.map(\.due) }
 
-    /// Returns the probes that are due: all at startup and after a new plan, then each on its own schedule.
+    /// Returns the probes that are due: all at startup, a plan's when it is applied, then each on its own schedule.
     mutating func takeDue(in cluster: ClusterState, at now: Instant) -> [Need] {
         if plansPosition != cluster.plansPosition { begin(with: cluster) }
         let due = zip(probes.keys, probes.values).filter { $0.1.due <= now }.map(\.0)
-        for need in due { probes.change(need) { $0.due = now + Self.interval } }
-        return due
+        return due.filter { need in
+            let later: Instant? = rateLimit.postpone(need, at: now)
+            probes.change(need) { $0.due = later ?? now + Self.interval }
+            return later == nil
+        }
     }
 
     private mutating func begin(with cluster: ClusterState) {
         plansPosition = cluster.plansPosition
         let before = probes
         probes = [:]
-        for plan in cluster.applications.values.map(\.plan) {
+        for state in cluster.applications.values {
+            let (plan, dns): (Plan, [DNSGroup]) = (state.plan, state.builtPlan.dns)
             // Probing a DNS key sends an update.
             let needs =
                 (plan.isWatchOnly ? [] : plan.dns).map { Need.dns(plan.application, $0.id) }
                 + plan.communications.channels.map { Need.channel(plan.application, $0.id) }
                 + (plan.communications.onCall == nil ? [] : [.rota(plan.application)])
             for need in needs {
-                probes[need] = before[need] ?? Probe()
-                probes[need]?.due = .boot
+                var probe: Probe = before[need] ?? Probe()
+                if probe.planPosition != state.planPosition || probe.dns != dns {
+                    (probe.planPosition, probe.dns, probe.due) = (state.planPosition, dns, .boot)
+                }
+                probes[need] = probe
             }
         }
     }

@@ -244,6 +244,7 @@ struct DNSWatch: Sendable {
     /// The epoch under which each steered group was last found intact.
     var steered: [Key: (epoch: Epoch, warnings: [String])] = [:]
     private var due: [Key: Instant] = [:]
+    private var rateLimit: ProbeRateLimit<Key> = ProbeRateLimit()
     /// Groups with an unanswered query since their records were last correct.
     private var unanswered: Set<Key> = []
     /// Groups whose records are about to change because of an operator's command.
@@ -268,8 +269,9 @@ struct DNSWatch: Sendable {
 
     mutating func isDue(_ key: Key, at now: Instant) -> Bool {
         guard due[key] ?? .boot <= now else { return false }
-        due[key] = now + Self.interval
-        return true
+        let later: Instant? = rateLimit.postpone(key, at: now)
+        due[key] = later ?? now + Self.interval
+        return later == nil
     }
 
     /// Often enough to catch a stray edit before most caches do, and negligible load for the name server.
