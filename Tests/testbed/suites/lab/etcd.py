@@ -51,7 +51,7 @@ class Etcd:
     def make_certificates(self):
         """An authority of its own; each member and each controller has a certificate of it. They have no common name: etcd's
         gateway takes none beside users with passwords."""
-        self.openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "30",
+        self.openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "365",
                      "-subj", "/CN=etcd of the lab", "-keyout", "ca.key", "-out", "ca.crt")
         for region in REGIONS:
             self.certify(self.name(region), f"subjectAltName=IP:{region.address},IP:127.0.0.1")
@@ -61,7 +61,7 @@ class Etcd:
         self.openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/O={name}",
                      "-addext", extension, "-keyout", f"{name}.key", "-out", f"{name}.csr")
         self.openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial",
-                     "-days", "30", "-copy_extensions", "copy", "-out", f"{name}.crt")
+                     "-days", "365", "-copy_extensions", "copy", "-out", f"{name}.crt")
 
     def openssl(self, *arguments):
         run("sh", "-c", 'cd "$0" && exec openssl "$@"', self.directory, *arguments)
