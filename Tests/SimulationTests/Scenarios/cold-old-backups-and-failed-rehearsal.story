@@ -53,8 +53,8 @@
   45.04  b1           has done backup.restore.files for app1-2
   45.04  controller1  app1-2: files succeeded
   45.32  b1           has done backup.restore.database for app1-2
-  45.33  controller1  app1-2: database succeeded
-  45.33  controller1  app1-2: deploy begins, try 1 on c1
+  45.32  controller1  app1-2: database succeeded
+  45.32  controller1  app1-2: deploy begins, try 1 on c1
   45.33  c1           runs deploy for app1-2
   45.35  c1           has done deploy for app1-2
   45.35  controller1  app1-2: deploy succeeded

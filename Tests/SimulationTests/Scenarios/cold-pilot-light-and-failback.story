@@ -63,13 +63,13 @@
   24.18  controller3  app1 activated under epoch 2
   24.18  controller3  app1-2: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   24.18  controller3  app1-2: dns begins, try 1
-  24.20  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  24.32  controller3  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
-  24.32  controller3  app1-2 ended, succeeded: every step is done
-  24.33  people       are told: app1 runs in b (app1-2, succeeded)
+  24.19  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  24.31  controller3  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  25.41  controller3  app1-2 ended, succeeded: every step is done
+  25.42  people       are told: app1 runs in b (app1-2, succeeded)
   26.30  customers    1 acknowledged writes of 0s of app1 are not in b
   26.30  customers    write app1 in b again, after 11s500ms without
-  37.21  people       are told: losing one more controller fences b
+  37.22  people       are told: losing one more controller fences b
   40.00  WORLD        power on a
   40.00  controller1  starts
   40.00  a1           starts
@@ -78,41 +78,41 @@
                        - 2 of 2 agents report
                        - b abstains: runs no vantage check of it
                        - c abstains: runs no vantage check of it
-  50.33  people       are told: resolved: app1: active region a is failed
+  50.32  people       are told: resolved: app1: active region a is failed
   70.00  WORLD        order failback of app1
   70.00  controller3  proposal 2: app1 from b to a, failback by ada: as ordered
-  70.00  b2           fences app1 in b
   70.00  ada          is told: moving app1 to a
-  70.00  b1           fences app1 in b
+  70.00  b2           fences app1 in b
+  70.01  b1           fences app1 in b
   70.01  controller2  votes for proposal 2 of app1
-  70.01  controller3  votes for proposal 2 of app1
-  70.01  controller1  votes for proposal 2 of app1
-  70.01  controller3  epoch 3: app1 is active in a, by the votes of controller2, controller3
-  70.01  controller3  app1-3: runbook region-failure begins (manual, b to a, epoch 3)
-  70.01  controller3  app1-3: database begins, try 1 on a1
-  70.01  controller3  app1-3: files begins, try 1 on a1
-  70.02  a1           runs backup.restore.files for app1-3
-  70.02  a1           runs backup.restore.database for app1-3
+  70.02  controller3  votes for proposal 2 of app1
+  70.02  controller1  votes for proposal 2 of app1
+  70.02  controller3  epoch 3: app1 is active in a, by the votes of controller2, controller3
+  70.02  controller3  app1-3: runbook region-failure begins (manual, b to a, epoch 3)
+  70.02  controller3  app1-3: database begins, try 1 on a1
+  70.02  controller3  app1-3: files begins, try 1 on a1
   70.02  people       are paged: Customers cannot use app1: drill rehearsal is overdue
                        - waits for: database to end (try 1)
                        - to watch it:
                        - holdfast executions follow app1-3
-  70.02  a1           lets app1 be written in a
-  70.02  a2           lets app1 be written in a
-  70.04  a1           has done backup.restore.files for app1-3
-  70.04  controller3  app1-3: files succeeded
-  72.02  a1           has done backup.restore.database for app1-3
-  72.02  controller3  app1-3: database succeeded
-  72.02  controller3  app1-3: deploy begins, try 1 on a1
-  72.03  a1           runs deploy for app1-3
-  72.05  a1           has done deploy for app1-3
-  72.05  controller3  app1-3: deploy succeeded
-  72.05  controller3  app1-3: activate begins, try 1
-  72.05  controller3  app1 activated under epoch 3
-  72.05  controller3  app1-3: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
-  72.05  controller3  app1-3: dns begins, try 1
-  72.06  controller3  writes DNS: app1.example.com is 192.0.2.1, epoch 3
-  72.39  controller3  app1-3: dns succeeded: every authoritative server that can be reached answers the new values
+  70.03  a2           lets app1 be written in a
+  70.03  a1           runs backup.restore.files for app1-3
+  70.03  a1           runs backup.restore.database for app1-3
+  70.03  a1           lets app1 be written in a
+  70.05  a1           has done backup.restore.files for app1-3
+  70.06  controller3  app1-3: files succeeded
+  72.03  a1           has done backup.restore.database for app1-3
+  72.03  controller3  app1-3: database succeeded
+  72.03  controller3  app1-3: deploy begins, try 1 on a1
+  72.04  a1           runs deploy for app1-3
+  72.06  a1           has done deploy for app1-3
+  72.06  controller3  app1-3: deploy succeeded
+  72.06  controller3  app1-3: activate begins, try 1
+  72.06  controller3  app1 activated under epoch 3
+  72.06  controller3  app1-3: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
+  72.06  controller3  app1-3: dns begins, try 1
+  72.08  controller3  writes DNS: app1.example.com is 192.0.2.1, epoch 3
+  72.41  controller3  app1-3: dns succeeded: every authoritative server that can be reached answers the new values
   73.41  controller3  app1-3 ended, succeeded: every step is done
   73.42  people       are told: app1 runs in a (app1-3, succeeded)
   74.30  customers    write app1 in a again, after 4s500ms without

@@ -71,11 +71,11 @@
   32.05  controller2  starts
   32.08  controller1  leads, term 3
   36.00  controller3  starts
-  42.37  controller1  a is healthy for app1
+  42.87  controller1  a is healthy for app1
                        - 2 of 2 agents report
                        - c votes up: 2 of 2 agents see it up
                        - d votes up: 2 of 2 agents see it up
-  42.38  people       are told: resolved: app1: active region a is failed
+  42.88  people       are told: resolved: app1: active region a is failed
   45.00  WORLD        tamper with the record of app1
   52.17  controller1  DNS public of app1 drifted: app1.example.com A is 203.0.113.66 under token v=1;app=app1;epoch=2;region=b, wanted is 192.0.2.2
   52.17  people       are paged: Customers may be without app1: DNS public drifted; repairing it
@@ -90,33 +90,33 @@
   71.00  WORLD        order failback of app1 overriding readiness
   71.00  controller1  proposal 2: app1 from b to a, failback by ada: as ordered
   71.00  ada          is told: moving app1 to a
+  71.00  controller1  votes for proposal 2 of app1
   71.01  controller2  votes for proposal 2 of app1
   71.01  controller3  votes for proposal 2 of app1
-  71.01  controller1  votes for proposal 2 of app1
-  71.01  controller1  epoch 3: app1 is active in a, by the votes of controller2, controller3
+  71.01  controller1  epoch 3: app1 is active in a, by the votes of controller1, controller2
   71.01  controller1  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
   71.01  controller1  app1-2: database begins, try 1 on a1
   71.01  controller1  app1-2: files begins, try 1 on a1
-  71.02  a2           lets app1 be written in a
   71.02  a1           runs backup.restore.database for app1-2
   71.02  a1           runs backup.restore.files for app1-2
+  71.02  a2           lets app1 be written in a
   71.02  a1           lets app1 be written in a
   71.32  a1           has done backup.restore.database for app1-2
-  71.32  controller1  app1-2: database succeeded
-  73.02  a1           has done backup.restore.files for app1-2
-  73.02  controller1  app1-2: files succeeded
-  73.02  controller1  app1-2: deploy begins, try 1 on a1
-  73.02  a1           runs deploy for app1-2
-  73.32  a1           has done deploy for app1-2
+  71.32  a1           has done backup.restore.files for app1-2
+  71.32  controller1  app1-2: files succeeded
+  71.33  controller1  app1-2: database succeeded
+  71.33  controller1  app1-2: deploy begins, try 1 on a1
+  71.33  a1           runs deploy for app1-2
+  73.33  a1           has done deploy for app1-2
   73.33  controller1  app1-2: deploy succeeded
   73.33  controller1  app1-2: activate begins, try 1
   73.33  controller1  app1 activated under epoch 3
   73.33  controller1  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
   73.33  controller1  app1-2: dns begins, try 1
-  73.33  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
-  73.56  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
-  73.56  controller1  app1-2 ended, succeeded: every step is done
-  73.57  people       are told: app1 runs in a (app1-2, succeeded)
+  73.34  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
+  73.57  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  73.57  controller1  app1-2 ended, succeeded: every step is done
+  73.58  people       are told: app1 runs in a (app1-2, succeeded)
   74.30  customers    write app1 in a again, after 4s500ms without
   75.07  controller1  b is unknown for app1
                        - no agent of this region has reported in the last 24 hours
