@@ -163,7 +163,7 @@ import Testing
         proxy.set(.refusingCompaction)
         var bounds = Self.small
         bounds.maxRevisions = 60
-        let settings = try EtcdSettings(endpoints: [proxy.endpoint])
+        let settings = try server.longTimeoutSettings(through: proxy)
         try await withEtcdStores(1, settings, controllers: ["c1"], bounds: bounds) { stores throws in
             let scene = try await Scene(stores[0])
             try await eventually("it is told that etcd keeps everything") {

@@ -91,8 +91,8 @@ final class EtcdServer: Sendable {
     }
 
     /// For tests that are not about timeouts: a busy machine must not fail them.
-    func longTimeoutSettings() throws -> EtcdSettings {
-        var settings = try EtcdSettings(endpoints: [endpoint])
+    func longTimeoutSettings(through proxy: LosingProxy? = nil) throws -> EtcdSettings {
+        var settings = try EtcdSettings(endpoints: [proxy?.endpoint ?? endpoint])
         settings.timeLimit = .seconds(30)
         return settings
     }
