@@ -117,7 +117,7 @@ struct PlanPart {
 
     /// The fix for a missing key that appears outside this part, indented less; `nil` if there is none.
     func indentation(of key: String) -> String? {
-        sequence(first: path, next: \.parent).dropFirst().lazy.compactMap { reader.places[$0[key]] }.first
+        sequence(first: path, next: \.parent).dropFirst().firstNonNil { reader.places[$0[key]] }
             .map { "indent the one in line \($0.line) more, so that it belongs here" }
     }
 

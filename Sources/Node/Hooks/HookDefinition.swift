@@ -71,10 +71,9 @@ extension HookDefinition {
     /// Why it would fail if it ran now, as far as that is known; `nil` if nothing is wrong.
     package func defect(in environment: [String: String]) -> String? {
         if case .remote = location { return Command(["ssh"]).defect(in: environment) }
-        return [command, inspect].lazy.compactMap {
+        return [command, inspect].firstNonNil {
             $0.flatMap { Command($0.words, user: user).defect(in: environment) }
         }
-        .first
     }
 }
 

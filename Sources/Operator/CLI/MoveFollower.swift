@@ -82,16 +82,16 @@ struct MoveFollower {
     /// The journal records why the proposal was closed.
     private func refusal(of move: MoveView) async -> CommandFailure {
         let records = (try? await cluster.lastRecords(Self.recordsToSearch)) ?? []
-        let opened = records.reversed().lazy.compactMap { record -> ProposalNumber? in
+        let opened = records.reversed().firstNonNil { record -> ProposalNumber? in
             guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.isOf(move) else { return nil }
             return proposal.number
-        }.first
-        let reason = records.reversed().lazy.compactMap { record -> String? in
+        }
+        let reason = records.reversed().firstNonNil { record -> String? in
             guard case .failover(.proposalClosed(move.application, let number, let reason)) = record.event else {
                 return nil
             }
             return number == move.proposal ?? opened ? reason : nil
-        }.first
+        }
         let text = reason ?? "see holdfast status and holdfast journal tail"
         return CommandFailure(.refused, "\(move.application) stays in \(move.source), the proposal has ended: \(text)")
     }

@@ -50,13 +50,13 @@ package struct Draft {
             disaster recovery dr drp bcp plan plans runbook* playbook* guide procedure* backup* restore business continuity strategy policy
             plano desastre* recupera* notfall* drills manual doc docs documentation ops operations readme md markdown tmp home root
             """
-        return titles.lazy.compactMap { title in
+        return titles.firstNonNil { title in
             Names.slug(
                 Phrase(title.withoutAsides).tokens.filter { !generic.matches($0) && !Terms.filler.matches($0) }.prefix(
                     3
                 ).joined(separator: " ")
             )
-        }.first ?? "app"
+        } ?? "app"
     }
 
     private mutating func write(source: String, dumps: Dumps?) {

@@ -22,7 +22,7 @@ struct XMLNode: Hashable, CustomStringConvertible {
 
     /// The first element with that name, however deep.
     func first(_ name: String) -> XMLNode? {
-        self.name == name ? self : children.lazy.compactMap { $0.first(name) }.first
+        self.name == name ? self : children.firstNonNil { $0.first(name) }
     }
 
     /// Reads a document; `nil` if it is invalid or cut off.

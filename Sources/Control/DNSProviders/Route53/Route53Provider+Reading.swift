@@ -177,7 +177,7 @@ struct Route53Records {
         if let other = own.first(where: { $0.routing.contains { $0.hasPrefix("TrafficPolicyInstanceId ") } }) {
             return "\(other.name) \(other.type) is of a traffic policy in Route 53: delete its policy record first"
         }
-        if let (other, alias) = own.lazy.compactMap({ set in set.alias.map { (set, $0) } }).first(where: {
+        if let (other, alias) = own.compactMap({ set in set.alias.map { (set, $0) } }).first(where: {
             Self.name(of: $0.1.name) == nil
         }) {
             return

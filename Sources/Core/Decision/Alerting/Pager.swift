@@ -150,7 +150,7 @@ extension Alerting {
         let plans = applications.compactMap { cluster.applications[$0]?.plan.communications }
         // Several plans may have channels of the same name.
         if plans.contains(where: { $0.channel(to: pending.channel.id.rawValue) == pending.channel }) { return pending }
-        guard let channel = plans.lazy.compactMap({ $0.channel(to: pending.channel.id.rawValue) }).first else {
+        guard let channel = plans.firstNonNil({ $0.channel(to: pending.channel.id.rawValue) }) else {
             return pending.attempt > NotificationQueue.retry.attempts ? nil : pending
         }
         var renewed = pending

@@ -87,7 +87,7 @@ private struct Comparison {
     /// The lead of the server that these agents report; `nil` if it has none.
     func lead(of agents: [AgentView], writesEnded: Instant?) -> OtherStandby.Lead? {
         let log = agents.newestLog(of: gauge)
-        if let primary = agents.lazy.compactMap({ $0.replication.primaries[gauge] }).first,
+        if let primary = agents.firstNonNil({ $0.replication.primaries[gauge] }),
             !agents.contains(where: { $0.report(of: gauge)?.latest.figure(.received) != nil })
         {
             // The source of a planned move that was not finished.

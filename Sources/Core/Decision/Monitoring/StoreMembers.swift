@@ -133,8 +133,8 @@ extension Monitoring {
                 probe.members.first { $0.id == listed.id }.map { (controller: probe.controller, member: $0) }
             }
             let best =
-                StoreMember.State.allCases.lazy.compactMap { state in seen.first { $0.member.state == state } }
-                .first { _ in true }?.member ?? listed
+                StoreMember.State.allCases.firstNonNil { state in seen.first { $0.member.state == state } }?.member
+                ?? listed
             return StoreMembers.Member(
                 probed: best,
                 region: region(of: best),

@@ -57,7 +57,7 @@ package struct ClusterState: Sendable {
         if let own = unresolved[subject]?.min() { return incidents[own] }
         guard case .region(let region, let application) = subject else { return nil }
         let ofRegion = Verdict.allCases.flatMap { unresolved[.verdict(region, $0), default: []] }
-        return ofRegion.sorted().lazy.compactMap { incidents[$0] }.first { $0.members.contains(application) }
+        return ofRegion.sorted().compactMap { incidents[$0] }.first { $0.members.contains(application) }
     }
 
     /// The ID for the next incident.
@@ -112,7 +112,7 @@ package struct ClusterState: Sendable {
     }
 
     package func openExecution(of application: ApplicationID) -> Execution? {
-        unended[application]?.sorted().lazy.compactMap { executions[$0] }.first { $0.ending == nil }
+        unended[application]?.sorted().compactMap { executions[$0] }.first { $0.ending == nil }
     }
 
     /// The open execution, unless it is a drill: drills block nothing.

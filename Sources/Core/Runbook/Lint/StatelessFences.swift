@@ -4,7 +4,7 @@ import Domain
 extension Plan {
     /// Why the application must not have a stateless fence, with the fix; `nil` if neither the plan nor these agents show a data store.
     package func objectionToStatelessFence(among agents: [LintFacts.Agent]) -> String? {
-        (signOfStore ?? agents.lazy.compactMap(\.signOfStore).first).map {
+        (signOfStore ?? agents.firstNonNil(\.signOfStore)).map {
             "its stateless fence stops no writes, but \(application) has a data store (\($0)); change fences.\(application).kind to postgres, nftables or command"
         }
     }

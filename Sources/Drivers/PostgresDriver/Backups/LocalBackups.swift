@@ -164,8 +164,8 @@ struct BackupDirectory: Sendable {
             (backup.begin, backup.log) = (manifest.begin, manifest.log)
             backup.version = TextFile.value("\(path(of: name))/PG_VERSION").flatMap { Int($0) }
             if manifest.isIncremental {
-                let labels = Backup.Log.labels.lazy.compactMap { TextFile.read("\(path(of: name))/\($0)") }
-                backup.kind = .incremental(since: labels.first.flatMap { Backup.Log(before: $0) })
+                let label: String? = Backup.Log.labels.firstNonNil { TextFile.read("\(path(of: name))/\($0)") }
+                backup.kind = .incremental(since: label.flatMap { Backup.Log(before: $0) })
             }
             return backup
         }

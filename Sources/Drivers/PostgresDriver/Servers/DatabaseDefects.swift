@@ -27,7 +27,7 @@ extension DatabaseDefinition {
             case .unfence, .rejoin, .follow: true
             }
         let places = [hasPlace ? place : nil, isAboutOthers ? server?.source : nil]
-        return places.lazy.compactMap { $0?.defect(of: name, in: environment) }.first
+        return places.firstNonNil { $0?.defect(of: name, in: environment) }
             ?? server?.defects(at: "databases.\(name).server", in: environment).first
     }
 }

@@ -19,7 +19,7 @@ struct ServerProcesses: Sendable {
     /// one.
     var awaitedSegment: String? {
         // Such as `postgres: 15/main: startup recovering 000000010000000000000002`.
-        living.lazy.filter { $0.state == "S" }.compactMap { process -> String? in
+        living.filter { $0.state == "S" }.compactMap { process -> String? in
             let words = TextFile.read("/proc/\(process.pid)/cmdline")?.split { " \0".contains($0) } ?? []
             return words.contains("startup") ? words.last.map(String.init) : nil
         }.first(where: WALArchive.isSegment)

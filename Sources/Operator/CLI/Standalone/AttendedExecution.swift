@@ -43,7 +43,7 @@ struct AttendedExecution {
                     session.environment.warn(error.message)
                 }
             } else if execution.view(at: session.environment.time.now).state == .waitingForPerson {
-                if let question = execution.state.steps.lazy.compactMap(\.openQuestion).first { show(question) }
+                if let question = execution.state.steps.firstNonNil(\.openQuestion) { show(question) }
                 return execution
             } else {
                 try await session.pause()

@@ -208,7 +208,7 @@ private struct CheckReport: Encodable {
         self.steps = steps
         obstacles = open != nil && isWaiting ? [] : survey.obstacles
         notes = survey.notes
-        next = obstacles.lazy.compactMap(\.remedy).first ?? open?.command
+        next = obstacles.firstNonNil(\.remedy) ?? open?.command
         let isComplete: Bool = open == nil && obstacles.isEmpty
         isGuarded = isComplete && !survey.isWatchOnly
         isWatched = survey.isWatchOnly ? isComplete : nil

@@ -101,7 +101,7 @@ extension AdminRequests {
         let facts = body.filter { line in !commands.contains(where: line.withReason(builder.outage).hasSuffix) }
         // A page that asks something else must not end with the answer to the application's question.
         let approvals = cluster.questions.values.map(\.question.approval)
-        if let approval = facts.lazy.compactMap({ approvals.first(where: $0.hasSuffix) }).first {
+        if let approval = facts.firstNonNil({ approvals.first(where: $0.hasSuffix) }) {
             return body.filter { !$0.hasSuffix(approval) } + Briefing.Next("to say yes", approval).lines
         }
         // The page's own lines stay, as far as they say more.

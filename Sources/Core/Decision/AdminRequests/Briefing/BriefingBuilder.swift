@@ -33,7 +33,7 @@ struct BriefingBuilder {
             withoutQuorum, afterRestore, behindAgents, asked, proposed, watching,
             { (executing() ?? unfinished()).map(withAlternatives) }, notServing,
         ]
-        var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
+        var found = situations.firstNonNil { $0() } ?? serving()
         found.since = service == .served ? nil : faultSince
         found.wrong = ((found.causes ?? []).flatMap(\.lines) + found.wrong.unique.atMost(Self.maxLines)).unique
         found.headline += leadingIncident.map(cluster.flapping) ?? ""

@@ -180,7 +180,7 @@ extension Recovery {
             hasLeaseHolder: state.plan.fencing == .none || state.plan.isWatchOnly
                 || agents.contains { $0.hasSoundFence(for: state.plan) },
             pagesNeverUp: state.plan.fencing != .none ? pages.map(\.check).sorted() : [],
-            lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first,
+            lagWarning: reports.lazy.filter { gauges.contains($0.check) }.firstNonNil(\.latest.warningText),
             areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) }
         )
     }

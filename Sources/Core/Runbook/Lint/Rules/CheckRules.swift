@@ -72,12 +72,12 @@ struct CheckRule: LintRule {
 
     /// An agent runs the checks of all plans. Beyond the limit, regions are not monitored, and nothing moves by itself.
     private func numberWithOthers(_ context: LintContext) -> [Finding] {
-        let crowded = context.plan.regions.lazy.compactMap { region -> (region: RegionID, number: Int, most: Int)? in
+        let crowded = context.plan.regions.firstNonNil { region -> (region: RegionID, number: Int, most: Int)? in
             let number = context.plan.checksRun(in: region.id) + context.facts.checksOfOthers[region.id, default: 0]
             let most = context.facts.mostChecks(in: region.id)
             return number > most ? (region.id, number, most) : nil
         }
-        guard let (region, number, most) = crowded.first else { return [] }
+        guard let (region, number, most) = crowded else { return [] }
         let remedy = most < AgentReport.mostChecks ? "upgrade the agents there" : "remove some checks"
         let message =
             "with those of other plans, an agent in \(region) has \(number) checks, but runs \(most): the applications "

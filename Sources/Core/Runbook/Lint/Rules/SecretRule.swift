@@ -37,7 +37,7 @@ struct SecretRule: LintRule {
     /// Instructions show example URLs, in which `$TOKEN` or `<password>` stands for the secret.
     private func secret(inProse text: String) -> String? {
         text.split(whereSeparator: \.isWhitespace).lazy.filter { !$0.contains(where: "$<".contains) }
-            .compactMap { secret(inURL: String($0)) }.first
+            .firstNonNil { secret(inURL: String($0)) }
     }
 
     private func secret(inURL text: String) -> String? {

@@ -237,7 +237,7 @@ struct BucketFolder {
 
     /// Where the predecessor of this incremental backup began; `nil` if its label is compressed.
     private func predecessor(_ client: S3Client, until deadline: Instant) async throws(AWSFailure) -> Backup.Log? {
-        let labels = Backup.Log.labels.lazy.compactMap { name in objects.first { $0.key == prefix + name } }
+        let labels = Backup.Log.labels.compactMap { name in objects.first { $0.key == prefix + name } }
         guard let label = labels.first(where: { $0.bytes > 0 }) else { return nil }
         let text = try await client.read(label.key, 0..<min(label.bytes, Self.maxLabelLength), until: deadline)
         return Backup.Log(before: String(decoding: text, as: UTF8.self))
