@@ -69,7 +69,7 @@ let core: [Target] = [
     // What a controller decides.
     library("Core/Decision", ["Domain", "OperatorAPI", "Runbook"], optimized),
     // The outside world as small protocols.
-    library("Core/Ports", ["CVersion", "Domain"]),
+    library("Core/Ports", ["CVersion", "Domain"], small),
     // Has room for the commit, which `deploy/package` fills in.
     library("Core/CVersion", []),
 ]
@@ -85,7 +85,7 @@ let platform: [Target] = [
         pkgConfig: "openssl",
         providers: [.apt(["libssl-dev"])]
     ),
-    library("Platform/Cryptography", ["COpenSSL", "Domain"]),
+    library("Platform/Cryptography", ["COpenSSL", "Domain"], small),
     library("Platform/TLS", ["COpenSSL", "Cryptography", "Domain", nio]),
     // Queries and updates name servers, and resolves host names as the system does.
     library("Platform/DNS", ["Cryptography", "Domain", "Ports", nio, nioPosix], small),
@@ -104,7 +104,7 @@ let platform: [Target] = [
     // The kernel's packet filter, over netlink.
     library("Platform/NFTables", ["CNFTables", "Domain"], small),
     .systemLibrary(name: "CSQLite", path: "Sources/Platform/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
-    library("Platform/SQLite", ["CSQLite"]),
+    library("Platform/SQLite", ["CSQLite"], small),
     // The IANA time zone database, which the compiler embeds.
     library("Platform/CTimeZones", [], exclude: ["legacy.zi"]),
     library("Platform/TimeZones", ["CTimeZones", "Domain"], small),
@@ -266,7 +266,7 @@ let node: [Target] = [
 
 // The controller: one actor that knows only ports, and the adapters behind them.
 let control: [Target] = [
-    library("Control/Controller", ["Decision", "Domain", "OperatorAPI", "Ports", "Runbook", logging]),
+    library("Control/Controller", ["Decision", "Domain", "OperatorAPI", "Ports", "Runbook", logging], small),
     library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", "SQLite"], small),
     library(
         "Control/StoreEtcd",
