@@ -66,6 +66,7 @@ final class Cluster {
     var dns = DNSObservation.asWanted
     /// What a repair makes of it, if it makes anything of it.
     var repairedDNS: DNSObservation?
+    var rotaReads: [Instant] = []
     var dnsReads: [(application: ApplicationID, at: Instant)] = []
     var dnsKeyProbes: [(application: ApplicationID, at: Instant)] = []
     private(set) var pages: [Notification] = []
@@ -341,6 +342,7 @@ final class Cluster {
         case .tryChannel(let application, let channel):
             later { self.handle(.channelTried(application, channel, failure: self.channelFailure)) }
         case .readRota(let application, let rota, _):
+            rotaReads.append(now)
             later { self.handle(.turnSeen(application, rota, self.turn, failure: self.rotaFailure)) }
         case .readAcknowledgements(let page):
             questionsForAcknowledgements += 1

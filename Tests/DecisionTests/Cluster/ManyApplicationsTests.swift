@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Runbook
 import Testing
 
@@ -60,6 +61,7 @@ import Testing
             var plan = Plan.example()
             plan.application = name
             plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [])]
+            plan.communications.onCall = Rota(calendar: "/on-call.ics")
             cluster.apply(plan)
             _ = cluster.ask(.adoptDNS(application: name, group: "public", override: nil, reason: "ours"))
             cluster.run(for: .milliseconds(100))
@@ -67,12 +69,26 @@ import Testing
         cluster.run(for: .seconds(1))
         #expect(cluster.dnsKeyProbes.map(\.application) == names)
 
-        (cluster.dnsReads, cluster.dnsKeyProbes) = ([], [])
+        (cluster.dnsReads, cluster.dnsKeyProbes, cluster.rotaReads) = ([], [], [])
         cluster.restartController()
         cluster.run(for: .seconds(5))
         for probes in [cluster.dnsReads, cluster.dnsKeyProbes] {
             #expect(probes.map(\.application).sorted() == names.sorted())
             #expect(probes.count { $0.at == probes[0].at } == 20)
+        }
+        #expect(cluster.rotaReads.count { $0 == cluster.rotaReads[0] } == names.count, "rotas are not staggered")
+    }
+
+    @Test func anUndecidedProbeDoesNotHideTheRefusedKeyOfAnotherApplication() throws {
+        var plan = Plan.example()
+        plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [])]
+        let cluster = Cluster.healthy()
+        for (name, key) in [("app", .refused("BADKEY")), ("other", .unseen)] as [(ApplicationID, DNSClockReading)] {
+            (plan.application, cluster.dnsKey) = (name, key)
+            cluster.apply(plan)
+            cluster.run(for: .seconds(2))
+            let views = try #require(cluster.ask(.ready).flatMap(OperatorQuestion<[ReadinessView]>.ready.view))
+            #expect(views.flatMap(\.obstacles).contains { $0.reason.contains("BADKEY") }, "after the plan of \(name)")
         }
     }
 

@@ -120,8 +120,10 @@ struct DependencyProbes: Sendable {
     /// All failures found; `nil` until every dependency has been probed.
     var shortfalls: [Shortfall]? {
         guard plansPosition != nil, probes.values.allSatisfy(\.isDecided) else { return nil }
-        return probes.values.compactMap(\.shortfall)
+        return shortfallsSoFar
     }
+
+    var shortfallsSoFar: [Shortfall] { probes.values.compactMap(\.shortfall) }
 
     var dues: [Instant] { probes.values.map(\.due) }
 
@@ -130,7 +132,8 @@ struct DependencyProbes: Sendable {
         if plansPosition != cluster.plansPosition { begin(with: cluster) }
         let due = zip(probes.keys, probes.values).filter { $0.1.due <= now }.map(\.0)
         return due.filter { need in
-            let later: Instant? = rateLimit.postpone(need, at: now)
+            // Channels and rotas never wait: a page must reach whoever is on call now.
+            let later: Instant? = if case .dns = need { rateLimit.postpone(need, at: now) } else { nil }
             probes.change(need) { $0.due = later ?? now + Self.interval }
             return later == nil
         }

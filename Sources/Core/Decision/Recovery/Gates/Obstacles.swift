@@ -358,7 +358,9 @@ extension Recovery {
     /// The dependency probes that failed on controllers for the application; they are paged separately.
     private func shortfalls(of state: ApplicationState, where counts: (Shortfall) -> Bool) -> [FoundObstacle] {
         snapshot.controllerSet.everyone.flatMap { controller in
-            (snapshot.publications[controller]?.shortfalls ?? [])
+            // A controller publishes none while any probe is undecided, even one of another application.
+            let unpublished: [Shortfall] = controller == settings.id ? monitoring.needs.shortfallsSoFar : []
+            return (snapshot.publications[controller]?.shortfalls ?? unpublished)
                 .filter { $0.application == state.plan.application && $0.channel == nil && counts($0) }
                 .map {
                     FoundObstacle(
