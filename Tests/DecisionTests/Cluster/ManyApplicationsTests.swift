@@ -18,7 +18,7 @@ import Testing
         return plan
     }
 
-    private static func cluster(checksOfAnAgent: Int = AgentReport.mostChecks) -> Cluster {
+    private static func cluster(checksOfAnAgent: Int = AgentReport.mostChecks, mayDegrade: Bool = false) -> Cluster {
         let cluster = Cluster()
         cluster.serving = ["a", "b"]
         for region in ["a", "b", "c"] as [RegionID] {
@@ -34,6 +34,7 @@ import Testing
         for index in names.indices {
             var plan = plan(index)
             plan.fencing = .none
+            plan.checks[1].isCritical = mayDegrade
             cluster.apply(plan)
         }
         cluster.run(for: .seconds(15))
@@ -52,6 +53,26 @@ import Testing
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(30)) { Self.proposed(cluster).count == 8 })
         #expect(Set(Self.proposed(cluster).prefix(5)) == Set(Self.names.prefix(5)), "\(Self.proposed(cluster))")
+    }
+
+    @Test func aRegionThatDegradesBeforeItIsLostIsStillOneIncident() throws {
+        let cluster = Self.cluster(mayDegrade: true)
+        cluster.unready = ["a"]
+        cluster.run(for: .seconds(10))
+        let degraded = Set(cluster.pages.compactMap(\.incident))
+        try #require(degraded.count == Self.names.count)
+
+        cluster.kill("a")
+        _ = try #require(cluster.run(atMost: .seconds(30)) { Self.proposed(cluster).count == 8 })
+        let lost = Set(cluster.pages.filter { $0.title.contains("a is failed") }.compactMap(\.incident))
+        #expect(lost.count == 1 && lost.isDisjoint(with: degraded), "\(cluster.pages.map(\.title))")
+
+        cluster.unready = []
+        cluster.revive("a")
+        let resolved = cluster.run(atMost: .seconds(60)) {
+            degraded.union(lost).isSubset(of: cluster.pages.filter { $0.severity == .resolved }.compactMap(\.incident))
+        }
+        #expect(resolved != nil)
     }
 
     @Test func nameServersAreNotFloodedByNewPlansOrANewLeader() {

@@ -37,6 +37,8 @@ extension Alerting {
         guard isLeader, let open = cluster.openIncident(about: subject) else { return }
         if open.subject != subject, let application = subject.application {
             record(.incident(.left(id: open.id, application: application, reason: reason)))
+            // It may still have its own incident, from before the region was lost.
+            settle(subject, reason)
             guard cluster.incidents[open.id]?.members.isEmpty == true else { return }
         }
         gathering.end(open.id)

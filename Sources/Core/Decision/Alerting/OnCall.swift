@@ -84,7 +84,14 @@ extension Alerting {
     private func escalations(of incident: Incident, for state: ApplicationState) -> [DueEscalation] {
         let (application, communications) = (state.plan.application, state.plan.communications)
         let pagedChannels = incident.escalatedTo[application, default: []]
-        let since = max(incident.openedAt, state.lossSince ?? incident.openedAt)
+        var pagedAt: Timestamp = incident.openedAt
+        // Superseding an unacknowledged incident does not postpone its escalation.
+        if case .verdict(let region, _) = incident.subject,
+            let earlier = cluster.ownIncident(about: .region(region, application)), earlier.acknowledgedBy == nil
+        {
+            pagedAt = min(pagedAt, earlier.openedAt)
+        }
+        let since = max(pagedAt, state.lossSince ?? pagedAt)
         return communications.escalation.compactMap { step in
             let channels = step.to.compactMap(communications.channel(to:)).filter { !pagedChannels.contains($0.id) }
             guard !channels.isEmpty else { return nil }

@@ -16,7 +16,7 @@ extension Alerting {
 
     /// Sends again what an earlier leader could not deliver.
     mutating func notifyAgain() {
-        for incident in cluster.openIncidents {
+        for incident in cluster.openIncidents where !cluster.isSuperseded(incident) {
             // Someone whose shift has begun since need not be paged for an acknowledged incident.
             let channels =
                 incident.acknowledgedBy == nil ? channels(of: incident) : channelsOfAll(in: incident)
@@ -28,7 +28,7 @@ extension Alerting {
 
     /// Pages newly added channels about open incidents: before the first plan, no one could be notified at all.
     mutating func pageChannels(besides old: [ChannelID]) {
-        for incident in cluster.openIncidents where incident.acknowledgedBy == nil {
+        for incident in cluster.openIncidents where incident.acknowledgedBy == nil && !cluster.isSuperseded(incident) {
             let new = channelsOfAll(in: incident).filter {
                 !old.contains($0.id) && !incident.pagedChannels.contains($0.id)
             }

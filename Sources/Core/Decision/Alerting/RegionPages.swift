@@ -73,9 +73,12 @@ extension Alerting {
         _ what: String,
         _ facts: [IncidentFact]
     ) -> IncidentID {
-        if let open = cluster.openIncident(about: .region(region, application)) { return open.id }
         let verdict: Verdict? = if case .verdict(_, let verdict)? = facts.first { verdict } else { nil }
         let subject = verdict.flatMap { sharedSubject(region, $0) } ?? .region(region, application)
+        if let open = cluster.openIncident(about: .region(region, application)) {
+            guard supersedes(subject, open) else { return open.id }
+            gathering.pages[open.id]?.dropVerdicts(of: application)
+        }
         let id: IncidentID
         if let open = cluster.openIncident(about: subject) {
             id = open.id
@@ -86,6 +89,16 @@ extension Alerting {
         }
         if subject.application == nil { record(.incident(.joined(id: id, application: application))) }
         return id
+    }
+
+    /// A region that degrades before it is lost has an incident for each application. Its loss is still one incident.
+    private func supersedes(_ subject: IncidentSubject, _ open: Incident) -> Bool {
+        guard case .verdict = subject, case .region(let region, let application) = open.subject else { return false }
+        guard cluster.openIncident(about: subject) == nil else { return true }
+        return cluster.applications.values.contains {
+            $0.plan.application != application && $0.assignment.region == region
+                && cluster.openIncident(about: .region(region, $0.plan.application)) != nil
+        }
     }
 
     /// Silence and votes of other regions concern the whole region; its own checks concern one application.
@@ -182,7 +195,7 @@ struct GatheredPages: Sendable {
     }
 
     /// A newer verdict replaces one that has not been sent yet.
-    private mutating func dropVerdicts(of application: ApplicationID) {
+    mutating func dropVerdicts(of application: ApplicationID) {
         for index in pages.indices where pages[index].isVerdict {
             pages[index].parts.removeAll { $0.application == application }
         }

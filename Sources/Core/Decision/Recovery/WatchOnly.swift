@@ -119,7 +119,9 @@ extension Recovery {
     mutating func retire(_ plan: Plan) {
         let reason: String = "the plan of \(plan.application) is removed"
         standDown(plan, because: reason)
-        for incident in cluster.openIncidents {
+        for id in cluster.openIncidents.map(\.id) {
+            // Settling one incident may change another.
+            guard let incident = cluster.incidents[id] else { continue }
             // After the last plan, no channel is left for a resolution.
             if incident.members == [plan.application] || cluster.applications.count == 1 {
                 settle(incident.subject, reason)

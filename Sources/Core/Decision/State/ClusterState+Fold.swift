@@ -436,6 +436,7 @@ extension ClusterState {
         }
         switch incidents[id]?.subject {
         case .region, .verdict:
+            guard incidents[id].map(isSuperseded) == false else { return }
             for application in incidents[id]?.members ?? [] { resetRecoveryAttempts(of: application) }
         case .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill, .exposure, .obstacles,
             .restored, .fenceClosings,

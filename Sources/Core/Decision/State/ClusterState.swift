@@ -53,11 +53,25 @@ package struct ClusterState: Sendable {
     /// Between two restores, which are a second apart at least, fewer records are written than these bits can count.
     private static let positionBits: UInt64 = 24
 
+    /// A regional incident that an application has joined takes precedence over its own earlier one.
     package func openIncident(about subject: IncidentSubject) -> Incident? {
-        if let own = unresolved[subject]?.min() { return incidents[own] }
-        guard case .region(let region, let application) = subject else { return nil }
+        let own: Incident? = ownIncident(about: subject)
+        guard case .region(let region, let application) = subject else { return own }
         let ofRegion = Verdict.allCases.flatMap { unresolved[.verdict(region, $0), default: []] }
-        return ofRegion.sorted().compactMap { incidents[$0] }.first { $0.members.contains(application) }
+        return ofRegion.sorted().compactMap { incidents[$0] }.first { $0.members.contains(application) } ?? own
+    }
+
+    /// The open incident with exactly this subject.
+    func ownIncident(about subject: IncidentSubject) -> Incident? {
+        unresolved[subject]?.min().flatMap { incidents[$0] }
+    }
+
+    /// Whether its application has since joined a regional incident, which pages and escalates in its place.
+    func isSuperseded(_ incident: Incident) -> Bool {
+        guard case .region = incident.subject, case .verdict? = openIncident(about: incident.subject)?.subject else {
+            return false
+        }
+        return true
     }
 
     /// The ID for the next incident.
@@ -69,7 +83,7 @@ package struct ClusterState: Sendable {
     func openIncidents(concerning application: ApplicationID) -> [Incident] {
         let possible = unresolved.filter { $0.key.application.map { $0 == application } ?? true }.values.joined()
         return possible.sorted().compactMap { incidents[$0] }.filter {
-            $0.applications.isEmpty || $0.members.contains(application)
+            $0.applications.isEmpty || $0.members.contains(application) && !isSuperseded($0)
         }
     }
 

@@ -45,7 +45,8 @@ extension ClusterState {
     /// The incident's applications that are unavailable. Once one has moved, the incident only concerns repairing the
     /// region.
     func unavailableApplications(in incident: Incident) -> [ApplicationState] {
-        (incident.subject.application.map { [$0] } ?? incident.members).compactMap { applications[$0] }
+        guard !isSuperseded(incident) else { return [] }
+        return (incident.subject.application.map { [$0] } ?? incident.members).compactMap { applications[$0] }
             .filter { $0.lossSince != nil && isAbout(incident, $0) }
     }
 
@@ -53,7 +54,10 @@ extension ClusterState {
     private func isAbout(_ incident: Incident, _ state: ApplicationState) -> Bool {
         let application = state.plan.application
         switch incident.subject {
-        case .region(let region, application): return region == state.assignment.region || recovers(incident, state)
+        case .region(let region, application):
+            // Answers about announcements name this incident, even if the move belongs to the one that superseded it.
+            return region == state.assignment.region || recovers(incident, state)
+                || openIncident(about: incident.subject).map { recovers($0, state) } == true
         case .verdict(let region, _):
             return incident.members.contains(application)
                 && (region == state.assignment.region || recovers(incident, state))
