@@ -121,7 +121,7 @@ extension Setting {
                     ),
                     needs: ["dns"],
                     timeout: .seconds(10),
-                    retry: RetryPolicy(attempts: 3)
+                    retry: RetryPolicy(attempts: smokeTestAttempts)
                 ),
             ]
         )

@@ -42,6 +42,8 @@ package struct Setting: Hashable, Sendable {
     package var drillsMove = false
     /// How long every hook takes; `nil` for random times.
     package var hookTakes: Duration?
+    /// With more than one, failing checks do not count against the target of a running move.
+    package var smokeTestAttempts: Int = 3
     /// How often the leader sends a heartbeat to the dead-man's switch; `nil` if there is none.
     package var signsOfLifeEvery: Duration?
     /// Probability that a hook fails.

@@ -55,10 +55,11 @@ extension Setting {
             detection.proposalDeadline = .seconds(90)
             network.delay = .milliseconds(1)...(.milliseconds(5))
             (drift, fence, rpo) = (10_000, .command, .seconds(600))
+            hidesProposals = true
         case .grantsCountWhileClosing:
             detection.lease = LeaseTerms(ttl: .seconds(4), fenceTimeout: .seconds(4))
             fence = .command
-        case .confirmsByTheLatestReport: hidesProposals = true
+        case .confirmsByTheLatestReport, .leaseFromReceipt: hidesProposals = true
         case .lateVotesCount: (hidesProposals, fence) = (true, .kernel)
         case .commitsOnVotesItSaw: controllerRegions = ["x1"]
         case .grantsBeforeItIsWithdrawn:
@@ -67,7 +68,8 @@ extension Setting {
         case .handsOverBeforeItIsStored:
             detection.leaseHandOver = .seconds(40)
             (controllerRegions, fence) = (["x1"], .kernel)
-        case .lastGrantsAreForgottenEarly: (detection.leaseHandOver, fence) = (.seconds(40), .kernel)
+        case .lastGrantsAreForgottenEarly:
+            (detection.leaseHandOver, fence, hidesProposals) = (.seconds(40), .kernel, true)
         case .oldGrantsEndAtOnce:
             detection.lease.ttl = .seconds(12)
             (controllerRegions, spareRegions) = (["x1"], ["x2", "x3"])
@@ -102,8 +104,8 @@ extension Setting {
         case .resumeForgetsPermits, .permitsAreSentUnstored, .releasedPermitsAreTaken, .anyProcessTakesPermits:
             fence = .kernel
         case .placesAreNotKept: (applicationCount, drift) = (7, 0)
-        case .takeOverWaitsForNobody: hookTakes = .milliseconds(9500)
-        case .leaseFromReceipt, .restoreAsksNobody, .oneVerdictIsEnough, .neverSeenUpCounts,
+        case .takeOverWaitsForNobody: (hookTakes, smokeTestAttempts) = (.milliseconds(9500), 1)
+        case .restoreAsksNobody, .oneVerdictIsEnough, .neverSeenUpCounts,
             .verdictBeforeConfirm, .recoversAtOnce, .ownSilenceCounts, .staleTermsAreObeyed, .effectWindowIsIgnored,
             .acknowledgedRecordsAreLost, .interruptedStepsAreNotInspected, .executionsAreNotResumed,
             .dnsChangesAreUnconditional, .foreignTokensAreReplaced, .dnsIsDoneUnasked, .dnsIsRepairedBeforeActivation,
