@@ -14,6 +14,8 @@ PAGE = 1000
 KEY = re.compile(rb"img/([0-9]{8})\.jpg")
 LENGTH = re.compile(rb"\r\ncontent-length: ([0-9]+)", re.IGNORECASE)
 RANGE = re.compile(rb"\r\nrange: bytes=([0-9]+)-([0-9]+)", re.IGNORECASE)
+PRIVATE_ACL = (b"<AccessControlPolicy><Owner><ID>0</ID></Owner><AccessControlList><Grant><Grantee><ID>0</ID></Grantee>"
+               b"<Permission>FULL_CONTROL</Permission></Grant></AccessControlList></AccessControlPolicy>")
 
 
 def moment(seconds_ago: int) -> str:
@@ -89,6 +91,10 @@ class Bucket:
         method, target, _ = head.split(b" ", 2)
         path, _, query = target.partition(b"?")
         found = KEY.search(path)
+        if method == b"HEAD":
+            return 200, b""
+        if found and method == b"GET":
+            return (200, PRIVATE_ACL) if b"acl" in query else (501, b"")
         if found:
             index = int(found[1])
             self.lost.discard(index)
