@@ -1,5 +1,6 @@
 """What each controller, each member of etcd and an agent of the active region use while nothing happens."""
 
+import os
 import sys
 import time
 
@@ -28,6 +29,8 @@ def add_crowd(lab, agents, seconds):
 def measure(lab, agents, seconds):
     lab.open_shop()
     add_crowd(lab, agents, PATIENCE + 2 * SETTLING + seconds)
+    # The cluster's priority: on a saturated machine, it would otherwise starve the CLI that counts its agents.
+    os.nice(-10)
     lab.wait("all agents to be connected", PATIENCE, lambda: lab.connected() == agents)
     time.sleep(SETTLING)
     watched = [lab.units.named(name) for name in [seat.id for seat in SEATS] + [lab.etcd.name(one) for one in REGIONS] + [EAST.agents[0]]]
