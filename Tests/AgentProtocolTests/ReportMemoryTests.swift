@@ -21,6 +21,51 @@ struct ReportMemoryTests {
         #expect(try isShort(report(7)))
     }
 
+    @Test mutating func reportsStayShortWhileTheControllerIsBehind() throws {
+        _ = try isShort(report(1))
+        try acknowledge(1)
+        var full = 0
+        for number in 2...161 as ClosedRange<UInt64> {
+            if try !isShort(report(number)) { full += 1 }
+            if number > 3 { try acknowledge(number - 2) }
+        }
+        #expect((5...10).contains(full))
+    }
+
+    @Test mutating func aControllerThatIsBehindFromTheStartAnnouncesItsCacheAndLimit() throws {
+        _ = try isShort(report(1))
+        _ = try isShort(report(2))
+        try acknowledge(1)
+        #expect(agent.mostChecks == AgentReport.mostChecks)
+        #expect(try isShort(report(3)))
+    }
+
+    @Test mutating func aRefusedFullReportIsNeverReplacedByAnOlderOne() throws {
+        _ = try isShort(report(1))
+        try acknowledge(1)
+        _ = try codec.encode(.agent(.report(report(2, status: .down))), &agent)
+        _ = try codec.encode(.agent(.report(report(3))), &agent)
+        let line = Array(try codec.encode(.agent(.report(report(4))), &agent).dropLast())
+        let fault = try #require(throws: FrameFault.self) { try codec.decode(line, &controller) }
+        let refusal = try codec.encode(.controller(.refusal(fault.refusal)), &controller)
+        _ = try codec.decode(Array(refusal.dropLast()), &agent)
+        #expect(try !isShort(report(5)))
+    }
+
+    @Test mutating func aReportThatIsCutToFitDoesNotReferToItself() throws {
+        let kept = #"{"ack":{"process":"1","number":"1","reportEvery":"1s","kept":true}}"#
+        _ = try codec.decode(Array(kept.utf8), &agent)
+        let figures = (1...32).map { (String(repeating: "x", count: 60) + "\($0)", 1.5) }
+        var long = report(2, figures: Dictionary(uniqueKeysWithValues: figures))
+        long.checks = (1...64).map { number in
+            var check = long.checks[0]
+            check.check = CheckID("check-\(number)")
+            return check
+        }
+        let checks = try #require(try received(long)).checks
+        #expect(checks.count == 64 && checks.allSatisfy { $0.latest.figures.isEmpty })
+    }
+
     @Test mutating func aShortReportComesWithItsOwnAgesAndLeases() throws {
         _ = try isShort(report(1))
         try acknowledge(1)

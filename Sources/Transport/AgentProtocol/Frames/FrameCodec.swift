@@ -14,8 +14,11 @@ package struct FrameCodec: Sendable {
     package func encode(_ frame: ProtocolFrame, _ memory: inout ReportMemory) throws(Refusal) -> [UInt8] {
         if let line = memory.knownLine(of: frame) { return line }
         let frame = memory.fitted(frame)
-        let line = try bytes(of: memory.shortened(WireFrame(frame), of: frame))
+        // No report may refer to one that was not sent.
+        var afterSending: ReportMemory = memory
+        let line = try bytes(of: afterSending.shortened(WireFrame(frame), of: frame))
         guard line.count > memory.maxLineLength(of: frame) else {
+            memory = afterSending
             memory.learn(line + [Self.lineFeed], of: frame)
             return line + [Self.lineFeed]
         }

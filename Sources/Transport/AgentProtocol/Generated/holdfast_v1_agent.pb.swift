@@ -303,8 +303,8 @@ nonisolated struct WireReport: Sendable {
   /// The version of the `assignment` that the agent works by; 0 before the first.
   var assignmentVersion: UInt64 = 0
 
-  /// In place of `checks`: each has the same status and summary as in that report, which the controller has acknowledged
-  /// with `kept`. Figures that no decision rests on may differ.
+  /// In place of `checks`: each has the same status and summary as in that report, the last full one. Allowed once the
+  /// controller has answered with `kept`, until a refusal. Figures that no decision rests on may differ.
   var sameAs: UInt64 {
     get {_sameAs ?? 0}
     set {_sameAs = newValue}

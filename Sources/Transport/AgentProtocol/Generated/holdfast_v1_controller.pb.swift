@@ -44,7 +44,7 @@ nonisolated struct WireAck: Sendable {
   /// One for each application that the agent guards; at most 256.
   var leases: [WireLeaseAnswer] = []
 
-  /// The controller keeps the checks of this report until one comes without `same_as`: later ones may refer to it.
+  /// The controller keeps the checks of this connection's last report without `same_as`: later ones may refer to it.
   var kept: Bool = false
 
   /// How many checks the controller takes in one report. It reads lines of 1,024 bytes for each of them. Left out means

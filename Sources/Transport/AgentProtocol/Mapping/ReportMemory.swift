@@ -3,13 +3,14 @@ import Domain
 /// What each end of one connection remembers of the other: how many checks it accepts, and which it keeps, so that
 /// reports need not repeat them.
 ///
-/// The agent sends a full report, the controller caches it and confirms that in its acknowledgement, and later reports
-/// say `same_as` until something has changed.
+/// The controller caches the last full report. Once it has confirmed that in an acknowledgement, the reports after a full
+/// one say `same_as` until something has changed.
 package struct ReportMemory {
     /// At the agent, its last full report; at the controller, the cached one.
     private var whole: AgentReport?
-    /// At the agent: whether the controller has confirmed that it cached that report.
-    private var isKept = false
+    /// At the agent: whether the controller has confirmed that it caches reports. One confirmation is enough, since the
+    /// connection is ordered. Waiting for each would send only full reports to a controller that has fallen behind.
+    private var peerCachesReports: Bool = false
     private var repetitionsLeft = 0
     /// At the controller.
     private(set) var repetition: RepetitionPattern?
@@ -60,8 +61,9 @@ package struct ReportMemory {
         return wire
     }
 
-    /// Whether an acknowledgement must confirm that the report is cached.
-    private func confirmsCaching(_ ack: ReportAck) -> Bool { whole?.number == ack.number }
+    /// Whether an acknowledgement must confirm that reports are cached. A controller that has fallen behind has cached
+    /// a later one by the time it answers.
+    private func confirmsCaching(_ ack: ReportAck) -> Bool { whole.map { ack.number <= $0.number } ?? false }
 
     /// The line of an answer that differs from the last one in its number alone.
     func knownLine(of frame: ProtocolFrame) -> [UInt8]? {
@@ -76,11 +78,11 @@ package struct ReportMemory {
 
     /// The cached report with the same check results; `nil` if this one must be sent in full, and then replaces it.
     private mutating func reference(for report: AgentReport) -> ReportNumber? {
-        if isKept, repetitionsLeft > 0, let whole, report.repeats(whole) {
+        if peerCachesReports, repetitionsLeft > 0, let whole, report.repeats(whole) {
             repetitionsLeft -= 1
             return whole.number
         }
-        (whole, isKept, repetitionsLeft) = (report, false, .random(in: Self.repetitions))
+        (whole, repetitionsLeft) = (report, .random(in: Self.repetitions))
         return nil
     }
 
@@ -91,16 +93,16 @@ package struct ReportMemory {
         from wire: WireFrame,
         _ line: [UInt8]
     ) throws(FieldFault) -> ProtocolFrame {
-        if case .controller(.ack(let ack)) = frame {
-            if wire.ack.kept, ack.number == whole?.number { isKept = true }
+        if case .controller(.ack) = frame {
+            if wire.ack.kept { peerCachesReports = true }
             mostChecks = max(mostChecks, Int(wire.ack.mostChecks))
         }
         if case .agent(.hello(let hello)) = frame { (mostChecks, certainChecks) = (hello.mostChecks, hello.mostChecks) }
         if case .controller(.refusal) = frame {
             // Perhaps an older version has taken the controller's place.
-            if !isKept { mostChecks = certainChecks }
+            if !peerCachesReports { mostChecks = certainChecks }
             // The refusal may be for a report that refers to another.
-            isKept = false
+            peerCachesReports = false
         }
         guard case .agent(.report(var report)) = frame else { return frame }
         if wire.report.hasSameAs {
