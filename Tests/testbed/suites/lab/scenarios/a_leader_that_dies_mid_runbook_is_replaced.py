@@ -21,7 +21,7 @@ def run(lab):
         target, ordered = other(active), time.time()
         lab.order("switchover", APPLICATION, "--to", target.name, "--no-follow").must_be(DONE)
         lab.wait_for("that step", instant)
-        leader = lab.leader
+        leader = lab.wait_for_leader()
         lab.cluster.kill_controller(leader)
         lab.wait_for_leader(besides=leader)
         lab.expect_move(target, ordered)

@@ -57,7 +57,7 @@ def a_region_that_dies_with_the_leader_is_failed_over(lab: Lab) -> None:
     lab.kill(WEST)
     dead = time.time()
     lab.expect_move(EAST, killed)
-    expect(lab.leader in (SEATS[0].id, SEATS[2].id), "another one leads")
+    expect(lab.wait_for_leader() in (SEATS[0].id, SEATS[2].id), "another one leads")
     # Who asks the dead one first is answered by the next.
     lab.operate("status").must_be(DONE, EAST.name)
     lab.heal()

@@ -29,7 +29,7 @@ def run(lab: Lab) -> None:
 
 def a_leader_without_its_uplink_is_replaced(lab: Lab) -> None:
     """Everything looks dead from there."""
-    old, cut = lab.leader, time.time()
+    old, cut = lab.wait_for_leader(), time.time()
     # The controller and its etcd; the region's agents are heard elsewhere as before.
     ports = f"{{ {CONTROLLER_PORT}, {CLIENT_PORT}, {PEER_PORT} }}"
     network.obstruct(WITNESS, f"input iifname eth0 tcp dport {ports}", f"output oifname eth0 tcp sport {ports}",
@@ -59,7 +59,7 @@ def cuts_of_one_direction_move_nothing(lab: Lab) -> None:
 
 
 def without_a_majority_writes_stop_and_nothing_moves(lab: Lab) -> None:
-    leader, began = lab.leader, time.time()
+    leader, began = lab.wait_for_leader(), time.time()
     left = next(seat for seat in SEATS if seat.id != leader and seat.region is not EAST)
     lab.units.kill(*(name for seat in SEATS if seat is not left for name in (seat.id, Etcd.name(seat.region))))
     lab.wait_until_fenced(EAST)
@@ -83,7 +83,7 @@ def without_a_majority_writes_stop_and_nothing_moves(lab: Lab) -> None:
 def a_stepped_clock_fences_for_a_moment_at_most(lab: Lab) -> None:
     """The guardian's clock does when it steps ahead, and the fence opens again by itself. The leader's clock has no effect."""
     name = EAST.agents[0]
-    guardian, leader = Clock(lab.units, name), Clock(lab.units, lab.leader)
+    guardian, leader = Clock(lab.units, name), Clock(lab.units, lab.wait_for_leader())
     guardian.wear()
     leader.wear()
     lab.wait_until_connected()

@@ -50,7 +50,7 @@ def a_region_that_dies_then_is_failed_over(lab: Lab) -> None:
 
 def a_full_disk_keeps_no_failover_waiting(lab: Lab) -> None:
     began = time.time()
-    lab.fill_disk(lab.leader)
+    lab.fill_disk(lab.wait_for_leader())
     expect_serving(lab, WEST, began)
     killed = time.time()
     lab.units.kill(*WEST.agents, f"shop-{WEST.name}")

@@ -16,7 +16,7 @@ KILLS, PERIOD = 6, 10
 
 def run(lab):
     lab.begin()
-    follower = next(seat for seat in lab.cluster.seats if seat.id != lab.leader)
+    follower = next(seat for seat in lab.cluster.seats if seat.id != lab.wait_for_leader())
     caller = Caller(API(lab, of=follower).port, add_token(lab, "ci", "act"))
     console, browser = Console(lab, "--controller", follower.address), Browser(lab)
     browser.open(console.address)

@@ -31,7 +31,7 @@ def run(lab):
 
 def the_leader_dies_over_a_half_written_note(lab, browser):
     browser.write(HALF)
-    leader = lab.leader
+    leader = lab.wait_for_leader()
     collect_alarms(browser)
     lab.cluster.kill_controller(leader)
     died = time.time()
