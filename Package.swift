@@ -95,12 +95,8 @@ let platform: [Target] = [
         small
     ),
     library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], small),
-    .systemLibrary(
-        name: "CNFTables",
-        path: "Sources/Platform/CNFTables",
-        pkgConfig: "libnftnl",
-        providers: [.apt(["libnftnl-dev"])]
-    ),
+    // Without pkg-config: libnftnl.pc names libmnl, which only static linking needs, and SwiftPM warns if that is missing.
+    .systemLibrary(name: "CNFTables", path: "Sources/Platform/CNFTables", providers: [.apt(["libnftnl-dev"])]),
     // The kernel's packet filter, over netlink.
     library("Platform/NFTables", ["CNFTables", "Domain"], small),
     .systemLibrary(name: "CSQLite", path: "Sources/Platform/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
