@@ -22,7 +22,7 @@ struct CredentialProviderTests {
     private func lent(by provider: CredentialProvider, at now: Timestamp) async throws -> AWSCredentials {
         for _ in 0..<60 {
             do throws(AWSFailure) { return try await provider.credentials(at: now) } catch {
-                guard error.isPassing else { throw error }
+                guard error.isTransient else { throw error }
             }
         }
         return try await provider.credentials(at: now)

@@ -108,7 +108,7 @@ struct S3AnswerTests {
         let answer = Array("<Error>\(inside)</Error>".utf8)
         let failure = AWSFailure(status: status, answer, region: region, from: S3Bucket("acme", region: "eu-west-1"))
         #expect(failure.message == message && failure.isOurs == isOurs)
-        #expect(failure.isPassing == (status == 503))
+        #expect(failure.isTransient == (status == 503))
         #expect(failure.isArchived == inside.contains("InvalidObjectState"))
     }
 

@@ -117,14 +117,14 @@ struct SlackThreadNotifier: Notifier {
         guard response.ok else {
             let error = response.error ?? "no reason"
             throw PortError(
-                Self.passing.contains(error) ? .unavailable : .rejected,
+                Self.transientErrors.contains(error) ? .unavailable : .rejected,
                 Self.remedy(for: error, in: channel)
             )
         }
         return response
     }
 
-    private static let passing = [
+    private static let transientErrors = [
         "internal_error", "fatal_error", "request_timeout", "service_unavailable", "ratelimited",
     ]
 

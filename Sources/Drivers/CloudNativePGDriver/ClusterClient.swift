@@ -75,7 +75,7 @@ struct ClusterClient: Sendable {
         async throws(PortError) -> Value
     {
         do throws(PostgresFailure) { return try await DedicatedThread.run(probe) } catch {
-            guard error.mayPass || !error.isOurs else { throw PortError(.rejected, error.message) }
+            guard error.isTransient || !error.isOurs else { throw PortError(.rejected, error.message) }
             throw .waiting(for: "PostgreSQL: \(error.message)")
         }
     }

@@ -97,9 +97,9 @@ struct ParameterStore: ParameterPlace {
     private func content() async throws(PortError) -> StoredParameter.Content {
         do throws(AWSFailure) { return try StoredParameter.content(in: try await ask(parameter.reading)) } catch {
             // Then nothing is known of the parameter itself.
-            let isUnseen = error.isOurs || error.isPassing
+            let isUnseen = error.isOurs || error.isTransient
             let name = isUnseen ? "\(parameter.name) cannot be read" : parameter.name
-            throw PortError(error.isPassing ? .unavailable : .rejected, "\(name): \(error.message)")
+            throw PortError(error.isTransient ? .unavailable : .rejected, "\(name): \(error.message)")
         }
     }
 

@@ -53,7 +53,7 @@ package struct PostgresFailure: Error, Hashable, Sendable, CustomStringConvertib
     package var hasNoConnectionLeft: Bool { kind == .refused(state: "53300") }
 
     /// Whether the same request may succeed later.
-    package var mayPass: Bool {
+    package var isTransient: Bool {
         switch kind {
         case .unreachable, .late, .notAsked: true
         // Rolled back, short of something, stopped by an operator or a limit (PostgreSQL 15, appendix A).

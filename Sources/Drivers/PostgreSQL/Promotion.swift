@@ -111,7 +111,7 @@ package struct Promotion: Sendable {
                     isPromoting = true
                 }
             } catch {
-                guard error.mayPass else { throw error }
+                guard error.isTransient else { throw error }
                 status = "waiting for the server: \(error.message)"
                 if error.kind == .unreachable, Self.isTime(since: reportedAt, for: Self.reportInterval),
                     try await isRestarted(because: .silent)

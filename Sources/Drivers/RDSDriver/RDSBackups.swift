@@ -82,7 +82,7 @@ extension RDSBackups: Restorer {
     package func recoveryPoints() async throws(PortError) -> [RecoveryPoint] {
         let client = RDSClient(rds.own.instance, at: rds.shared, over: web)
         do throws(AWSFailure) { return try await RDSCatalog(of: rds.own, asking: client).points } catch {
-            throw PortError(error.isPassing ? .unavailable : .rejected, "RDS cannot be queried: \(error.message)")
+            throw PortError(error.isTransient ? .unavailable : .rejected, "RDS cannot be queried: \(error.message)")
         }
     }
 

@@ -67,7 +67,7 @@ struct RDSClient: Sendable {
 
     func ask(_ request: AWSRequest, within limit: Duration? = nil) async throws(AWSFailure) -> [UInt8] {
         let limit: Duration = limit ?? deadline.map { $0 - SystemTime().instant } ?? .seconds(60)
-        guard limit > .zero else { throw AWSFailure("the request timed out", isPassing: true) }
+        guard limit > .zero else { throw AWSFailure("the request timed out", isTransient: true) }
         return try await client.ask(request, within: limit) { instance.refusal(status: $0.status ?? 0, $0.body) }
     }
 
@@ -164,11 +164,11 @@ struct RDSWait {
                 case .pending(let status): await wait.pause(status)
                 }
             } catch {
-                guard error.isPassing else { throw error }
+                guard error.isTransient else { throw error }
                 await wait.pause(error.message)
             }
         }
-        throw AWSFailure("the step was stopped", isPassing: true)
+        throw AWSFailure("the step was stopped", isTransient: true)
     }
 
     private static let minPollInterval = Duration.milliseconds(500)

@@ -39,12 +39,12 @@ struct RDSCopy: Sendable {
     // MARK: Restore
 
     func restore(_ request: RestoreRequest, as login: ConnectionString?) async throws(AWSFailure) -> RestoredCopy {
-        let catalog: RDSCatalog = try await outlasting(context.print) { () async throws(AWSFailure) in
+        let catalog: RDSCatalog = try await retrying(context.print) { () async throws(AWSFailure) in
             try await RDSCatalog(of: instance.definition, asking: client)
         }
         let source: RDSCatalog.Source = try catalog.source(for: request.target, request.selection)
         let point: String = "\(source.backup.resource) \(request.selection.reaches)"
-        if let left = try await outlasting(context.print, instance.found) {
+        if let left = try await retrying(context.print, instance.found) {
             try requireUnused(left)
             let isUsable: Bool = left.status == "creating" || !left.isDown
             if left.tags[RDSNames.pointTag] != point || !isUsable { try await instance.delete(waits: true) }
@@ -125,7 +125,7 @@ struct RDSCopy: Sendable {
     ///   - step: gets the copy, its original and the instance in production while none is being renamed, and returns
     ///     what it waits for.
     /// - Returns: the copy and its original.
-    /// - Throws: a failure that does not pass.
+    /// - Throws: a permanent failure.
     private func advance(
         _ record: RestoredCopy,
         by step: (State, State?, State?) async throws(AWSFailure) -> String?

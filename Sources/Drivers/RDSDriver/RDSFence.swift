@@ -53,7 +53,7 @@ struct RDSFence: DatabaseWork, Sendable {
                     "its tables still take writes: give the agents there a fence of kind: postgres"
                 )
             case .failure(let failure):
-                guard failure.mayPass else { throw PortError(.rejected, Self.reason(of: failure)) }
+                guard failure.isTransient else { throw PortError(.rejected, Self.reason(of: failure)) }
                 if pace.isDue { print("waiting until it answers: \(failure.message)") }
                 await pace.pause()
             }

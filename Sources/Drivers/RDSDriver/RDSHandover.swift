@@ -68,7 +68,7 @@ struct RDSHandover: Sendable {
                 try await request()
                 return print("\(primary.name) gets \(what)")
             } catch {
-                guard error.isPassing, SystemTime().instant + Self.pause * 2 < deadline,
+                guard error.isTransient, SystemTime().instant + Self.pause * 2 < deadline,
                     (try? await Task.sleep(for: Self.pause)) != nil
                 else {
                     print("\(primary.name) still lacks \(what): \(error.message)")

@@ -112,7 +112,7 @@ struct RDSPromotion: DatabaseWork {
     private var name: String { client.instance.name }
 
     private func currentState() async throws(PortError) -> RDSInstance.State {
-        do throws(AWSFailure) { return try await outlasting(print, client.state) } catch {
+        do throws(AWSFailure) { return try await retrying(print, client.state) } catch {
             throw PortError(error, about: name)
         }
     }
@@ -136,7 +136,7 @@ struct RDSPromotion: DatabaseWork {
                 if request.wasMadeInEpoch { return }
                 throw PortError(.rejected, "dsn_file does not lead to the replica \(name): \(other.role)")
             case .failure(let failure):
-                guard failure.mayPass else { throw PortError(.rejected, "\(name): \(failure.message)") }
+                guard failure.isTransient else { throw PortError(.rejected, "\(name): \(failure.message)") }
                 if pace.isDue { print("waiting until it answers: \(failure.message)") }
             }
             await pace.pause()
@@ -151,7 +151,7 @@ struct RDSPromotion: DatabaseWork {
                 _ = try await client.ask(client.instance.makingMultiAZ)
                 return print("it gets a standby in another zone; writes are slower until that is synchronized")
             } catch {
-                guard error.isPassing, SystemTime().instant < deadline else {
+                guard error.isTransient, SystemTime().instant < deadline else {
                     return print(
                         "it gets no standby in another zone now, and its check will remind you: \(error.message)"
                     )
@@ -178,7 +178,7 @@ struct RDSPromotion: DatabaseWork {
                     _ = try await client.ask(client.instance.promoting(keepingBackupsFor: days))
                     isAccepted = true
                 } catch {
-                    guard error.isPassing else { throw PortError(error, about: name) }
+                    guard error.isTransient else { throw PortError(error, about: name) }
                     print(error.message)
                 }
             }
@@ -212,7 +212,7 @@ struct RDSPromotion: DatabaseWork {
             case .success(let state) where state.writing != nil: return
             case .success: if pace.isDue { print("waiting until it takes writes") }
             case .failure(let failure):
-                guard failure.mayPass else { throw PortError(.rejected, "\(name): \(failure.message)") }
+                guard failure.isTransient else { throw PortError(.rejected, "\(name): \(failure.message)") }
                 if pace.isDue { print("waiting until it takes writes: \(failure.message)") }
             }
             await pace.pause()

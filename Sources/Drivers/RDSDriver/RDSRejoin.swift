@@ -185,7 +185,7 @@ struct RDSRejoin: DatabaseWork {
                 _ = try await client.ask(client.instance.setting(parameterGroup: group))
                 return "it gets the parameter group \(group)"
             } catch {
-                guard !error.isPassing else { throw error }
+                guard !error.isTransient else { throw error }
                 print("it keeps the parameter group \(own.parameterGroup ?? "of its source"): \(error.message)")
             }
         } else if own.awaitsRestart, instances.kept != nil {

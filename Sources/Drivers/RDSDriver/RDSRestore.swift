@@ -29,7 +29,7 @@ struct RDSRestore: Sendable {
 
     /// What agent.yaml says, or else what the instance in this region has.
     func settings(for backup: RDSBackup, isReplacement: Bool) async throws(AWSFailure) -> RDSInstance.RestoreSettings {
-        let all: [RDSInstance.State] = try await outlasting(print, client.states)
+        let all: [RDSInstance.State] = try await retrying(print, client.states)
         let (own, source) = (all.named(definition.name), all.withResource(backup.resource))
         let model: RDSInstance.State? = isReplacement ? own ?? source : source ?? own
         var settings = RDSInstance.RestoreSettings(like: model, isReplacement: isReplacement)
@@ -92,7 +92,7 @@ struct RDSRestore: Sendable {
         var wait = RDSWait(print: print)
         while let left = try await found(), waits || left.status != "deleting" {
             do throws(AWSFailure) { try await client.delete(left, keepsBackups: false) } catch {
-                guard error.isPassing else { throw error }
+                guard error.isTransient else { throw error }
             }
             await wait.pause("deleting the restored instance: \(left.status)")
         }
@@ -107,7 +107,7 @@ struct RDSRestore: Sendable {
     func connect(to state: RDSInstance.State, as login: ConnectionString?) async throws(AWSFailure) -> ConnectionString?
     {
         guard let login else { return nil }
-        guard let address = state.address else { throw AWSFailure("\(state.name) has no endpoint", isPassing: true) }
+        guard let address = state.address else { throw AWSFailure("\(state.name) has no endpoint", isTransient: true) }
         let place: ConnectionString = login.leading(to: address, port: state.port)
         var pace = Pace()
         let start: Instant = SystemTime().instant
@@ -118,7 +118,7 @@ struct RDSRestore: Sendable {
                 }
             }
             guard case .failure(let failure) = response else { return place }
-            guard failure.mayPass, SystemTime().instant - start < Self.maxSilence, !Task.isCancelled else {
+            guard failure.isTransient, SystemTime().instant - start < Self.maxSilence, !Task.isCancelled else {
                 throw AWSFailure("cannot log in to \(state.name): \(failure.message)")
             }
             if pace.isDue { print("waiting for \(state.name): \(failure.message)") }

@@ -51,7 +51,7 @@ package struct ContentClient: Sendable {
                     refusal: refusal
                 )
             } catch {
-                guard error.isPassing, clock.instant < end else { throw error }
+                guard error.isTransient, clock.instant < end else { throw error }
             }
         }
     }

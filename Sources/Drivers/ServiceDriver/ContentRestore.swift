@@ -134,7 +134,7 @@ struct ContentRestore: ServiceWork {
                 return unanswered = 0
             }
             failed += 1
-            unanswered += failure.reason.isPassing ? 1 : 0
+            unanswered += failure.reason.isTransient ? 1 : 0
             if first?.reason.isOurs != true, first == nil || failure.reason.isOurs { first = failure }
         }
 

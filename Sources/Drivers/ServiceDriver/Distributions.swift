@@ -127,7 +127,7 @@ struct Invalidation: ServiceWork {
                 if pace.isDue { serviceRequest.print("waiting until every edge location has dropped its copies") }
                 try? await Task.sleep(for: .seconds(2))
                 let reading = distribution.reading(invalidation: state.id)
-                let response = try await outlasting(serviceRequest.print) { () async throws(AWSFailure) in
+                let response = try await retrying(serviceRequest.print) { () async throws(AWSFailure) in
                     try await client.ask(reading)
                 }
                 state = try distribution.invalidation(in: response)
@@ -182,11 +182,11 @@ struct AliasMove: ServiceWork {
                 }
             }
             var pace = Pace()
-            while try await !outlasting(serviceRequest.print, client.state).isDeployed {
+            while try await !retrying(serviceRequest.print, client.state).isDeployed {
                 if pace.isDue { serviceRequest.print("waiting until every edge location knows") }
                 try? await Task.sleep(for: .seconds(2))
             }
-            let domain: String = try await outlasting(serviceRequest.print, client.state).name
+            let domain: String = try await retrying(serviceRequest.print, client.state).name
             var failure: AWSFailure?
             // CloudFront routes by the alias, so customers are served either way.
             do throws(AWSFailure) { try await records?.point(alias, at: domain) } catch { failure = error }

@@ -22,7 +22,7 @@ struct FunctionRestart: ServiceWork {
         do throws(AWSFailure) {
             try await mark()
             var pace = Pace()
-            while !(try isSettled(try await outlasting(serviceRequest.print, settings))) {
+            while !(try isSettled(try await retrying(serviceRequest.print, settings))) {
                 if pace.isDue { serviceRequest.print("waiting for Lambda to carry out the change") }
                 await pace.pause()
             }

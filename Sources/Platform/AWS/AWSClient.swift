@@ -72,7 +72,7 @@ package struct AWSClient: Sendable {
                 guard !response.isCut else { throw AWSFailure("the answer is longer than requested") }
                 return response
             } catch {
-                guard error.isPassing, pause <= Self.maxPause, clock.instant + pause + limit < deadline,
+                guard error.isTransient, pause <= Self.maxPause, clock.instant + pause + limit < deadline,
                     (try? await clock.sleep(until: clock.instant + pause)) != nil
                 else { throw error }
             }
@@ -97,7 +97,7 @@ package struct AWSClient: Sendable {
             return response
         } catch {
             guard !error.mayHaveArrived else { return nil }
-            throw AWSFailure(error.message, isOurs: error.isOurs, isPassing: true)
+            throw AWSFailure(error.message, isOurs: error.isOurs, isTransient: true)
         }
     }
 
@@ -122,7 +122,7 @@ package struct AWSClient: Sendable {
         do throws(WebFailure) {
             return try await web.ask(webRequest, within: min(limit, deadline - clock.instant))
         } catch {
-            throw AWSFailure(error.message, isOurs: error.isOurs, isPassing: true)
+            throw AWSFailure(error.message, isOurs: error.isOurs, isTransient: true)
         }
     }
 

@@ -7,16 +7,16 @@ package struct AWSFailure: Error, Hashable, Sendable {
     /// The cause is this host or its configuration, so nothing is known about the requested resource.
     package var isOurs: Bool
     /// The failure is transient: the same request may succeed a moment later.
-    package var isPassing: Bool
+    package var isTransient: Bool
     /// The object exists, but must be restored from an archive before it can be read.
     package var isArchived = false
     /// The service's error code, if it rejected the request.
     package private(set) var code: String?
 
-    package init(_ message: String, isOurs: Bool = false, isPassing: Bool = false) {
+    package init(_ message: String, isOurs: Bool = false, isTransient: Bool = false) {
         self.message = message
         self.isOurs = isOurs
-        self.isPassing = isPassing
+        self.isTransient = isTransient
     }
 
     /// Parses an error response of any service.
@@ -37,8 +37,8 @@ package struct AWSFailure: Error, Hashable, Sendable {
             let remedy = "check the access key, its secret and the clock of this host"
             self.init("the credentials are refused (\(code)): \(remedy)", isOurs: true)
         case _:
-            let isPassing = status >= 500 || status == 429 || Self.passingRefusals.contains(code)
-            self.init("the service answers \(code)\(words)", isPassing: isPassing)
+            let isTransient = status >= 500 || status == 429 || Self.transientCodes.contains(code)
+            self.init("the service answers \(code)\(words)", isTransient: isTransient)
         }
         self.code = code
     }
@@ -50,7 +50,7 @@ package struct AWSFailure: Error, Hashable, Sendable {
     }
 
     /// Throttled, still applying an earlier change, or the request was corrupted in transit.
-    private static let passingRefusals = [
+    private static let transientCodes = [
         "Throttling", "ThrottlingException", "TooManyUpdates", "TooManyInvalidationsInProgress",
         "ResourceConflictException", "RequestTimeout", "BadDigest", "ScalingActivityInProgress",
         "ConcurrentUpdateException",

@@ -4,7 +4,7 @@ import Host
 import Ports
 
 extension AWSClient {
-    /// Asks as often as it takes. A step has time.
+    /// Sends a request, and retries transient failures up to the time limit.
     ///
     /// - Parameters:
     ///   - request: the request, not signed yet. Where the first answer was lost, it is sent again.
@@ -24,21 +24,21 @@ extension AWSClient {
     }
 }
 
-/// Asks about work that takes AWS minutes. Throttling, a 503 or a lost connection last seconds, and the work goes on meanwhile: so this
-/// asks again until the step's time is over.
+/// Retries a status request until the step times out. Throttling, a 503 or a lost connection last seconds, and the operation on AWS
+/// continues meanwhile.
 ///
 /// - Parameters:
-///   - print: receives each failure that is waited out.
-///   - ask: a question that changes nothing.
-/// - Returns: its answer.
-/// - Throws: a failure that does not pass.
-package func outlasting<Answer>(
+///   - print: receives each transient failure.
+///   - ask: a read-only request.
+/// - Returns: its response.
+/// - Throws: a permanent failure.
+package func retrying<Answer>(
     _ print: (String) -> Void,
     _ ask: () async throws(AWSFailure) -> Answer
 ) async throws(AWSFailure) -> Answer {
     while true {
         do throws(AWSFailure) { return try await ask() } catch {
-            guard error.isPassing, (try? await Task.sleep(for: .seconds(2))) != nil else { throw error }
+            guard error.isTransient, (try? await Task.sleep(for: .seconds(2))) != nil else { throw error }
             print("asking again: \(error.message)")
         }
     }
@@ -47,6 +47,6 @@ package func outlasting<Answer>(
 extension PortError {
     /// Why a step on AWS has failed. It may have been carried out although the answer was lost.
     package init(_ failure: AWSFailure, about name: String) {
-        self.init(failure.isPassing ? .outcomeUnknown : .rejected, "\(name): \(failure.message)")
+        self.init(failure.isTransient ? .outcomeUnknown : .rejected, "\(name): \(failure.message)")
     }
 }

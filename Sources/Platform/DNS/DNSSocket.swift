@@ -14,9 +14,9 @@ struct DNSSocket {
     let loop: any EventLoop
     let time: any TimeSource
     let transport: Transport
-    /// Until when everything must have happened, name lookup and connection included.
+    /// The deadline of the whole exchange, including the name lookup and the connection.
     let deadline: NIODeadline
-    /// Counts the tries from 0: each goes to the next address of the server's name.
+    /// Counts the attempts from 0: each goes to the next address of the server's name.
     var attempt = 0
 
     func exchange(_ request: DNSRequest, at server: DNSServerAddress) async throws(DNSExchangeFailure) -> DNSReply {

@@ -32,7 +32,7 @@ extension RFC2136Provider {
     ) async -> Result<[String], PortError> {
         do throws(PortError) {
             let id = try DNSRecordSetID(record, in: settings.zone)
-            let set = try await recordSet(id.name, id.type, at: server, key: key, passing: .rejected)
+            let set = try await recordSet(id.name, id.type, at: server, key: key, transient: .rejected)
             guard set.aliasInstead == nil else {
                 throw PortError(.rejected, "\(id.name) is a CNAME at DNS server \(server), not what the plan says")
             }
@@ -119,10 +119,10 @@ extension RFC2136Provider {
         _ type: DNSTypeCode,
         at server: DNSServerAddress,
         key: TSIGKey?,
-        passing: PortError.Code = .unavailable
+        transient: PortError.Code = .unavailable
     ) async throws(PortError) -> DNSRecordSet {
         let reply = try await client.ask(DNSQuestion(name: name, type: type), at: server, key: key)
-        if let error = failure(of: reply, "the question for \(name)", at: server, passing: passing) { throw error }
+        if let error = failure(of: reply, "the question for \(name)", at: server, transient: transient) { throw error }
         guard reply.message.isAuthoritative else {
             throw PortError(
                 .rejected,

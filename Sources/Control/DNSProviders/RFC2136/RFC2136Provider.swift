@@ -79,7 +79,7 @@ package struct RFC2136Provider: DNSProvider {
     package func clockSkew() async throws(PortError) -> Duration {
         let reply = try await client.ask(DNSQuestion(name: settings.zone, type: .soa), at: settings.server, key: key)
         guard reply.isSigned, let server = reply.signature?.serverTime else {
-            throw failure(of: reply, "a signed question about \(settings.zone)", passing: .rejected)
+            throw failure(of: reply, "a signed question about \(settings.zone)", transient: .rejected)
                 ?? PortError(.rejected, "DNS server \(settings.server) does not report its time")
         }
         return skew(server)
@@ -98,13 +98,13 @@ package struct RFC2136Provider: DNSProvider {
     ///   - reply: the answer.
     ///   - what: the request, for error messages.
     ///   - server: the server that answers, if not the primary.
-    ///   - passing: the code for a transient rejection; `.rejected` for callers that do not distinguish.
+    ///   - transient: the code for a transient rejection; `.rejected` for callers that do not distinguish.
     /// - Returns: `nil` for a success.
     func failure(
         of reply: DNSReply,
         _ what: String,
         at server: DNSServerAddress? = nil,
-        passing: PortError.Code = .unavailable
+        transient: PortError.Code = .unavailable
     ) -> PortError? {
         let code = reply.message.responseCode
         let message = "DNS server \(server ?? settings.server) answers \(code) to \(what)"
@@ -115,10 +115,10 @@ package struct RFC2136Provider: DNSProvider {
             let why = "a record or token is no longer what was read; nothing was written"
             return PortError(.conditionFailed, "\(message): \(why)")
         case .serverFailure: return PortError(.unavailable, "\(message); see the server's log")
-        case .notAuthoritative: return PortError(passing, "\(message): \(notAuthoritative(reply))")
+        case .notAuthoritative: return PortError(transient, "\(message): \(notAuthoritative(reply))")
         case .refused:
             let why = "allow it to key \(key.name) in the server's configuration, or thaw the zone if it is frozen"
-            return PortError(passing, "\(message): \(why)")
+            return PortError(transient, "\(message): \(why)")
         case .notInZone: return PortError(.rejected, "\(message): a name is outside the zone")
         case .formatError, .notImplemented:
             return PortError(.rejected, "\(message): it does not support this kind of message")

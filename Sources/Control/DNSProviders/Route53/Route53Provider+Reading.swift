@@ -148,10 +148,10 @@ extension Route53Provider {
             ) { Route53Refusal(status: $0.status ?? 0, $0.body).failure }
         } catch {
             if let code, error.code == code { return [] }
-            let canPass = error.isPassing || error.isOurs
+            let isTransient = error.isTransient || error.isOurs
             // The zone may have been deleted and made again, with another id.
-            if !canPass { memory.withLock { $0.zone = nil } }
-            throw PortError(canPass ? .unavailable : .rejected, "Route 53: \(error.message)")
+            if !isTransient { memory.withLock { $0.zone = nil } }
+            throw PortError(isTransient ? .unavailable : .rejected, "Route 53: \(error.message)")
         }
     }
 }

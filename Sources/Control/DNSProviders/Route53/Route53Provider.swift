@@ -172,7 +172,7 @@ final class Route53Provider: DNSProvider {
         do throws(AWSFailure) {
             answer = try await client.send(zoneRequest, longest: Self.maxResponseSize, within: settings.timeout)
         } catch {
-            throw PortError(error.isPassing ? .unavailable : .rejected, "Route 53: \(error.message)")
+            throw PortError(error.isTransient ? .unavailable : .rejected, "Route 53: \(error.message)")
         }
         guard let answer else { throw PortError(.unavailable, "Route 53 did not answer") }
         let refusal = answer.status == 200 ? nil : Route53Refusal(status: answer.status ?? 0, answer.body)
@@ -184,8 +184,8 @@ final class Route53Provider: DNSProvider {
             return skew ?? .zero
         }
         if let skew, refusal.kind == .credentials, max(skew, .zero - skew) > Self.suspectSkew { return skew }
-        let isPassing = refusal.kind == .busy || refusal.kind == .broken
-        throw PortError(isPassing ? .unavailable : .rejected, "Route 53: \(refusal.failure.message)")
+        let isTransient = refusal.kind == .busy || refusal.kind == .broken
+        throw PortError(isTransient ? .unavailable : .rejected, "Route 53: \(refusal.failure.message)")
     }
 
     /// With this much clock skew, a rejected signature is attributed to the skew.

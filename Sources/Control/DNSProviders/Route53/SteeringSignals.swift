@@ -34,7 +34,7 @@ struct SteeringSignals {
             case nil: .missing
             }
         } catch {
-            guard error.isPassing else { throw PortError(.rejected, "CloudWatch in \(region): \(error.message)") }
+            guard error.isTransient else { throw PortError(.rejected, "CloudWatch in \(region): \(error.message)") }
             return .unreachable
         }
     }

@@ -23,7 +23,7 @@ struct PrintedLines: Sendable {
     /// Adds the lines that were not streamed: another controller got them, or there were too many.
     mutating func add(_ status: HookStatus, after kept: [OutputLine]) {
         let last = lines(of: status.key).last
-        // Of a hook that still runs, the next lines are on their way.
+        // A running hook streams its remaining lines.
         guard last == nil || status.state != .running else { return }
         let known = last.flatMap { status.printed.lastIndex(of: $0.text) }
         add(Array(status.printed.dropFirst(known.map { $0 + 1 } ?? 0)), of: status.key, after: kept)

@@ -408,7 +408,7 @@ extension ReplicationSource {
                 fork = try history(within: ServerOperation.timeLimit).end(of: timeline)
                 break
             } catch {
-                guard error.mayPass, SystemTime().instant - start < Self.maxSilence else {
+                guard error.isTransient, SystemTime().instant - start < Self.maxSilence else {
                     throw PortError(.rejected, "the source: \(error.message)")
                 }
             }

@@ -147,7 +147,7 @@ package struct ServerOperation: Sendable {
                 guard isSettled else { return primary }
                 if try primary.settle(within: Self.maxCheckpoint) { return primary }
             } catch {
-                guard error.mayPass else { throw PortError(.rejected, "the source: \(error.message)") }
+                guard error.isTransient else { throw PortError(.rejected, "the source: \(error.message)") }
                 status = "waiting for the source: \(error.message)\((try? others())?.noteOnAddress ?? "")"
             }
             if pace.isDue { print(status) }

@@ -74,7 +74,7 @@ struct AuroraClient: Sendable {
         let api: AuroraAPI = api(in: region)
         guard let response = try await client(in: region).send(request(api), longest: 1 << 20, within: .seconds(30)),
             let status = response.status
-        else { throw AWSFailure("RDS in \(region) did not respond", isPassing: true) }
+        else { throw AWSFailure("RDS in \(region) did not respond", isTransient: true) }
         guard status == 200 else { throw api.refusal(status: status, response.body) }
     }
 

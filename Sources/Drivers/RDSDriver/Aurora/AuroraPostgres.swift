@@ -89,7 +89,7 @@ package struct AuroraPostgres: DatabaseDriver {
             let blockers: [String] = try await AuroraPreflight(of: client.topology(), asking: client).blockers
             if !blockers.isEmpty { defects[.promote] = blockers.joined(separator: "; ") }
         } catch {
-            if !error.isPassing { defects = forAll(error.message) }
+            if !error.isTransient { defects = forAll(error.message) }
         }
         defects[.fence] = await RDSFence.defect(at: endpoint.place)
         return defects

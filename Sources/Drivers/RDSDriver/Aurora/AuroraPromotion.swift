@@ -19,19 +19,19 @@ struct AuroraPromotion: DatabaseWork {
 
     func run() async throws(PortError) {
         do throws(AWSFailure) {
-            try await refuseReplacedPrimary(try await outlasting(print, client.topology))
+            try await refuseReplacedPrimary(try await retrying(print, client.topology))
             var lastInProgress: ContinuousClock.Instant?
             while true {
                 do throws(AWSFailure) {
                     guard let status = try await advance(&lastInProgress) else { return }
                     print(status)
                 } catch {
-                    guard error.isPassing else { throw error }
+                    guard error.isTransient else { throw error }
                     print(error.message)
                 }
                 // Customers are waiting, so there is no backoff.
                 guard (try? await Task.sleep(for: .seconds(2))) != nil else {
-                    throw AWSFailure("the step was stopped", isPassing: true)
+                    throw AWSFailure("the step was stopped", isTransient: true)
                 }
             }
         } catch {
@@ -86,7 +86,7 @@ struct AuroraPromotion: DatabaseWork {
         // This only improves the error message, so its failure must not stop a failover.
         if let blocker = try? await client.cluster(topology.own).blocker(named: "it") { throw AWSFailure(blocker) }
         guard let region = isSwitchover ? topology.global.writer?.region : client.region else {
-            throw AWSFailure("the global database has no primary to switch over from", isPassing: true)
+            throw AWSFailure("the global database has no primary to switch over from", isTransient: true)
         }
         // Another epoch may have begun since the last round (rule S3).
         do throws(PortError) { try request.note() } catch { throw AWSFailure(error.message) }
@@ -96,7 +96,7 @@ struct AuroraPromotion: DatabaseWork {
             }
         } catch {
             // An earlier request whose response was lost may have taken effect meanwhile.
-            guard !error.isPassing, try await client.topology().isPromoted else { throw error }
+            guard !error.isTransient, try await client.topology().isPromoted else { throw error }
         }
     }
 
@@ -109,7 +109,7 @@ struct AuroraPromotion: DatabaseWork {
         } catch {
             throw AWSFailure(
                 "it is promoted, but a test write fails: \(error.message)",
-                isPassing: error.mayPass || !error.isOurs
+                isTransient: error.isTransient || !error.isOurs
             )
         }
         await report(topology)

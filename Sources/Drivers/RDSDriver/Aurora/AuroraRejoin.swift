@@ -33,7 +33,7 @@ struct AuroraRejoin: DatabaseWork {
         if let blocker = try await client.cluster(topology.own).blocker(named: "it") { throw AWSFailure(blocker) }
         let role: AuroraEndpoint.Role
         do throws(PostgresFailure) { role = try await endpoint.role() } catch {
-            throw AWSFailure(error.message, isPassing: error.mayPass || !error.isOurs)
+            throw AWSFailure(error.message, isTransient: error.isTransient || !error.isOurs)
         }
         switch role {
         case .secondary: return .done(topology.own)

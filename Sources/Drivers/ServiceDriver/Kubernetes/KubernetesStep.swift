@@ -4,7 +4,7 @@ import Driver
 import Kubernetes
 import Ports
 
-/// What the steps on Kubernetes share: marked changes, and waits that outlast an unavailable API server.
+/// What the steps on Kubernetes share: marked changes, and retries while the API server is unavailable.
 struct KubernetesStep: Sendable {
     let definition: KubernetesDefinition
     let client: KubernetesClient
@@ -55,7 +55,7 @@ struct KubernetesStep: Sendable {
         }
     }
 
-    /// In a runbook, this outlasts a restart of the API server. A lost cluster must not use up the step's whole timeout.
+    /// In a runbook, this retries through a restart of the API server. A lost cluster must not use up the step's whole timeout.
     func retrying<Answer>(_ ask: () async throws(PortError) -> Answer) async throws(PortError) -> Answer {
         let deadline: ContinuousClock.Instant = .now + (mark.epoch == nil ? .zero : Self.restartTime)
         var polling: Polling = Polling(request)

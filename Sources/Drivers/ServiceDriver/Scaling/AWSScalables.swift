@@ -78,7 +78,7 @@ struct ScalableECSService: Scalable {
         // The bounds come first, or the autoscaler could revert the count in between.
         if let bounds = current.bounds, goal.bounds(from: bounds) != bounds {
             do throws(AWSFailure) { try await autoscaler.update(bounds: goal.bounds(from: bounds)) } catch {
-                guard !error.isPassing else { throw error }
+                guard !error.isTransient else { throw error }
                 // Capacity that may not last is better than none.
                 refusal = error.message
             }

@@ -46,7 +46,7 @@ struct Scaling: ServiceWork {
         var refusal: String?
         while true {
             if current.healthy < goal.count {
-                let failures: [(id: String, reason: String)] = try await outlasting(request.print) {
+                let failures: [(id: String, reason: String)] = try await retrying(request.print) {
                     () async throws(AWSFailure) in try await service.failedLaunches(current)
                 }
                 progress.record(failures)
@@ -57,13 +57,13 @@ struct Scaling: ServiceWork {
                 throw AWSFailure([reason, refusal].compactMap(\.self).joined(separator: "; ").onOneLine)
             case .wait(let status): await polling.wait(status)
             case .request:
-                let reason: String? = try await outlasting(request.print) { () async throws(AWSFailure) in
+                let reason: String? = try await retrying(request.print) { () async throws(AWSFailure) in
                     try await service.request(goal, from: current)
                 }
                 refusal = reason.map { "its autoscaler may undo this, so set its minimum manually: \($0)" } ?? refusal
                 await polling.wait("requested \(goal.count); it was \(current.settings)")
             }
-            guard let next = try await outlasting(request.print, service.capacity) else {
+            guard let next = try await retrying(request.print, service.capacity) else {
                 throw AWSFailure("it was deleted while scaling")
             }
             current = next

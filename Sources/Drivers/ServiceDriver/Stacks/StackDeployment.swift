@@ -165,7 +165,7 @@ struct StackDeployment: ServiceWork {
         var isOurs: Bool = true
         let token: String = "holdfast-\(UUID().uuidString)"
         do throws(AWSFailure) {
-            let hasChanges: Bool = try await outlasting(request.print) { () async throws(AWSFailure) in
+            let hasChanges: Bool = try await retrying(request.print) { () async throws(AWSFailure) in
                 try await stack.submit(change, to: existing, token: token)
             }
             guard hasChanges else { return try await stack.state() }

@@ -19,7 +19,7 @@ extension CloudFormationStack {
         var polling: Polling = Polling(request)
         var staleSamples: Int = 0
         while true {
-            let current: State? = try await outlasting(request.print, state)
+            let current: State? = try await retrying(request.print, state)
             if let current, current.isBusy {
                 await polling.wait("stack \(name) is \(current.status)")
                 continue
@@ -31,7 +31,7 @@ extension CloudFormationStack {
     }
 
     func deleteAndWait(_ state: State, for request: ServiceRequest) async throws(AWSFailure) {
-        try await outlasting(request.print) { () async throws(AWSFailure) in try await delete(state) }
+        try await retrying(request.print) { () async throws(AWSFailure) in try await delete(state) }
         let left: State? = try await settled(for: request) { $0?.id == state.id && $0?.status == state.status }
         if let left, left.id == state.id { throw await failure(left) }
     }

@@ -11,15 +11,15 @@ struct InstanceRole: Sendable {
     /// - Throws: if the host is not such an instance, or has no role.
     func fetchCredentials() async throws(AWSFailure) -> TemporaryCredentials {
         do throws(AWSFailure) { return try await credentials() } catch {
-            throw Self.failure(error.message, isPassing: error.isPassing)
+            throw Self.failure(error.message, isTransient: error.isTransient)
         }
     }
 
     /// Why there are no credentials at all, since this is the last source that is tried.
-    static func failure(_ reason: String, isPassing: Bool = false) -> AWSFailure {
+    static func failure(_ reason: String, isTransient: Bool = false) -> AWSFailure {
         let remedy =
             "name a credentials_file, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the instance a role"
-        return AWSFailure("there are no credentials: \(remedy) (\(reason))", isOurs: true, isPassing: isPassing)
+        return AWSFailure("there are no credentials: \(remedy) (\(reason))", isOurs: true, isTransient: isTransient)
     }
 
     private func credentials() async throws(AWSFailure) -> TemporaryCredentials {
@@ -103,12 +103,12 @@ extension WebClient {
     ) async throws(AWSFailure) -> [UInt8] {
         let response: WebResponse
         do throws(WebFailure) { response = try await ask(request, within: timeout) } catch {
-            throw AWSFailure("\(service): \(error.message)", isOurs: true, isPassing: true)
+            throw AWSFailure("\(service): \(error.message)", isOurs: true, isTransient: true)
         }
         let status = response.status ?? 0
         guard status == 200 else {
-            let isPassing = status >= 500 || status == 429
-            throw AWSFailure("\(service): status \(status) for \(what)", isOurs: true, isPassing: isPassing)
+            let isTransient = status >= 500 || status == 429
+            throw AWSFailure("\(service): status \(status) for \(what)", isOurs: true, isTransient: isTransient)
         }
         return response.body
     }

@@ -75,23 +75,23 @@ struct TokenService: Hashable, Sendable {
         )
         let response: WebResponse
         do throws(WebFailure) { response = try await web.ask(webRequest, within: Self.timeout) } catch {
-            throw failure(of: role, error.message, isPassing: true)
+            throw failure(of: role, error.message, isTransient: true)
         }
         guard response.status == 200 else {
             let error = XMLNode(response.body)?.first("Error")
             let (status, message) = (response.status ?? 0, error?["Message"].map { ": \($0.prefix(200))" } ?? "")
-            let isPassing =
+            let isTransient =
                 status >= 500 || status == 429 || ["Throttling", "IDPCommunicationError"].contains(error?["Code"])
-            throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(message)", isPassing: isPassing)
+            throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(message)", isTransient: isTransient)
         }
         guard let temporary = TemporaryCredentials(xml: response.body) else {
-            throw failure(of: role, "the answer has no credentials", isPassing: false)
+            throw failure(of: role, "the answer has no credentials", isTransient: false)
         }
         return temporary
     }
 
-    private func failure(of role: AssumedRole, _ reason: String, isPassing: Bool) -> AWSFailure {
-        AWSFailure("\(origin) does not grant the role \(role.arn): \(reason)", isOurs: true, isPassing: isPassing)
+    private func failure(of role: AssumedRole, _ reason: String, isTransient: Bool) -> AWSFailure {
+        AWSFailure("\(origin) does not grant the role \(role.arn): \(reason)", isOurs: true, isTransient: isTransient)
     }
 
     private static let timeout = Duration.seconds(5)

@@ -44,7 +44,10 @@ package struct AuroraAPI: Sendable {
         case "GlobalClusterNotFoundFault":
             return AWSFailure("there is no global database \(rds.name): correct global_cluster in agent.yaml")
         case "InvalidGlobalClusterStateFault", "InvalidDBClusterStateFault":
-            return AWSFailure("Aurora is not ready: \(error?["Message"]?.prefix(200) ?? "it is busy")", isPassing: true)
+            return AWSFailure(
+                "Aurora is not ready: \(error?["Message"]?.prefix(200) ?? "it is busy")",
+                isTransient: true
+            )
         case _:
             return AWSFailure(xml: response, status: status, needing: "the rights that holdfast plan iam prints")
         }

@@ -74,7 +74,7 @@ package struct RDSInstance: Hashable, Sendable {
         // It is being backed up or changed, or another one still has the name.
         case "InvalidDBInstanceState", "InvalidDBInstanceStateFault", "DBInstanceAlreadyExists",
             "DBInstanceAlreadyExistsFault":
-            return AWSFailure("RDS is not ready: \(error?["Message"] ?? "the instance is busy")", isPassing: true)
+            return AWSFailure("RDS is not ready: \(error?["Message"] ?? "the instance is busy")", isTransient: true)
         case _:
             return AWSFailure(xml: response, status: status, needing: "the rights in the guide's page rds.md")
         }

@@ -272,7 +272,7 @@ package struct Route53Refusal: Error, Hashable, Sendable {
         case _ where status >= 500: kind = .broken
         case _: kind = general.isOurs ? .credentials : .other
         }
-        failure = kind == .busy ? AWSFailure(general.message, isPassing: true) : general
+        failure = kind == .busy ? AWSFailure(general.message, isTransient: true) : general
     }
 
     private static let batch = "InvalidChangeBatch"

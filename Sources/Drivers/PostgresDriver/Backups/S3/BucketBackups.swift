@@ -146,7 +146,7 @@ final class BucketBackups: BackupStore {
             }
             try await BucketFetch(client: client, owner: owner, deadline: deadline, print: print).run(files)
         } catch {
-            throw PortError(error.isPassing ? .unavailable : .rejected, "\(description): \(error.message)")
+            throw PortError(error.isTransient ? .unavailable : .rejected, "\(description): \(error.message)")
         }
         return readable
     }

@@ -60,7 +60,7 @@ struct S3Client: Sendable {
             throw failure
         }
         guard answer.count == bytes.count else {
-            throw AWSFailure("the answer has \(answer.count) bytes of \(key), not \(bytes.count)", isPassing: true)
+            throw AWSFailure("the answer has \(answer.count) bytes of \(key), not \(bytes.count)", isTransient: true)
         }
         return answer
     }
