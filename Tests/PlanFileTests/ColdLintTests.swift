@@ -87,8 +87,8 @@ import Testing
 
     @Test func witnessSuppliesHooksButIsNoQuorumAlone() throws {
         let hooks: [HookName] = ["build", "destroy"] + BackupAction.allCases.map { $0.hook(for: "main") }
-        let fence: FenceDescription = FenceDescription(application: "shop", kind: "command", bound: .seconds(1))
-        var facts: LintFacts = LintFacts(agents: [
+        let fence = FenceDescription(application: "shop", kind: "command", bound: .seconds(1))
+        var facts = LintFacts(agents: [
             LintFacts.Agent(id: "e1", region: "east", hooks: [], fence: fence),
             LintFacts.Agent(id: "n1", region: "north", hooks: hooks, fence: nil),
         ])

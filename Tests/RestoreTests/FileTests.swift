@@ -79,7 +79,7 @@ struct FileTests {
     @Test func mountPointAndSmallDiskAreReportedBeforehand() async throws {
         try await host.sh("head -c 2000000 /dev/zero > data/large")
         try await backUp("-z -C data .")
-        let disk: SmallDisk = try SmallDisk(at: host.scratch.file("data"), size: "1m")
+        let disk = try SmallDisk(at: host.scratch.file("data"), size: "1m")
         defer { disk.remove() }
         let defects: [HookName: String] = await BuiltinActions.defects(
             databases: [:],

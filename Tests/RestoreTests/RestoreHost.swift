@@ -103,9 +103,9 @@ struct RestoreHost {
 
     private func run(_ script: String, _ environment: [String: String]) async -> Run {
         let variables: [String: String] = environment.merging(["PATH": Self.path]) { own, _ in own }
-        let command: Command = Command(["sh", "-ec", "cd \(scratch.path); \(script)"], environment: variables)
-        let limits: CommandLimits = CommandLimits(timeout: .seconds(300), starting: .seconds(60))
-        let output: OutputTail = OutputTail(size: 65_536)
+        let command = Command(["sh", "-ec", "cd \(scratch.path); \(script)"], environment: variables)
+        let limits = CommandLimits(timeout: .seconds(300), starting: .seconds(60))
+        let output = OutputTail(size: 65_536)
         let end: CommandEnd = await CommandRun(command, limits: limits).run(output: { output.append($0) })
         return Run(end: end, text: output.written)
     }

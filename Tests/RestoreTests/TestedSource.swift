@@ -7,8 +7,8 @@ enum TestedSource: CaseIterable {
 
     /// Runs the test on a host whose production is empty.
     func withHost(_ test: (RestoreHost) async throws -> Void) async throws {
-        let host: RestoreHost = try RestoreHost()
-        let disk: SmallDisk = try SmallDisk(at: host.scratch.path, size: "1g")
+        let host = try RestoreHost()
+        let disk = try SmallDisk(at: host.scratch.path, size: "1g")
         defer { disk.remove() }
         try host.configure(definition(in: host.scratch.path))
         let enter: String = "cd \(host.scratch.path)\n"

@@ -117,7 +117,7 @@ struct WorkflowTests {
     @Test func switchAndUndoRefuseAStaleEpoch() async throws {
         try await withHost { host throws in
             try await host.succeed("restore", step)
-            let state: LeaseStateFiles = LeaseStateFiles(host.directories)
+            let state = LeaseStateFiles(host.directories)
             _ = try await state.recall()
             try await state.remember(HighestSeen(application: "shop", epoch: 3))
             await host.fail("switch", step, with: "epoch 3 has begun")
@@ -149,7 +149,7 @@ struct WorkflowTests {
         ("{pgbackrest: {stanza: x}, restore: {scratch: y, programs: z, replaces: main}}", 4, 5, 5),
     ])
     func hooksStayWithinSettingsAndProtocolLimits(backup: String, nameLength: Int, limit: Int, count: Int) throws {
-        let host: RestoreHost = try RestoreHost()
+        let host = try RestoreHost()
         try host.configure(backup)
         let backups: [BackupName: BackupDefinition] = [
             BackupName(String(repeating: "a", count: nameLength)): try host.definition

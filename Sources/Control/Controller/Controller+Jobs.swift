@@ -130,7 +130,7 @@ extension Controller {
     /// An unfenced call is made only within the effect window (rule S3).
     func perform(_ request: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
         let runbook: [Step] = machine?.cluster.executions[request.key.execution]?.state.header.runbook ?? []
-        let work: StepWork = StepWork(
+        let work = StepWork(
             ports: ports,
             part: part,
             isStandalone: settings.isStandalone,

@@ -9,9 +9,9 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     private let time: any TimeSource
     private let cluster: String?
     private let eventLoops: any EventLoopGroup
-    private let limiter: UpdateLimiter = UpdateLimiter()
+    private let limiter = UpdateLimiter()
     private let route53: Route53Providers
-    private let cloudflare: CloudflareAPI.Shared = CloudflareAPI.Shared()
+    private let cloudflare = CloudflareAPI.Shared()
 
     /// - Parameters:
     ///   - time: its wall clock goes into signatures.
@@ -34,7 +34,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
         case .rfc2136: return try RFC2136Provider(for: group, limiter: limiter, eventLoops: eventLoops, time: time)
         case .route53: return try route53.provider(for: group)
         case .cloudflare:
-            let settings: CloudflareSettings = try CloudflareSettings(group.with, of: "dns.\(group.id)")
+            let settings = try CloudflareSettings(group.with, of: "dns.\(group.id)")
             return CloudflareProvider(
                 api: CloudflareAPI(settings: settings, shared: cloudflare, time: time),
                 asking: client

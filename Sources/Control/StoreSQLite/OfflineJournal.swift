@@ -85,7 +85,7 @@ package enum JournalRepair {
         let journal = try OfflineJournal(directory)
         let file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw StoreDirectory.systemError("cannot create \(path)") }
-        let lines: LineWriter = LineWriter(owning: file, path: path)
+        let lines = LineWriter(owning: file, path: path)
         let found = try journal.verify { try lines.write($0.bytes) }
         try lines.synchronize()
         return found

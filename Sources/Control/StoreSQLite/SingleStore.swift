@@ -42,9 +42,9 @@ package final class SingleStore: Sendable {
         for (id, application) in state.snapshot.applications {
             next.snapshot.applications[id]?.sequences[successor] = application.sequences.values.max()
         }
-        let directory: StoreDirectory = StoreDirectory(path)
+        let directory = StoreDirectory(path)
         try directory.create()
-        let copy: StoreConnection = try StoreConnection(directory, controller: successor)
+        let copy = try StoreConnection(directory, controller: successor)
         try copy.transact { target in
             _ = try connection.read { try JournalTable.verify(in: $0) { try JournalTable.copy([$0], to: target) } }
             try SnapshotTables.save(next, replacing: try SnapshotTables.load(target), in: target)

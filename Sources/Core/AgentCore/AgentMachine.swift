@@ -75,7 +75,7 @@ package struct AgentMachine: Sendable {
         case .fenceClosedAgain(let application, let found):
             return noteClosedAgain(application, found, at: now)
         case .forcedOpen(let application):
-            let permit: Permit = Permit(process: settings.savedState.process, report: nextReport)
+            let permit = Permit(process: settings.savedState.process, report: nextReport)
             return inform(leaseHolderOf: application, .forcedOpen(permit), at: now)
         case .ticked: return tick(at: now)
         }

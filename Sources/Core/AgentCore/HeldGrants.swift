@@ -37,7 +37,7 @@ struct HeldGrants: Sendable {
 
     mutating func count(_ grant: Grant, from controller: ControllerID, report: ReportNumber, at now: Instant) {
         guard report >= firstCountingReport, let sent = sentAt[report] else { return }
-        let held: Held = Held(
+        let held = Held(
             epoch: grant.epoch,
             deadline: (isPlanted(.leaseFromReceipt) ? now : sent) + grant.terms.ttl,
             report: report,

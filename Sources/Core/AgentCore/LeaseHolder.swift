@@ -74,13 +74,13 @@ package struct LeaseHolder: Sendable {
     package private(set) var assignment: Assignment?
     /// How often the closed fence was found open.
     package private(set) var timesFoundOpen = 0
-    private var grants: HeldGrants = HeldGrants()
+    private var grants = HeldGrants()
     private var requestedUntil: Instant?
     /// The deadline that the fence has confirmed. One that was only requested may not have reached the kernel.
     private var confirmedUntil = Instant.boot
     private var closings = FenceClosingHistory()
     private var promotions = AwaitedPromotions()
-    private var permit: HeldPermit = HeldPermit()
+    private var permit = HeldPermit()
     /// The open fence is changing between a deadline and none. No renewal may overtake that.
     private var isChangingMode: Bool = false
     private var isFailOpenPending: Bool = false

@@ -93,7 +93,7 @@ extension PortError {
 extension DatabaseRequest {
     /// Repeats an attempt until it succeeds or is rejected, and prints what it waits for. The step's timeout bounds it.
     func poll<Value>(_ attempt: () async throws(PortError) -> Value) async throws(PortError) -> Value {
-        var pace: Pace = Pace()
+        var pace = Pace()
         var refusedSince: ContinuousClock.Instant?
         while true {
             do throws(PortError) { return try await attempt() } catch {

@@ -12,7 +12,7 @@ package struct CommandBackups: ListedBackupDriver {
     }
 
     package let name: BackupName
-    package let inspections: BackupInspections = BackupInspections()
+    package let inspections = BackupInspections()
     private let definition: CommandBackupDefinition
     private let environment: [String: String]
 
@@ -57,7 +57,7 @@ package struct CommandBackups: ListedBackupDriver {
         guard let connection = outputs["connection"], !connection.isEmpty else {
             throw PortError(.rejected, "\(key): restore did not say where the copy is; print ::output connection=…")
         }
-        let copy: RestoredCopy = RestoredCopy(connection: connection)
+        let copy = RestoredCopy(connection: connection)
         for query in [""] + request.queries {
             do throws(PortError) { _ = try await run(.verify, on: copy, context, ["QUERY": query]) } catch {
                 throw PortError(
@@ -111,12 +111,12 @@ package struct CommandBackups: ListedBackupDriver {
         var environment: [String: String] = definition.environment ?? [:]
         environment["HOLDFAST_BACKUP_SET"] = name.rawValue
         for (variable, value) in variables { environment["HOLDFAST_\(variable)"] = value }
-        let command: Command = Command(
+        let command = Command(
             definition.run.words + [verb.rawValue],
             environment: environment,
             user: definition.user
         )
-        let tool: BackupTool = BackupTool(
+        let tool = BackupTool(
             command,
             named: "\(key): \(verb.rawValue)",
             within: limit,

@@ -22,7 +22,7 @@ package actor BackupInspections {
 
     private var outcomes: [RecoveryPoint: (outcome: Outcome, expiry: Instant)] = [:]
     private var isBusy: Bool = false
-    private let clock: SystemTime = SystemTime()
+    private let clock = SystemTime()
 
     package init() {}
 

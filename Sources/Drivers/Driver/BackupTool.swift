@@ -60,8 +60,8 @@ package struct BackupTool: Sendable {
         guard !Task.isCancelled else { throw PortError(.unavailable, "\(name): \(CommandEnd.stopped.summary)") }
         var supervised: Command = command
         supervised.arguments = Self.supervisor + command.arguments
-        let limits: CommandLimits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.slowStartTimeout))
-        let process: CommandRun = CommandRun(supervised, limits: limits)
+        let limits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.slowStartTimeout))
+        let process = CommandRun(supervised, limits: limits)
         let cutter: Mutex<LineCutter> = Mutex(LineCutter())
         let reason: Mutex<FailureReason> = Mutex(FailureReason())
         @Sendable func take(_ line: String) { if !onLine(line) { reason.withLock { $0.read(line.asShown) } } }

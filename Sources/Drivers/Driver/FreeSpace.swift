@@ -45,5 +45,5 @@ package struct FreeSpace: Sendable {
         return Self.stopped
     }
 
-    private static let stopped: PortError = PortError(.rejected, "it was stopped")
+    private static let stopped = PortError(.rejected, "it was stopped")
 }

@@ -65,7 +65,7 @@ extension ListedBackupDriver {
             guard error.code == .damaged else { break }
         }
         let intact: [RecoveryPoint] = await inspections.intact(among: points)
-        var judgement: BackupJudgement = BackupJudgement(of: intact, by: limits, at: SystemTime().wall)
+        var judgement = BackupJudgement(of: intact, by: limits, at: SystemTime().wall)
         judgement.problems = problems + judgement.problems
         judgement.summary += note
         return .success(judgement)
@@ -77,7 +77,7 @@ extension ListedBackupDriver {
         print: @escaping @Sendable (String) -> Void
     ) async throws(PortError) {
         // No other copy or set of backups can have a name that begins with an underscore.
-        let context: RestoreContext = RestoreContext(copy: "_test", directories: directories, print: print)
+        let context = RestoreContext(copy: "_test", directories: directories, print: print)
         try DurableFile.createDirectory(directories.restores)
         guard let lock = try FileLock.take("\(directories.restores)/_test.\(name).lock", .exclusive) else {
             throw PortError(.unavailable, "another process is already testing a backup of \(name)")
@@ -90,7 +90,7 @@ extension ListedBackupDriver {
         let restoredBytes: UInt64? = try await contents(of: selection.point).bytes
         let result: Result<RestoredCopy, PortError>
         do throws(PortError) {
-            let request: RestoreRequest = RestoreRequest(target: .latest, selection: selection, queries: queries)
+            let request = RestoreRequest(target: .latest, selection: selection, queries: queries)
             result = .success(try await restore(request, context))
         } catch {
             result = .failure(error)

@@ -102,7 +102,7 @@ package struct RestoreWorkflow: Sendable {
                 "\(backup) can be restored only to \(selection.reaches), but \(notBefore) was announced"
             throw PortError(.rejected, "\(problem); check the backups, and start the restore again")
         }
-        var record: RestoreRecord = RestoreRecord(
+        var record = RestoreRecord(
             name: context.copy,
             phase: .restoring,
             target: target.description,
@@ -114,7 +114,7 @@ package struct RestoreWorkflow: Sendable {
         context.print("restoring \(selection.point.backup) to \(selection.reaches), as \(subject)")
         let start: Instant = SystemTime().instant
         do throws(PortError) {
-            let request: RestoreRequest = RestoreRequest(target: target, selection: selection, queries: queries)
+            let request = RestoreRequest(target: target, selection: selection, queries: queries)
             record.copy = try await driver.restore(request, context)
         } catch {
             // After any other error the driver may be able to resume.

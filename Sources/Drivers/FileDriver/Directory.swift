@@ -14,7 +14,7 @@ struct Directory: Hashable, CustomStringConvertible {
 
     /// Follows symbolic links, as far as the path exists.
     init(resolving path: String) {
-        let plain: Directory = Directory(path: path)
+        let plain = Directory(path: path)
         if let real = realpath(path, nil) {
             defer { free(real) }
             self.init(path: String(cString: real))
@@ -69,7 +69,7 @@ struct Directory: Hashable, CustomStringConvertible {
 
     /// `nil` if it cannot be measured.
     func usedBytes() async -> UInt64? {
-        let command: Command = Command(["du", "--summarize", "--block-size=1", "--", path])
+        let command = Command(["du", "--summarize", "--block-size=1", "--", path])
         guard let output = try? await BackupTool(command).output(atMost: 20) else { return nil }
         return UInt64(String(decoding: output, as: UTF8.self).prefix(while: \.isNumber))
     }

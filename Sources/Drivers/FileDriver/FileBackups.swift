@@ -35,7 +35,7 @@ extension UInt64 {
 /// Backups of a directory of files, made with tar or restic.
 package struct FileBackups: ListedBackupDriver {
     package let name: BackupName
-    package let inspections: BackupInspections = BackupInspections()
+    package let inspections = BackupInspections()
     private let path: String
     private let archive: any FileArchive
     private let environment: [String: String]
@@ -73,20 +73,20 @@ package struct FileBackups: ListedBackupDriver {
         }
         let contents: BackupContents = try await contents(of: request.selection.point)
         try await discard(nil, context)
-        let space: FreeSpace = FreeSpace(path: places.production.parent.nearestExisting.path)
+        let space = FreeSpace(path: places.production.parent.nearestExisting.path)
         try space.require(Int64(clamping: contents.bytes ?? 0))
         if let switchDefect { context.print("warning: a switch would fail: \(switchDefect)") }
 
         // Other users must not see, or redirect, files that do not have their owners and modes yet.
         try await BackupTool.run("mkdir", "-p", "--", places.production.parent.path)
         try await BackupTool.run("mkdir", "-m", "700", "--", places.staging.path)
-        let top: Directory = Directory(path: "\(places.staging)/files")
+        let top = Directory(path: "\(places.staging)/files")
         try top.create(like: places.production)
         try await space.bound { () async throws(PortError) in
             async let _ = reportProgress(in: top, of: contents.bytes ?? 0, context)
             try await archive.extract(request.selection.point, root: contents.root, into: top.path)
         }
-        let files: Directory = Directory(path: top.path + contents.root)
+        let files = Directory(path: top.path + contents.root)
         guard Directory(resolving: files.path) == files, let identity = files.identity else {
             throw PortError(
                 .rejected,
@@ -136,7 +136,7 @@ package struct FileBackups: ListedBackupDriver {
 
     /// Runs until it is cancelled. It measures the directory, because restic reports progress only since 0.16.
     private func reportProgress(in directory: Directory, of total: UInt64, _ context: RestoreContext) async {
-        let clock: SystemTime = SystemTime()
+        let clock = SystemTime()
         let start: Instant = clock.instant
         var pause: Duration = RestoreProgress.interval(after: .zero)
         while (try? await Task.sleep(for: pause)) != nil {
@@ -169,7 +169,7 @@ private struct PathQuery {
             for index in 0..<Int(matches.gl_pathc) {
                 guard let path = matches.gl_pathv[index] else { continue }
                 // A link to production proves nothing about the copy.
-                let match: Directory = Directory(resolving: String(cString: path))
+                let match = Directory(resolving: String(cString: path))
                 if copy.contains(match), match.hasContent { return }
             }
         }

@@ -30,7 +30,7 @@ struct ResticRepository: FileArchive {
     func list(within limit: Duration) async throws(PortError) -> [RecoveryPoint] {
         let filters: [String] = [restic.host.map { "--host=\($0)" }, restic.tag.map { "--tag=\($0)" }].compactMap { $0 }
         // Since 0.17, exit code 10 means that there is no repository.
-        let tool: BackupTool = BackupTool(
+        let tool = BackupTool(
             command(["snapshots", "--json"] + filters),
             within: limit,
             errorCodes: [10: .damaged]
@@ -67,7 +67,7 @@ struct ResticRepository: FileArchive {
     func inspect(_ point: RecoveryPoint, isForCheck: Bool) async throws(PortError) -> BackupContents {
         if isForCheck, restic.check ?? true { try await checkRepository() }
         let directory: String = "/" + root.joined(separator: "/")
-        let tool: BackupTool = BackupTool(command(["ls", "--long", "--recursive", point.backup, directory]))
+        let tool = BackupTool(command(["ls", "--long", "--recursive", point.backup, directory]))
         // MODE UID GID SIZE DATE TIME PATH
         let bytes: UInt64 = try await tool.reduce(into: 0) { bytes, line in
             let fields: [Substring] = line.utf8.split(separator: UInt8(ascii: " "), maxSplits: 6).map { Substring($0) }

@@ -17,11 +17,11 @@ struct TarArchives: FileArchive {
             [ -d "$1" ] || { echo "no such directory (is it mounted?)"; exit 65; }
             cd "$1" && exec find . -maxdepth 1 -type f -name "$2" ! -name '.*' -exec stat -c '%.3W %.3Y %s %n' {} +
             """
-        let command: Command = Command(
+        let command = Command(
             ["sh", "-c", script, "sh", tar.directory.path, tar.names ?? "*"],
             environment: Self.plain
         )
-        let tool: BackupTool = BackupTool(
+        let tool = BackupTool(
             command,
             named: "\(tar.directory) cannot be read",
             within: limit,
@@ -33,7 +33,7 @@ struct TarArchives: FileArchive {
             let numbers: [Int64] = fields.prefix(3).compactMap { Int64($0.filter { $0 != "." }) }
             guard fields.count == 4, numbers.count == 3 else { return false }
             let name: String = fields[3].dropFirstScalars(2)
-            let modified: Timestamp = Timestamp(milliseconds: numbers[1])
+            let modified = Timestamp(milliseconds: numbers[1])
             guard isArchive(name), modified + Self.settled <= now, points.count <= RecoveryPoint.maxListed else {
                 return true
             }
@@ -53,7 +53,7 @@ struct TarArchives: FileArchive {
 
     func inspect(_ point: RecoveryPoint, isForCheck _: Bool) async throws(PortError) -> BackupContents {
         let options: [String] = ["--list", "--verbose", "--block-number", "--numeric-owner", "--quoting-style=literal"]
-        let empty: TarListing = TarListing(expected: (files.root ?? files.path.path).pathSegments)
+        let empty = TarListing(expected: (files.root ?? files.path.path).pathSegments)
         let listing: TarListing = try await tool(options, point, failure: .damaged).reduce(into: empty) { $0.read($1) }
         guard listing.isTerminated else { throw PortError(.damaged, "the archive is truncated") }
         guard let root = listing.root(isDetected: files.root == nil) else {

@@ -14,7 +14,7 @@ struct APIServer: Sendable {
     var address: String?
     var tls: TLSContext?
     var token: Secret?
-    var proxies: Proxies = Proxies([:])
+    var proxies = Proxies([:])
 
     /// The cluster of this pod, as its service account.
     init(environment: [String: String]) throws(PortError) {

@@ -109,7 +109,7 @@ package struct KubernetesClient: Sendable {
         var options: [String] = query + ["timeout=\(timeout.wholeMilliseconds)ms"] + (dryRun ? ["dryRun=All"] : [])
         // Without strict validation, a misspelt field is dropped and the request succeeds.
         if body != nil { options += ["fieldManager=holdfast", "fieldValidation=Strict"] }
-        var request: WebClient.Request = WebClient.Request(
+        var request = WebClient.Request(
             method,
             url: "\(server.url)/\(resource.path)?\(options.joined(separator: "&"))",
             headers: [("accept", "application/json")],

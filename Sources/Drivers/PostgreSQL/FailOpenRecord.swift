@@ -100,7 +100,7 @@ extension TableFenceSetup {
         guard try !standing().isStandby else {
             throw PostgresFailure(.unfit, "this server is a standby: run this in the active region")
         }
-        let connection: PostgresConnection = try PostgresConnection(place, until: .now + Self.timeLimit)
+        let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
         let statement: String = "SET LOCAL synchronous_commit = local; SELECT holdfast.confirm_stopped() AS awaited"
         do throws(PostgresFailure) {
             return try connection.ask("\(TableFenceScript.start); \(statement)").first?.flag("awaited") == true

@@ -127,7 +127,7 @@ package final class TableFence: Sendable {
         let row = try connection.simpleQuery("SELECT holdfast.is_permitted() AS permitted").first
         guard row?.flag("permitted") == false else { return nil }
         // Its test write takes all commits to disk that did not wait for that.
-        let state: ServerState = try ServerState(of: place, writes: true, within: limit)
+        let state = try ServerState(of: place, writes: true, within: limit)
         if state.isAurora {
             guard !state.isStandby, let end = try AuroraStatus(of: place, within: limit).volumes.map(\.position).max()
             else { throw PostgresFailure(.unreachable, "it is not the writer of an Aurora global database") }

@@ -15,7 +15,7 @@ extension TableFenceSetup {
     /// Like ``remove()``, but locks one table at a time. Locking all at once deadlocks with transactions that use
     /// several tables, and PostgreSQL may then abort the application's.
     package func removeGradually() throws(PostgresFailure) {
-        let connection: PostgresConnection = try PostgresConnection(place, until: .now + .seconds(600))
+        let connection = try PostgresConnection(place, until: .now + .seconds(600))
         let query: String = "SELECT tgrelid::regclass::text AS name FROM pg_trigger WHERE tgname = 'holdfast_lease'"
         for table in try connection.ask(query).compactMap({ $0.text("name") }) {
             try dropTrigger(of: table, on: connection)

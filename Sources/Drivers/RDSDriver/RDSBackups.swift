@@ -27,7 +27,7 @@ package struct RDSBackups: BackupDriver {
         let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: limit)
         let deadline: Instant = SystemTime().instant + min(limit * 3 / 4, RDSWatch.maxAudit)
         do throws(AWSFailure) {
-            let catalog: RDSCatalog = try await RDSCatalog(of: rds.own, asking: client)
+            let catalog = try await RDSCatalog(of: rds.own, asking: client)
             let notes: [String] = catalog.listsSnapshots ? await notes(about: catalog, until: deadline) : []
             var judgement: BackupJudgement = catalog.judge(by: limits, at: SystemTime().wall)
             judgement.notes = notes
@@ -42,7 +42,7 @@ package struct RDSBackups: BackupDriver {
         let own: RDSInstance.State? = catalog.instances.named(rds.own.name)
         let kept: [String] = catalog.instances.keptNotes(for: rds.own.name)
         let copied: String = rds.own.copiesOf?.lowercased() ?? rds.own.name
-        let account: RDSAccount = RDSAccount(service: rds.shared, web: web)
+        let account = RDSAccount(service: rds.shared, web: web)
         if own?.source != nil, let primary = account.peer(of: own), rds.own.copiesOf == nil, primary.name != copied,
             !RDSNames.isPredecessor(primary.name, of: copied), catalog.replicatedSources.contains(primary)
         {
@@ -51,7 +51,7 @@ package struct RDSBackups: BackupDriver {
         }
         let isCold: Bool = own == nil && catalog.instances.kept(for: rds.own.name).isEmpty
         guard isCold || own?.tags[RDSNames.copyTag] != nil else { return kept }
-        let audit: RDSAudit = RDSAudit(
+        let audit = RDSAudit(
             account: account,
             name: rds.own.name,
             backupDays: rds.own.backupDays,

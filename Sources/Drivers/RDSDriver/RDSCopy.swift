@@ -28,7 +28,7 @@ struct RDSCopy: Sendable {
             print: context.print
         )
         self.context = context
-        let account: RDSAccount = RDSAccount(service: rds.shared, web: web)
+        let account = RDSAccount(service: rds.shared, web: web)
         handover = RDSHandover(account: account, inheritsRetention: rds.own.backupDays == nil, print: context.print)
     }
 

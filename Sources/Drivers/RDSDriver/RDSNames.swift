@@ -43,7 +43,7 @@ enum RDSNames {
 
     /// Whether a name or an ARN is that of an instance that a switch or its undo has taken out of production.
     static func isPredecessor(_ reference: String, of instance: String) -> Bool {
-        let name: String = String(reference.split(separator: ":").last ?? "")
+        let name = String(reference.split(separator: ":").last ?? "")
         return replacement(of: instance, keptAs: name) != nil || name.hasPrefix(RDSIdentifiers(of: instance).copyPrefix)
     }
 }

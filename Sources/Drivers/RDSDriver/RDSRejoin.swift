@@ -38,7 +38,7 @@ struct RDSRejoin: DatabaseWork {
             let remedy = "write there which instance takes its place after a move"
             throw PortError(.rejected, "databases.\(name).rds.source is missing: \(remedy)")
         }
-        let account: RDSAccount = RDSAccount(service: rds.shared, source: rds.own.source, web: WebClient())
+        let account = RDSAccount(service: rds.shared, source: rds.own.source, web: WebClient())
         client = RDSClient(rds.own.instance, at: rds.shared, over: account.web)
         handover = RDSHandover(account: account, inheritsRetention: true, print: print)
         isMultiAZ = rds.own.isMultiAZ == true

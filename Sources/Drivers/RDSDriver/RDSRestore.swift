@@ -59,7 +59,7 @@ struct RDSRestore: Sendable {
         var (isRequested, wasSeen): (Bool, Bool) = (false, false)
         let wait = RDSWait { status in
             let elapsed: Duration = SystemTime().instant - start
-            let done: UInt64 = UInt64(clamping: elapsed.wholeMilliseconds)
+            let done = UInt64(clamping: elapsed.wholeMilliseconds)
             print(RestoreProgress(status, done: done, of: usual, after: elapsed).description)
         }
         let restored: RDSInstance.State = try await wait.until { () async throws(AWSFailure) in

@@ -42,14 +42,14 @@ final class RDSWatch: Sendable {
 
     private func audit(within limit: Duration) async {
         let (name, region): (String, String) = (rds.own.instance.lowercased(), rds.shared.regionCode)
-        let audit: RDSAudit = RDSAudit(
+        let audit = RDSAudit(
             account: account,
             name: name,
             backupDays: rds.own.backupDays,
             isMultiAZ: rds.own.isMultiAZ,
             deadline: SystemTime().instant + limit
         )
-        var findings: Findings = Findings(nextAudit: SystemTime().instant + Self.interval)
+        var findings = Findings(nextAudit: SystemTime().instant + Self.interval)
         do throws(AWSFailure) {
             let local: [RDSInstance.State] = try await account.client(name, in: region, until: audit.deadline).states()
             // During a rejoin, no instance has the name.

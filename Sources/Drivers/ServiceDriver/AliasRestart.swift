@@ -69,7 +69,7 @@ struct AliasRestart: ServiceWork {
     }
 
     private func waitUntilActive(_ version: String) async throws(PortError) {
-        var polling: Polling = Polling(request)
+        var polling = Polling(request)
         while true {
             let settings: LambdaFunction.Settings = try await read(function.readingSettings(ofVersion: version))
             guard settings.state != "Failed" else {

@@ -65,7 +65,7 @@ struct Invalidation: ServiceWork {
     private func requireOrigin(at url: String) async throws(PortError) {
         let problem: String
         do throws(WebFailure) {
-            let request: WebClient.Request = WebClient.Request(url: url, maxBodySize: 1024, usesProxy: true)
+            let request = WebClient.Request(url: url, maxBodySize: 1024, usesProxy: true)
             let status: Int = try await WebClient().ask(request, within: .seconds(15)).status ?? 0
             if (200...299).contains(status) { return }
             problem = "status \(status)"

@@ -122,7 +122,7 @@ package struct Jobs: Hashable, Sendable {
 
     @discardableResult
     private static func systemctl(_ arguments: String...) async throws(PortError) -> String {
-        let limits: CommandLimits = CommandLimits(timeout: .seconds(300), starting: CommandLimits.slowStartTimeout)
+        let limits = CommandLimits(timeout: .seconds(300), starting: CommandLimits.slowStartTimeout)
         let (end, output): (CommandEnd, String) = await CommandRun(Command(["systemctl"] + arguments), limits: limits)
             .runQuietly()
         // 5: there is no such unit, so it does not run.

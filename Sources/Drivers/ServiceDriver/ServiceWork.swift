@@ -69,7 +69,7 @@ extension ServiceDefinition {
             guard action != .compare, let settings = cloudFormation.own.deploy else {
                 return StackComparison(cloudFormation.own, at: cloudFormation.shared, print: serviceRequest.print)
             }
-            let stack: CloudFormationStack = CloudFormationStack(
+            let stack = CloudFormationStack(
                 cloudFormation.own.stack,
                 cloudFormation.shared.makeAPI
             )

@@ -14,7 +14,7 @@ package struct AgentResources: Sendable, Codable {
 
     /// With a region's own definitions in place of those of the same name.
     package func overridden(by own: AgentResources?) -> AgentResources {
-        var result: AgentResources = AgentResources()
+        var result = AgentResources()
         result.databases = (databases ?? [:]).merging(own?.databases ?? [:]) { $1 }
         result.backups = (backups ?? [:]).merging(own?.backups ?? [:]) { $1 }
         result.parameters = (parameters ?? [:]).merging(own?.parameters ?? [:]) { $1 }

@@ -40,7 +40,7 @@ package enum LineFile {
     }
 
     private static func unreadable(_ path: String, _ code: PortError.Code) -> PortError {
-        let reason: String = String(cString: strerror(errno))
+        let reason = String(cString: strerror(errno))
         return PortError(code, "\(path) cannot be read: \(reason)")
     }
 }
@@ -71,7 +71,7 @@ package final class LineWriter: Sendable {
     }
 
     private func failure() -> PortError {
-        let reason: String = String(cString: strerror(errno))
+        let reason = String(cString: strerror(errno))
         return PortError(.unavailable, "cannot write \(path): \(reason)")
     }
 }

@@ -3,7 +3,7 @@ import YAML
 
 // Edits a YAML document and writes it out again, without its comments.
 extension Tree {
-    package static let table: Tree = Tree(content: .table([]), place: .start)
+    package static let table = Tree(content: .table([]), place: .start)
 
     package static func string(_ text: String) -> Tree { Tree(content: .scalar(text, isQuoted: true), place: .start) }
 

@@ -42,8 +42,8 @@ extension AgentConfiguration {
 
     /// That of an embedded agent, which has neither controllers nor fences.
     package init(_ resources: AgentResources, stateDirectory: String) {
-        let directory: ConfiguredPath = ConfiguredPath(stateDirectory)
-        let fencing: FencingConfiguration = FencingConfiguration(
+        let directory = ConfiguredPath(stateDirectory)
+        let fencing = FencingConfiguration(
             stateDirectory: directory,
             runtimeDirectory: directory,
             fences: [:]

@@ -24,7 +24,7 @@ struct BackupCommand: AsyncParsableCommand {
 }
 
 struct BackupListCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "list",
         abstract: "Shows the restored copies on this host, and the recovery points."
     )
@@ -77,7 +77,7 @@ struct BackupTestCommand: AsyncParsableCommand {
 }
 
 struct BackupRestoreCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: BackupAction.restore.rawValue,
         abstract: "Restores a backup beside the original, and verifies the copy. Production does not change."
     )
@@ -100,7 +100,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
 }
 
 struct BackupSwitchCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: BackupAction.switchOver.rawValue,
         abstract: "Puts a verified copy into production, and keeps the original. Stop the application first."
     )
@@ -111,7 +111,7 @@ struct BackupSwitchCommand: AsyncParsableCommand {
 }
 
 struct BackupUndoCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: BackupAction.undo.rawValue,
         abstract: "Reverses the newest switch, and keeps the restored copy. Stop the application first."
     )
@@ -122,7 +122,7 @@ struct BackupUndoCommand: AsyncParsableCommand {
 }
 
 struct BackupDiscardCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: BackupAction.discard.rawValue,
         abstract: "Deletes a restored copy that has never been in production."
     )
@@ -182,7 +182,7 @@ struct CopyOptions: ParsableArguments {
     private func makeWorkflow(for operation: RestoreOperation) throws -> RestoreWorkflow {
         let (driver, directories) = try options.load(toSwitch: operation == .switchOver)
         let origin: HookOrigin? = HookOrigin(ProcessInfo.processInfo.environment)
-        let ledger: RestoreLedger = RestoreLedger(of: options.backup, in: directories)
+        let ledger = RestoreLedger(of: options.backup, in: directories)
         let named: String? = copy ?? stepParameter(BackupAction.copy) ?? origin?.execution.rawValue
         let name: String = try named ?? operation.defaultCopy(among: ledger.records(), at: SystemTime().wall)
         return try RestoreWorkflow(

@@ -9,7 +9,7 @@ import TLS
 
 /// holdfast-agent files: the built-in hook for replicated directories, and their repair.
 struct FilesCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "files",
         abstract: "Promotes and repairs this host's copies of replicated directories.",
         subcommands: [FilesPromoteCommand.self, FilesAcceptCommand.self]
@@ -39,7 +39,7 @@ struct DirectoryOptions: ParsableArguments {
 }
 
 struct FilesPromoteCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "promote",
         abstract: "Makes this host's copy the source, as a runbook does in the target of a move.",
         discussion: "Run manually, it makes no final pass. In a standby, the agent resumes replication."
@@ -81,8 +81,8 @@ struct FilesPromoteCommand: AsyncParsableCommand {
     ) async throws {
         let certificates: CertificateFiles = file.certificates(beside: options.config)
         let agent: CertifiedAgent = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
-        let tls: ReloadableTLS = ReloadableTLS(try TLSContext(certificates.mutualTLS))
-        let identity: ReplicationIdentity = ReplicationIdentity(cluster: agent.cluster, region: agent.region, tls: tls)
+        let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
+        let identity = ReplicationIdentity(cluster: agent.cluster, region: agent.region, tls: tls)
         let deadline: ContinuousClock.Instant = .now + .seconds(100)
         var shown: String?
         while true {
@@ -102,7 +102,7 @@ struct FilesPromoteCommand: AsyncParsableCommand {
 }
 
 struct FilesAcceptCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "accept",
         abstract: "Resumes replication after a directory was emptied, replaced or unmounted on purpose.",
         discussion: """

@@ -71,7 +71,7 @@ struct InvalidateCommand: AsyncParsableCommand {
 }
 
 struct ScaleCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: ServiceAction.scale.verb,
         abstract:
             "Scales an ECS service, an Auto Scaling group or a Kubernetes workload, and waits until that capacity is healthy.",
@@ -90,7 +90,7 @@ struct ScaleCommand: AsyncParsableCommand {
 }
 
 struct RunJobCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: ServiceAction.run.verb,
         abstract: "Creates a Kubernetes Job from a CronJob, and waits until it has succeeded."
     )
@@ -101,7 +101,7 @@ struct RunJobCommand: AsyncParsableCommand {
 }
 
 struct PatchObjectCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: ServiceAction.patch.verb,
         abstract: "Applies a patch from the configuration file to its Kubernetes object."
     )
@@ -112,7 +112,7 @@ struct PatchObjectCommand: AsyncParsableCommand {
 }
 
 struct DeployStackCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: ServiceAction.deploy.verb,
         abstract: "Creates or updates an AWS CloudFormation stack, and waits until it is complete."
     )
@@ -129,7 +129,7 @@ struct DeployStackCommand: AsyncParsableCommand {
 }
 
 struct DeleteStackCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: ServiceAction.delete.verb,
         abstract: "Deletes an AWS CloudFormation stack that a rehearsal created, and refuses any other."
     )

@@ -100,7 +100,7 @@ package struct BuiltinActions: Sendable {
             }
         }
         for (name, backup) in backups where backup.actions.contains(.restore) {
-            let web: WebClient = WebClient()
+            let web = WebClient()
             defer { web.close() }
             let driver: any BackupDriver = backup.makeDriver(named: name, databases: databases, over: web)
             let defect: String? = await DedicatedThread.run { driver.restoreDefect }
@@ -145,7 +145,7 @@ package struct BuiltinActions: Sendable {
             var results: [HookName: String] = [:]
             var started: Int = 0
             for (name, service) in services where service.kubernetes != nil {
-                let request: ServiceRequest = ServiceRequest(name, [:], environment: environment) { _ in }
+                let request = ServiceRequest(name, [:], environment: environment) { _ in }
                 for action in service.actions {
                     guard let work = try? service.work(action, by: request) else { continue }
                     if started >= maxConcurrentProbes, let (hook, result) = await group.next() {

@@ -127,7 +127,7 @@ private struct AgentsUndrainCommand: MutatingCommand {
 
 /// `holdfast agents confirm-stopped`.
 private struct AgentsConfirmStoppedCommand: MutatingCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "confirm-stopped",
         abstract: "States that a silent host with a fail-open fence is stopped.",
         discussion: """

@@ -46,7 +46,7 @@ private struct DNSAdoptCommand: MutatingCommand {
 
 /// `holdfast dns fallback`.
 private struct DNSFallbackCommand: MutatingCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "fallback",
         abstract: "Replaces steered Route 53 records with plain ones for the active region.",
         discussion: """

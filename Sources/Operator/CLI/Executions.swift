@@ -115,7 +115,7 @@ private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
         } else {
             _ = try await session.cluster.send(request)
         }
-        var attended: AttendedExecution = AttendedExecution(execution, in: session, answers: GivenAnswers())
+        var attended = AttendedExecution(execution, in: session, answers: GivenAnswers())
         let view: ExecutionView = try await attended.follow().view(at: session.environment.time.now)
         let unfinished: String? = try await session.state().unfinishedMove.map {
             "; the move to \($0.target) is not finished, and running \($0.scenario) again repeats its steps"

@@ -6,7 +6,7 @@ import Reports
 
 /// `holdfast map`.
 struct MapCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "map",
         abstract: "Shows everything that an application depends on, and the root cause of any fault.",
         discussion: """
@@ -35,7 +35,7 @@ struct MapCommand: RunnableCommand {
         if svg {
             environment.terminal.write(MapDrawing(map).file)
         } else {
-            let text: MapText = MapText(map)
+            let text = MapText(map)
             let place: String = " · active in \(map.active) · at \(TimeText(now: map.at).clock(map.at))"
             let heading: StyledText = StyledText(map.application.rawValue, .strong) + StyledText(place, .faint)
             try output.show(map, in: environment, as: [heading, ""] + text.tree + text.explanations)

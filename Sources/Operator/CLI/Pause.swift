@@ -5,7 +5,7 @@ import OperatorAPI
 
 /// `holdfast pause`.
 struct PauseCommand: MutatingCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "pause",
         abstract: "Begins maintenance: fences stay open without Holdfast, and nothing moves.",
         discussion: """
@@ -37,7 +37,7 @@ struct PauseCommand: MutatingCommand {
 
 /// `holdfast resume`.
 struct ResumeCommand: MutatingCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "resume",
         abstract: "Ends a pause, and waits until every fence is back on a lease.",
         discussion: """

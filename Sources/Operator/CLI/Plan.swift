@@ -262,7 +262,7 @@ private struct PlanApplyCommand: RunnableCommand {
 
 /// `holdfast plan remove`.
 private struct PlanRemoveCommand: MutatingCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "remove",
         abstract: "Removes the plan of an application, and keeps its history.",
         discussion: """

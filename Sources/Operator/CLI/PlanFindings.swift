@@ -48,7 +48,7 @@ struct PlanFindings: Encodable {
     }
 
     private static func hasStandaloneFiles(_ plan: Plan, _ file: String) -> Bool {
-        let paths: StandalonePaths = StandalonePaths(plan: file, application: plan.application, stateDirectory: nil)
+        let paths = StandalonePaths(plan: file, application: plan.application, stateDirectory: nil)
         return TextFile.exists(paths.commands) && !TextFile.exists(paths.moved)
     }
 

@@ -10,7 +10,7 @@ import Runbook
 
 /// `holdfast plan import`: works without a controller.
 struct PlanImportCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "import",
         abstract: "Turns a disaster recovery plan in Markdown into a draft that runs.",
         discussion: """
@@ -34,7 +34,7 @@ struct PlanImportCommand: RunnableCommand {
         let draft: Draft = try draft()
         let files: [String] = try write(draft)
         let plan: String = ShellText.word(files[0])
-        var report: ImportReport = ImportReport(
+        var report = ImportReport(
             files: files,
             summary: draft.summary,
             next: ["holdfast ready \(plan)", "holdfast drill run \(plan) \(Dumps.drill)"]
@@ -69,7 +69,7 @@ struct PlanImportCommand: RunnableCommand {
                 "\(file) is larger than \(Draft.maxDocumentSize >> 10) KiB: remove embedded images, or import it in parts"
             )
         }
-        let draft: Draft = Draft(
+        let draft = Draft(
             markdown: text,
             path: URL(fileURLWithPath: file).absoluteURL.standardized.path,
             application: application,
@@ -152,7 +152,7 @@ private struct ImportReport: Encodable {
     }
 
     private var scenarios: [StyledText] {
-        var table: Table = Table("SCENARIO", "LINE", "STEPS", "COMMANDS", "SUGGESTED")
+        var table = Table("SCENARIO", "LINE", "STEPS", "COMMANDS", "SUGGESTED")
         for scenario in summary.scenarios {
             let kinds: String = Set(scenario.suggestions.map(\.uses)).sorted().joined(separator: ", ")
             table.add(

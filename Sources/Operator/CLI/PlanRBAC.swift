@@ -6,7 +6,7 @@ import Reports
 
 /// `holdfast plan rbac`: works without a controller.
 struct PlanRBACCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "rbac",
         abstract: "Prints the Kubernetes Roles that one cluster's agents need for a plan, and no more.",
         discussion: """
@@ -37,7 +37,7 @@ struct PlanRBACCommand: RunnableCommand {
             throw CommandFailure(.usage, "--service-account: write NAMESPACE:NAME, such as holdfast:holdfast-agent")
         }
         let account: KubernetesRoles.ServiceAccount = .init(namespace: String(match.1), name: String(match.2))
-        let findings: PlanFindings = try PlanFindings(file: file)
+        let findings = try PlanFindings(file: file)
         guard let plan = findings.plan, !findings.hasErrors else {
             throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
         }
@@ -51,7 +51,7 @@ struct PlanRBACCommand: RunnableCommand {
         for missing in findings.locate(plan.namesWithoutRights(among: [(path, agent)])) {
             environment.warn("\(missing.fileName):\(missing.place): \(missing.message)")
         }
-        let roles: KubernetesRoles = KubernetesRoles(of: agent, in: plan, region: region.map { RegionID($0) })
+        let roles = KubernetesRoles(of: agent, in: plan, region: region.map { RegionID($0) })
         if roles.isEmpty { environment.warn("\(file) uses no Kubernetes object of \(path), so it needs no Role") }
         switch output.output {
         // Styled text would be wrapped to the terminal's width.

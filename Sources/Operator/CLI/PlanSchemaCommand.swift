@@ -4,7 +4,7 @@ import PlanFile
 
 /// `holdfast plan schema`: works without a controller.
 struct PlanSchemaCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "schema",
         abstract: "Prints the JSON Schema of plans, for completion and validation in an editor.",
         discussion: """

@@ -68,7 +68,7 @@ struct ReadyCommand: StandaloneCommand {
         let regions: [RegionID] = state.plan.regions.map(\.id)
         try await session.startAgents(awaiting: state.plan.checks, in: regions, probeTimeout: .seconds(60))
         let isProbed: Bool = await session.engine.hasResults(of: [], in: regions)
-        let ownership: Ownership = await Ownership(state, session.engine)
+        let ownership = await Ownership(state, session.engine)
         var views: [ReadinessView] = try await session.cluster.ask(.ready)
         for index in views.indices {
             views[index].obstacles = views[index].obstacles.map { session.addressing($0, in: state) }

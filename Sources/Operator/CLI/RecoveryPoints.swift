@@ -7,7 +7,7 @@ import Runbook
 
 /// `holdfast recovery-points`.
 struct RecoveryPointsCommand: StandaloneCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "recovery-points",
         abstract: "Lists the backups and time ranges that can be restored in each region.",
         discussion: """

@@ -88,7 +88,7 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     var subject: ApplicationID? { application }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
-        let run: StandaloneRun = StandaloneRun(
+        let run = StandaloneRun(
             session: session,
             job: .scenario(scenario, restoreOnly: restoreOnly),
             options: answers,
@@ -106,7 +106,7 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
 
 /// `holdfast executions undo`.
 struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "undo",
         abstract: "Undoes a restore: puts back the data that an execution has replaced.",
         discussion: """

@@ -68,7 +68,7 @@ extension Field where Value == String {
 
 extension Field where Value == [String: String] {
     /// The controllers check names and values against the plan.
-    static let inputs: Field = Field(
+    static let inputs = Field(
         about: FieldDescription(
             name: "inputs",
             meaning: "The values that the plan asks for, by name.",

@@ -26,7 +26,7 @@ package struct Draft {
 
     /// Without `application`, the name comes from the document's title, or else from its absolute `path`.
     package init(markdown: String, path: String, application: String? = nil, dumps: Dumps? = nil) {
-        let redaction: Redaction = Redaction(markdown)
+        let redaction = Redaction(markdown)
         document = Markdown(lines: redaction.lines)
         outline = Section(document)
         let folders: [String] = path.fields(separatedBy: "/").reversed()
@@ -62,13 +62,13 @@ package struct Draft {
     private mutating func write(source: String, dumps: Dumps?) {
         let name: String = summary.application
         // It is part of the path of a socket, which must be short.
-        let backup: String = String(name.prefix(20))
+        let backup = String(name.prefix(20))
         var procedures: [Procedure] = ProcedureSearch(document: document).procedures(in: outline)
         if procedures.isEmpty {
             summary.notes.append(
                 "No steps were found: number them under a heading in the document, or write them in the draft."
             )
-            let step: Instruction = Instruction(title: "Follow the document", line: 0, text: ["Follow \(source)."])
+            let step = Instruction(title: "Follow the document", line: 0, text: ["Follow \(source)."])
             procedures = [Procedure(title: "Recovery", parent: "", steps: [step], blocks: [])]
         }
         let stated: [StatedObjective] = StatedObjective.all(in: outline, of: document)
@@ -83,7 +83,7 @@ package struct Draft {
             among: stated.filter { !specific.contains($0.line) },
             scenarios: own.flatMap(\.chosen)
         )
-        var writer: ScenarioWriter = ScenarioWriter(commandsFile: commandsFile, backup: dumps == nil ? nil : backup)
+        var writer = ScenarioWriter(commandsFile: commandsFile, backup: dumps == nil ? nil : backup)
         for (procedure, objectives) in zip(procedures, own) {
             placed.formUnion(procedure.blocks.flatMap(\.lines))
             writer.add(
@@ -153,7 +153,7 @@ package struct Draft {
 
     private mutating func placeContacts() -> [String] {
         let contacts: [StatedContact] = StatedContact.all(in: outline, of: document)
-        var names: Names = Names()
+        var names = Names()
         summary.contacts = contacts.count
         placed.formUnion(contacts.map(\.line))
         return contacts.flatMap { contact -> [String] in

@@ -19,7 +19,7 @@ package struct RegionalAPI: Sendable {
     /// Calls an action of the Query protocol.
     func query(_ action: String, version: String, _ fields: [String: String]) async throws(AWSFailure) -> XMLNode {
         let all: [String: String] = fields.merging(["Action": action, "Version": version]) { $1 }
-        let request: AWSRequest = AWSRequest(form: all.map { AWSRequest.Pair($0, $1) }, to: origin)
+        let request = AWSRequest(form: all.map { AWSRequest.Pair($0, $1) }, to: origin)
         let body: [UInt8] = try await client.ask(request, longest: Self.maxResponseSize) {
             AWSFailure(xml: $0.body, status: $0.status ?? 0, needing: rights(action))
         }
@@ -39,9 +39,9 @@ package struct RegionalAPI: Sendable {
         ]
         // Encoding strings and integers cannot fail.
         let encoded: [UInt8] = (try? JSONEncoder().encode(input)).map { Array($0) } ?? []
-        let request: AWSRequest = AWSRequest(.post, origin: origin, path: "/", headers: headers, body: encoded)
+        let request = AWSRequest(.post, origin: origin, path: "/", headers: headers, body: encoded)
         let body: [UInt8] = try await client.ask(request, longest: Self.maxResponseSize) {
-            let refusal: JSONRefusal = JSONRefusal($0.body, status: $0.status ?? 0)
+            let refusal = JSONRefusal($0.body, status: $0.status ?? 0)
             return AWSFailure(code: refusal.code, refusal.message, status: $0.status ?? 0, needing: rights(action))
         }
         guard let response = try? JSONDecoder().decode(Response.self, from: Data(body)) else { throw foreignResponse }

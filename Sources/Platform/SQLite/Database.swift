@@ -3,7 +3,7 @@ import Dispatch
 
 /// An open SQLite database that threads take turns to use. Calls block, and must not be nested.
 package final class DatabaseFile: @unchecked Sendable {
-    private let queue: DispatchQueue = DispatchQueue(label: "holdfast.sqlite")
+    private let queue = DispatchQueue(label: "holdfast.sqlite")
     /// Used only on `queue`.
     private let database: Database
 

@@ -139,7 +139,7 @@ final class TLSSession {
             throw TLSError(.peerRefused, "the peer shows no certificate")
         }
         do {
-            var peer: Certificate = try Certificate(pointer)
+            var peer = try Certificate(pointer)
             peer.renews = original?.original
             return TLSHandshakeCompleted(
                 peer: peer,

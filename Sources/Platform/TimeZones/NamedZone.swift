@@ -11,7 +11,7 @@ package struct NamedZone: Sendable {
     /// In ascending order; the first starts at `Int64.min`.
     private var transitions: [Transition] = []
 
-    package static let utc: NamedZone = NamedZone(offset: 0)
+    package static let utc = NamedZone(offset: 0)
 
     /// The names to suggest for a misspelt one, sorted. `Etc/GMT+5` and the like are left out: their sign is inverted.
     package static var suggestedNames: [String] {

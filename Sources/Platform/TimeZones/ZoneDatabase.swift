@@ -8,7 +8,7 @@ import Synchronization
 ///     Z NAME OFFSET RULES FORMAT [UNTIL]               a zone's first era; later ones follow without `Z NAME`
 ///     L TARGET NAME                                    an alias
 final class ZoneDatabase: Sendable {
-    static let shared: ZoneDatabase = ZoneDatabase()
+    static let shared = ZoneDatabase()
 
     private let rules: [Substring: [Substring]]
     private let eras: [Substring: [Substring]]
@@ -45,7 +45,7 @@ final class ZoneDatabase: Sendable {
         guard let lines = eras[name[...]] else { return nil }
         let parsed: [ZoneEra] = lines.compactMap { ZoneEra($0, rules: rules) }
         guard parsed.count == lines.count else { return nil }
-        let zone: NamedZone = NamedZone(eras: parsed)
+        let zone = NamedZone(eras: parsed)
         cache.withLock { $0[name] = zone }
         return zone
     }
@@ -119,7 +119,7 @@ struct ZoneTime {
         }
         if let day = Int64(text) { return days(day) }
         if text.hasPrefix("last") {
-            let nextMonth: CivilDate = CivilDate(year: year + month / 12, month: month % 12 + 1, day: 1)
+            let nextMonth = CivilDate(year: year + month / 12, month: month % 12 + 1, day: 1)
             return first(text.dropFirst(4), from: nextMonth.daysSince1970 - 7)
         }
         guard let bound = Int64(text.drop { !$0.isNumber }) else { return nil }

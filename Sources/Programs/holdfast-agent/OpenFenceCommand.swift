@@ -12,7 +12,7 @@ import Program
 
 /// holdfast-agent fence open: lets this host take writes without the controllers (safety contract, 3.9).
 struct OpenFenceCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "open",
         abstract: "Opens this host's fence without the controllers, in an emergency.",
         discussion: """
@@ -79,9 +79,9 @@ struct OpenFenceCommand: AsyncParsableCommand {
             supervision: .failure(SupervisionDefect("it only opens")),
             log: Logger(label: "holdfast-agent")
         )
-        let files: LeaseStateFiles = LeaseStateFiles(file.fencing.directories)
+        let files = LeaseStateFiles(file.fencing.directories)
         let state: SavedLeaseState = try await files.recall()
-        let lease: InheritedLease = InheritedLease(
+        let lease = InheritedLease(
             application: application,
             epoch: state.seen.first { $0.application == application }?.epoch ?? 0,
             controllerSet: nil,

@@ -111,7 +111,7 @@ struct FenceStatusCommand: AsyncParsableCommand {
 }
 
 struct ConfirmPrimaryStoppedCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "confirm-stopped",
         abstract: "States that this region's former primaries have stopped or restarted.",
         discussion: """

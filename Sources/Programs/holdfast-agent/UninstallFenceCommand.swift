@@ -15,7 +15,7 @@ import PostgresDriver
 /// `holdfast-agent fence uninstall`. It never makes anything writable that is not writable already, so the order in
 /// which hosts run it cannot cause a split brain.
 struct UninstallFenceCommand: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "uninstall",
         abstract: "Permanently removes an application's nftables tables and fence inside PostgreSQL from this host.",
         discussion: """
@@ -82,7 +82,7 @@ struct UninstallFenceCommand: AsyncParsableCommand {
     }
 
     private func removePortFence(_ fence: FenceDefinition, of file: AgentConfiguration) throws {
-        let tables: FenceTables = try FenceTables(fence, of: application)
+        let tables = try FenceTables(fence, of: application)
         let state: FenceTables.State = try tables.state()
         let environment: [String: String] = ProcessInfo.processInfo.environment
         let behind: [(key: DatabaseName, value: DatabaseDefinition)] = try file.databaseDefinitions
@@ -93,7 +93,7 @@ struct UninstallFenceCommand: AsyncParsableCommand {
         for (name, database) in behind {
             // Logging in as the superuser changes the effective user.
             defer { _ = seteuid(getuid()) }
-            let server: PortFencedServer = try PortFencedServer(
+            let server = try PortFencedServer(
                 of: application,
                 agents: try ConnectionString(try database.place.connectionString(of: name, in: environment)),
                 superuser: try ownerPlace().map { try ConnectionString($0) },

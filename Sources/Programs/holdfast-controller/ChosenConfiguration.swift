@@ -20,7 +20,7 @@ struct ChosenConfiguration {
             defaultDirectory: ControllerFile.defaultDataDirectory
         )
         choice = try await lastGood.choose { file, copy throws(PortError) in
-            let place: ControllerFile = try ControllerFile(file.shared, in: path)
+            let place = try ControllerFile(file.shared, in: path)
             _ = try place.tls.controller(place.id, in: place.cluster)
             try place.tls.requireLoadable()
             _ = try (file.own.ownRegion(in: path), file.own.statusAddress, file.own.pageLinks, file.own.links?.address)

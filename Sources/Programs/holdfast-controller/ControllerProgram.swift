@@ -63,7 +63,7 @@ struct ControllerProgram: AsyncParsableCommand {
             clock: SystemTime(),
             logger: logger
         )
-        var certificates: ControllerCertificates = ControllerCertificates(
+        var certificates = ControllerCertificates(
             of: server,
             tls: tls,
             file: place,

@@ -6,7 +6,7 @@ import TLS
 /// The ways to the controllers over the network, with the operator's certificate.
 enum ControllerLinks {
     static func all(_ settings: ConnectionSettings) throws(PortError) -> [any OperatorLink] {
-        let tls: ReloadableTLS = ReloadableTLS(try context(settings))
+        let tls = ReloadableTLS(try context(settings))
         var links: [any OperatorLink] = []
         for text in settings.controllers {
             guard let address = NetworkAddress(text) else {

@@ -21,9 +21,9 @@ package struct AgentCertificates: Sendable {
 
     /// Runs until it is cancelled.
     package func run() async throws {
-        var reloading: Chore = Chore(failure: "changed certificate files are not used", logger)
-        var renewing: Chore = Chore(failure: "the certificate was not renewed", logger)
-        var reconnecting: Chore = Chore(failure: "a connection keeps its old certificate", logger)
+        var reloading = Chore(failure: "changed certificate files are not used", logger)
+        var renewing = Chore(failure: "the certificate was not renewed", logger)
+        var reconnecting = Chore(failure: "a connection keeps its old certificate", logger)
         while true {
             try await Task.sleep(for: Chore.period)
             await reloading.attempt { try reload() }

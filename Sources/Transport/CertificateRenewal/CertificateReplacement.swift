@@ -12,7 +12,7 @@ extension TLSContext {
     /// - Throws: why the changed files must not be used. A copy may still be in progress.
     package func hasUsableNewerFiles() throws -> Bool {
         guard hasNewerFiles else { return false }
-        let newer: TLSContext = try TLSContext(configuration)
+        let newer = try TLSContext(configuration)
         // A new revocation list applies even if it revokes this side.
         if newer.certificate != certificate || newer.authorities != authorities { try requireReplaceable(by: newer) }
         return true
@@ -54,7 +54,7 @@ extension TLSContext {
         guard let target = realpath(identity.certificateFile, nil) else {
             throw PortError(.unavailable, "\(identity.certificateFile) is missing: run this host's bundle again")
         }
-        let file: String = String(cString: target)
+        let file = String(cString: target)
         free(target)
         let text: String = try sign(try identity.renewalRequest(for: nil))
         try await replace(file, with: text, keyFile: identity.keyFile, logger) { _ in }
@@ -74,7 +74,7 @@ extension TLSContext {
         try await Self.write(text, to: draft, access)
         var trial: TLSConfiguration = configuration
         trial.identity = TLSConfiguration.Identity(certificateFile: draft, keyFile: keyFile ?? draft)
-        let candidate: TLSContext = try TLSContext(trial)
+        let candidate = try TLSContext(trial)
         try requireReplaceable(by: candidate)
         guard let renewed = candidate.certificate, let certificate, renewed.notAfter > certificate.notAfter else {
             throw PortError(.rejected, "the renewed certificate would not last longer: check the clocks")
@@ -95,7 +95,7 @@ extension TLSContext {
 extension TLSConfiguration.Identity {
     /// Without a key, the installed one is certified again.
     fileprivate func renewalRequest(for key: PrivateKey?) throws(CryptographyError) -> String {
-        let installed: PrivateKey = try PrivateKey(pem: Secret(try PEMFile.read(keyFile)))
+        let installed = try PrivateKey(pem: Secret(try PEMFile.read(keyFile)))
         return try Renewal.request(
             for: key ?? installed,
             renewing: try PEMFile.read(certificateFile),

@@ -14,7 +14,7 @@ import Testing
         plan.regions[1].standby = .cold
         plan.regions[1].endpoints = ["web": "http://\(address)"]
         plan.scenarios[0].runbook[0].outputs = ["address"]
-        let record: DNSRecordPlan = DNSRecordPlan(
+        let record = DNSRecordPlan(
             name: "app.example.com",
             type: .a,
             ttl: .seconds(5),
@@ -22,7 +22,7 @@ import Testing
         )
         plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [record])]
         guard rehearsed else { return plan.withColdDefaults() }
-        var teardown: Step = Step(id: "teardown", action: Action(uses: "notify"))
+        var teardown = Step(id: "teardown", action: Action(uses: "notify"))
         teardown.isTeardown = true
         let steps: [Step] = [teardown, plan.scenarios[0].runbook[0]]
         plan.scenarios.append(
@@ -35,7 +35,7 @@ import Testing
 
     /// One agent a region; b has one only with `pilot`, its hooks.
     private static func cluster(_ plan: Plan = plan(), pilot: [HookName]? = [], witness: [HookName] = []) -> Cluster {
-        let cluster: Cluster = Cluster()
+        let cluster = Cluster()
         cluster.serving = ["a"]
         cluster.addAgent("a1", in: "a")
         if let pilot { cluster.addAgent("b1", in: "b", hooks: pilot) }
@@ -138,7 +138,7 @@ import Testing
         var hooks: [HookName] = []
         for name in ["main", "files"] {
             plan = plan.adding(CheckID(name), "backup", with: ["backup": .text(name)])
-            let restore: Action = Action(uses: "backup.restore", with: ["region": "{{target}}", "backup": .text(name)])
+            let restore = Action(uses: "backup.restore", with: ["region": "{{target}}", "backup": .text(name)])
             plan.scenarios[0].runbook.append(Step(id: StepID(name), action: restore))
             hooks += BackupAction.allCases.map { $0.hook(for: BackupName(name)) }
         }

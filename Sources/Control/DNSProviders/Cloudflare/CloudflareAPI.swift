@@ -9,7 +9,7 @@ import Synchronization
 struct CloudflareAPI: Sendable {
     /// What outlives one provider: the loaded CAs, and the zones, so that a drift check costs a single request.
     final class Shared: Sendable {
-        fileprivate let web: WebClient = WebClient()
+        fileprivate let web = WebClient()
         /// Bounded by the zones that plans name.
         fileprivate let zones: Mutex<[CloudflareSettings.ZoneLookup: Zone]> = Mutex([:])
     }
@@ -152,7 +152,7 @@ struct CloudflareAPI: Sendable {
     }
 
     private func send(_ path: String, _ body: [UInt8]?) async throws(CloudflareFailure) -> WebResponse {
-        let request: WebClient.Request = WebClient.Request(
+        let request = WebClient.Request(
             body == nil ? .GET : .POST,
             url: settings.zone.endpoint + path,
             headers: [("authorization", "Bearer \(settings.apiToken.text)"), ("content-type", "application/json")],
@@ -234,7 +234,7 @@ extension WebResponse {
     }
 
     fileprivate func decoded<Value: Decodable>(_ type: Value.Type) -> Value? {
-        let decoder: JSONDecoder = JSONDecoder()
+        let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         return try? decoder.decode(type, from: Data(body))
     }

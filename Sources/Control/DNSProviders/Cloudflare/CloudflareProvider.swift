@@ -107,7 +107,7 @@ final class CloudflareProvider: DNSProvider {
     private func write(_ edits: [CloudflareBatch.Edit]) async throws(PortError) {
         _ = try await run(CloudflareBatch.init(_:), edits)
         for edit in edits {
-            let set: StoredSet = StoredSet(
+            let set = StoredSet(
                 values: edit.values,
                 token: "\(edit.change.token)",
                 isProxied: edit.isProxied
@@ -142,7 +142,7 @@ final class CloudflareProvider: DNSProvider {
     /// API tokens do not depend on the clock. This checks what a failover does depend on, without changing anything:
     /// deleting an id that no record has shows both that the API token may write, and that such a batch fails.
     func clockSkew() async throws(PortError) -> Duration {
-        let probe: CloudflareBatch = CloudflareBatch(deletes: [CloudflareBatch.Reference(id: Self.unusedID)])
+        let probe = CloudflareBatch(deletes: [CloudflareBatch.Reference(id: Self.unusedID)])
         do throws(CloudflareFailure) {
             try await api.run(probe, in: try await api.lookUpZone())
         } catch {
@@ -161,11 +161,11 @@ final class CloudflareProvider: DNSProvider {
         )
     }
 
-    private static let unusedID: String = String(repeating: "f", count: 32)
+    private static let unusedID = String(repeating: "f", count: 32)
 
     /// Without an answer on port 53, a move would never be seen to complete.
     private func requireANameServer() async throws(PortError) {
-        var failure: PortError = PortError(
+        var failure = PortError(
             .rejected,
             "Cloudflare lists no name servers: name them in with.authoritative"
         )
@@ -202,7 +202,7 @@ final class CloudflareProvider: DNSProvider {
 
     /// Name servers do not reveal the values of a proxied name or a flattened CNAME. There the token stands for them.
     private func values(of record: DNSRecordKey, at server: DNSServerAddress) async throws(PortError) -> [String] {
-        let id: DNSRecordSetID = try DNSRecordSetID(record, in: settings.zone.name)
+        let id = try DNSRecordSetID(record, in: settings.zone.name)
         let stored: StoredSet? = known.withLock { $0[record] }
         if stored?.isProxied != true {
             let values: [String] = try await query(id.name, id.type, at: server).values

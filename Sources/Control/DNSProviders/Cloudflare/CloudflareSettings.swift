@@ -30,7 +30,7 @@ struct CloudflareSettings: Sendable {
     ///   - place: what they belong to, for errors.
     /// - Throws: ``PortError`` `.rejected` that names the parameter, or the file.
     init(_ parameters: Parameters, of place: String) throws(PortError) {
-        let parameters: ProviderParameters = try ProviderParameters(parameters, of: DNSProviderKind.cloudflare, place)
+        let parameters = try ProviderParameters(parameters, of: DNSProviderKind.cloudflare, place)
         guard let name = try parameters.text("zone").flatMap({ DNSName($0) }), name != .root else {
             throw parameters.wrong("zone", "is not a domain name")
         }

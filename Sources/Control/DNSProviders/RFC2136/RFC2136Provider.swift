@@ -10,7 +10,7 @@ package struct RFC2136Provider: DNSProvider {
     let key: TSIGKey
     let client: DNSClient
     let time: any TimeSource
-    private var limiter: UpdateLimiter = UpdateLimiter()
+    private var limiter = UpdateLimiter()
 
     package init(settings: RFC2136Settings, key: TSIGKey, eventLoops: any EventLoopGroup, time: any TimeSource) {
         self.settings = settings

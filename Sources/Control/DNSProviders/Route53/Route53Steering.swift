@@ -14,7 +14,7 @@ struct Route53Steering: DNSSteering {
     struct Memory {
         /// The result of the last refresh, and when it expires.
         var refreshed: (group: DNSGroup, token: DNSToken, state: DNSSteeringState, until: Instant)?
-        var misrouting: Misrouting = Misrouting()
+        var misrouting = Misrouting()
         var isRefreshing: Bool = false
         /// Whether a fallback has overtaken the running refresh.
         var isRefreshStale: Bool = false
@@ -297,7 +297,7 @@ struct Route53Steering: DNSSteering {
 
     @discardableResult
     private func remember<Value: Sendable>(_ change: (inout Memory) -> Value) -> Value {
-        let key: Key = Key(application: records.application, group: records.group.id)
+        let key = Key(application: records.application, group: records.group.id)
         return provider.memory.withLock { change(&$0.steered[key, default: Memory()]) }
     }
 

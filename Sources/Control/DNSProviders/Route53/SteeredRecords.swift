@@ -91,7 +91,7 @@ struct SteeredRecords {
     {
         try requireThatTheyCanChange(standing, to: token.region)
         let conflicts: [String] = conflicts(in: standing, under: token)
-        let fingerprint: DNSFingerprint = DNSFingerprint(of: snapshots(of: standing))
+        let fingerprint = DNSFingerprint(of: snapshots(of: standing))
         guard !conflicts.isEmpty, override != fingerprint else { return }
         let remedy: String = "to take over exactly the present records: --override \(fingerprint)"
         throw PortError(.rejected, (conflicts + [remedy]).joined(separator: "; "))
@@ -133,7 +133,7 @@ struct SteeredRecords {
 
     func sets(of pair: FailoverPair, under token: DNSToken?) -> [RecordSet] {
         pair.sides.flatMap { side -> [RecordSet] in
-            let region: RegionID = RegionID(side.name)
+            let region = RegionID(side.name)
             let records: [RecordSet] = zip(group.records, ids).map { record, id in
                 RecordSet(at: id.name, record.type, ttl: record.ttl, values: record.values[region] ?? [])
             }

@@ -50,7 +50,7 @@ struct SteeringSignals {
 
     private func ask(_ request: AWSRequest, of activity: RegionActivity) async throws(AWSFailure) -> [UInt8] {
         let settings: Route53Settings = provider.settings
-        let client: AWSClient = AWSClient(
+        let client = AWSClient(
             "monitoring",
             in: activity.alarm.region,
             settings.credentials,
@@ -99,9 +99,9 @@ struct SteeringSignals {
         silence: AlarmHealthCheck.Silence,
         _ known: inout [String: AlarmHealthCheck]
     ) async throws(PortError) -> String {
-        let wanted: AlarmHealthCheck = AlarmHealthCheck(following: activity(scope, in: region).alarm, silence: silence)
+        let wanted = AlarmHealthCheck(following: activity(scope, in: region).alarm, silence: silence)
         if let id = known.filter({ $0.value == wanted }).keys.min() { return id }
-        let digest: String = String("\(wanted.alarm) \(region) \(silence.rawValue)".fingerprint, radix: 16)
+        let digest = String("\(wanted.alarm) \(region) \(silence.rawValue)".fingerprint, radix: 16)
         let reference: String = "holdfast-\(provider.time.now.wall.milliseconds)-\(digest)"
         let response: [UInt8] = try await provider.ask(provider.service.creating(wanted, reference: reference))
         guard let id = Route53.healthChecks(in: response)?.found.keys.first else {

@@ -22,14 +22,14 @@ enum ConcurrentVotes {
         var chain: [TransactionAct] = []
         for peer in state.snapshot.controllerSet.everyone where peer != vote.controller {
             guard let (before, after) = prediction(of: vote, following: peer, state) else { continue }
-            let isPredicted: CompareRequest = CompareRequest(
+            let isPredicted = CompareRequest(
                 key: key,
                 target: .value,
                 result: .equal,
                 value: try StateImage.encode(before)
             )
             // Nested, because etcd rejects sibling transactions that write the same key.
-            let alternative: TransactionRequest = TransactionRequest(
+            let alternative = TransactionRequest(
                 compare: conditions.filter { $0.key != key } + [isPredicted],
                 success: [TransactionAct(put: PutRequest(key: key, value: try StateImage.encode(after)))],
                 failure: chain
@@ -48,7 +48,7 @@ enum ConcurrentVotes {
         guard let application = known.snapshot.applications[vote.application], application.votes[peer] == nil,
             let process = known.processes[peer], let sequence = application.sequences[peer]
         else { return nil }
-        let first: Vote = Vote(
+        let first = Vote(
             controller: peer,
             process: process,
             sequence: sequence,

@@ -91,7 +91,7 @@ extension StateWrite {
     }
 
     package static func cast(_ vote: Vote) -> StateWrite<Void> {
-        var write: StateWrite<Void> = StateWrite<Void>(.votes(on: [vote.application])) { state throws(StoreRefusal) in
+        var write = StateWrite<Void>(.votes(on: [vote.application])) { state throws(StoreRefusal) in
             .init(answer: try state.cast(vote))
         }
         write.vote = vote

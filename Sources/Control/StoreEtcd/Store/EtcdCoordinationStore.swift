@@ -44,7 +44,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     let bounds: EtcdBounds
     let feed: SnapshotFeed
     let warm: Mutex<Warm>
-    let votes: VoteQueue = VoteQueue()
+    let votes = VoteQueue()
     let controller: ControllerID
     private let instance: String?
     let journal: FollowedJournal

@@ -15,7 +15,7 @@ final class VoteQueue: Sendable {
     /// whole state, so there should not be many more.
     private static let maxTransactions: Int = 6
 
-    private let transactions: Semaphore = Semaphore(of: VoteQueue.maxTransactions)
+    private let transactions = Semaphore(of: VoteQueue.maxTransactions)
     /// At most one for each application: its grantor waits for the response.
     private let waiting: Mutex<[Entry]> = Mutex([])
 
@@ -24,7 +24,7 @@ final class VoteQueue: Sendable {
     ///   - store: writes a batch, and returns each vote's failure, in order.
     /// - Returns: the failure of this vote; `nil` if it is stored.
     func submit(_ vote: Vote, to store: ([Vote]) async -> [PortError?]) async -> PortError? {
-        let own: Entry = Entry(vote: vote)
+        let own = Entry(vote: vote)
         waiting.withLock { $0.append(own) }
         await transactions.take()
         let batch: [Entry] = takeBatch(with: own)

@@ -237,7 +237,7 @@ extension AdminRequests {
         let heard = agentsHeard(in: region.id, by: state.plan.detection, at: now.instant)
         let leaseHolders = heard.filter { $0.lease(of: application) != nil }
         let failing = heard.flatMap { $0.reports(on: application, subject: region.id) }.filter { $0.status == .down }
-        var view: RegionView = RegionView(
+        var view = RegionView(
             region: region.id,
             role: region.role,
             verdict: judge?.standing,

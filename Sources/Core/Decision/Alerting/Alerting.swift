@@ -39,7 +39,7 @@ struct Alerting: Layer {
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
     var lossWatch = LossWatch()
-    var correlated: CorrelatedAlerts = CorrelatedAlerts()
+    var correlated = CorrelatedAlerts()
     /// The incidents whose pages a pause has held back.
     var mutedIncidents: Set<IncidentID> = []
     /// When this leader last checked the resources on the agents' hosts.

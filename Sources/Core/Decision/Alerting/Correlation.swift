@@ -27,7 +27,7 @@ extension Alerting {
     /// - Returns: `false` if the alert needs a page.
     mutating func correlate(_ subject: IncidentSubject, _ title: String, symptoms: [NodeID]? = nil) -> Bool {
         guard isLeader, cluster.openIncident(about: subject) == nil else { return false }
-        let alert: CorrelatedAlerts.Alert = CorrelatedAlerts.Alert(subject: subject, symptoms: symptoms)
+        let alert = CorrelatedAlerts.Alert(subject: subject, symptoms: symptoms)
         if let due = correlated.dueAt[alert], now.instant < due { return true }
         if let due = correlated.dueAt[alert], now.instant >= due + CorrelatedAlerts.gracePeriod {
             correlated.dueAt[alert] = nil

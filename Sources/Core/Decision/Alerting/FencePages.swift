@@ -10,7 +10,7 @@ extension Alerting {
     mutating func reviewFences() {
         let isReadByAll = context.refusal(ofKinds: JournalKinds.fences) == nil
         let reporting = monitoring.agents.all { $0.isConnected && $0.hello?.fences.isEmpty == false }
-        var finder: GapFinder = GapFinder()
+        var finder = GapFinder()
         for agent in reporting {
             for fence in agent.hello?.fences ?? [] where cluster.applications.index(of: fence.application) != nil {
                 if let breach = fence.breach {

@@ -5,7 +5,7 @@ import OperatorAPI
 struct LossWatch: Sendable {
     /// The last hours.
     fileprivate(set) var hours = ExposureWatch()
-    fileprivate(set) var lastHour: LagHistory = LagHistory()
+    fileprivate(set) var lastHour = LagHistory()
     /// Since when the loss of an application's active region has cost more than the plan allows.
     fileprivate var exposedSince: [ApplicationID: Instant] = [:]
     /// Where it would cost clearly less than the plan allows.

@@ -31,7 +31,7 @@ extension Alerting {
                 continue
             }
             record(.agent(.failOpen(application: application, .reminded)))
-            let reminder: Notification = Notification(
+            let reminder = Notification(
                 deduplicationKey: "holdfast/\(application)/pause",
                 severity: .note,
                 application: application,

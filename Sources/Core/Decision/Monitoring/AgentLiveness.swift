@@ -107,7 +107,7 @@ struct ReportArrivals: Hashable, Sendable {
 
     mutating func note(_ report: AgentReport, at now: Instant) {
         if report.process != process { (process, arrivals, oldest) = (report.process, [], 0) }
-        let arrival: Arrival = Arrival(number: report.number, at: now)
+        let arrival = Arrival(number: report.number, at: now)
         guard arrivals.count == Self.maxCount else { return arrivals.append(arrival) }
         arrivals[oldest] = arrival
         oldest = (oldest + 1) % Self.maxCount

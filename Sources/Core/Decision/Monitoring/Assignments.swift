@@ -15,7 +15,7 @@ struct Assignments: Sendable {
     private var parts: [RegionID: [Part]] = [:]
     /// The shortest interval of any plan.
     private(set) var reportEvery = Detection().reportEvery
-    fileprivate private(set) var freshness: Freshness = Freshness([:])
+    fileprivate private(set) var freshness = Freshness([:])
 
     /// Clears the cache: the same version may be reused after a plan's commit has failed.
     mutating func forget() { version = nil }

@@ -49,7 +49,7 @@ extension Monitoring {
 
     /// Unlike a replica's position, an earlier sample of backups proves nothing once they are gone or unreadable.
     private func hasNothingToRestore(by check: CheckDefinition, in site: RegionID, _ plan: Plan) -> Bool {
-        let gauge: ReplicationView.Gauge = ReplicationView.Gauge(application: plan.application, check: check.id)
+        let gauge = ReplicationView.Gauge(application: plan.application, check: check.id)
         let reports: [CheckReport] = agentsInService(in: site).filter(\.isConnected).compactMap { $0.report(of: gauge) }
         return check.isAboutBackups && reports.contains { $0.status == .down && $0.latest.figure(.restorable) == nil }
     }

@@ -33,7 +33,7 @@ extension Monitoring {
                 return answer(report, of: agent, for: application, mayGrant: mayGrant)
             }
             guard !answers.isEmpty else { continue }
-            let ack: ReportAck = ReportAck(
+            let ack = ReportAck(
                 process: report.process,
                 number: report.number,
                 reportEvery: interval,

@@ -20,7 +20,7 @@ extension Monitoring {
     mutating func reviewPermits(of agent: AgentView, by report: AgentReport) {
         guard isLeader, agent.isEnrolled else { return }
         for lease in report.leases {
-            let next: Permit = Permit(process: report.process, report: report.number)
+            let next = Permit(process: report.process, report: report.number)
             guard let event = permitEvent(for: agent, lease, next: next),
                 context.refusal(ofKinds: JournalKinds.dayTwo) == nil
             else { continue }

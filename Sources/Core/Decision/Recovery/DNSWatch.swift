@@ -168,7 +168,7 @@ extension Recovery {
         guard mayBeRepaired(state) || isAwaited else {
             return answer(request, .refused, neverActivated(state).joined(separator: "; "))
         }
-        var adoption: DNSAdoption = DNSAdoption(task: state.dnsTask(for: group), override: override, reason: reason)
+        var adoption = DNSAdoption(task: state.dnsTask(for: group), override: override, reason: reason)
         adoption.isFallback = isFallback
         emit(.adoptDNS(request, by: name, adoption))
     }

@@ -52,7 +52,7 @@ extension Recovery {
                 fencingHooks.sent[application].map({ now.instant - $0.at >= Self.resendInterval }) ?? true
             else { continue }
             fencingHooks.sent[application] = FencingHooks.Sent(key: proposal.fencingKey, agent: agent, at: now.instant)
-            let request: HookRequest = HookRequest(
+            let request = HookRequest(
                 key: proposal.fencingKey,
                 purpose: .run,
                 term: term,

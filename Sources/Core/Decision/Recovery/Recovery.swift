@@ -25,7 +25,7 @@ struct Recovery: Layer {
     var moves = WantedMoves()
     var executions = ExecutionWakes()
     var hooks = HookDispatcher()
-    var fencingHooks: FencingHooks = FencingHooks()
+    var fencingHooks = FencingHooks()
     var printed = PrintedLines()
     var dnsWatch = DNSWatch()
     var obstacleWatch = ObstacleWatch()

@@ -63,7 +63,7 @@ extension Recovery {
             found += obstacles(inRunbookOf: scenario, state, to: target).map(\.view)
             if let target { found += unprovenBuild(of: target, state).map(\.view) }
         }
-        var view: ReadinessView = ReadinessView(
+        var view = ReadinessView(
             application: plan.application,
             active: state.assignment.region,
             target: target,

@@ -21,7 +21,7 @@ extension Recovery {
         isAfterRepair: Bool
     ) {
         let subject: IncidentSubject = .dns(task.group.id, task.application)
-        let key: DNSWatch.Key = DNSWatch.Key(application: task.application, group: task.group.id)
+        let key = DNSWatch.Key(application: task.application, group: task.group.id)
         switch observation {
         case .intact(let warnings):
             dnsWatch.steered[key] = (task.token.epoch, warnings)

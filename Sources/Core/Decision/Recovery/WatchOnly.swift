@@ -27,12 +27,12 @@ extension Recovery {
                 inPlaceDenials(scenario, state) + assessRestores(of: scenario, state, order: nil).denials
             return WatchedDecision(scenario, source: source, verdict: verdict, denials: denials)
         }
-        let intent: Intent = Intent(
+        let intent = Intent(
             application: state.plan.application,
             cause: .scenario(scenario.id, verdict: verdict)
         )
         let (target, denials) = bestTarget(for: intent)
-        var decision: WatchedDecision = WatchedDecision(scenario, source: source, verdict: verdict, denials: denials)
+        var decision = WatchedDecision(scenario, source: source, verdict: verdict, denials: denials)
         guard decision.heldBy.isEmpty || !waitsForItsTurn(decision.heldBy, intent, state) else { return nil }
         decision.target = target
         decision.loss = target.flatMap { loss(in: $0, state, by: scenario) }?.loss

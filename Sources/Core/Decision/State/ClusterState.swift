@@ -239,10 +239,10 @@ package struct ApplicationState: Hashable, Sendable {
     package internal(set) var exposure = ExposureHistory()
     /// When its recoveries began, by execution.
     var recoveries = RecoveryTimes()
-    @Shared var watched: WatchHistory = WatchHistory()
+    @Shared var watched = WatchHistory()
     var fences = FenceHistory()
-    @Shared package internal(set) var failOpen: FailOpenState = FailOpenState()
-    var cold: ColdState = ColdState()
+    @Shared package internal(set) var failOpen = FailOpenState()
+    var cold = ColdState()
 
     /// Whether it waits for an operator to declare where it is active (safety contract, 3.1 rule 8).
     package var isHeld: Bool { heldEpoch > 0 && heldEpoch == assignment.epoch }

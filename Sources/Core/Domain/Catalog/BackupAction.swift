@@ -44,7 +44,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     /// All data must be copied, and days of WAL may have to be replayed.
     private static let restoreTimeout: Duration = .seconds(6 * 3600)
 
-    private static let testEntry: CatalogEntry = CatalogEntry(
+    private static let testEntry = CatalogEntry(
         meaning: "Restores the newest backup into a temporary server, runs the queries there, and removes it.",
         parameters: location + [queries],
         outputs: .namedByStep,
@@ -58,7 +58,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
         agentArguments: { ["backup", "test", $0["backup"]] + $0.option("--query", forEachOf: "queries") }
     )
 
-    private static let restoreEntry: CatalogEntry = CatalogEntry(
+    private static let restoreEntry = CatalogEntry(
         meaning: "Restores a backup beside the original, and verifies the copy. Production does not change.",
         parameters: location + [
             .optional(target, .text, "a time, the name of a backup, or latest (the default)"), queries, copyName,
@@ -76,7 +76,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
         }
     )
 
-    private static let switchEntry: CatalogEntry = CatalogEntry(
+    private static let switchEntry = CatalogEntry(
         meaning: "Replaces the original with the restored copy, and keeps the original.",
         parameters: location + [copyName],
         outputs: .namedByStep,
@@ -98,7 +98,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
         }
     )
 
-    private static let undoEntry: CatalogEntry = CatalogEntry(
+    private static let undoEntry = CatalogEntry(
         meaning: "Reverses backup.switch: puts the original back, and keeps the restored copy.",
         parameters: location + [copyName],
         outputs: .namedByStep,
@@ -111,7 +111,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
         agentArguments: { ["backup", "undo", $0["backup"]] + $0.options(copy) }
     )
 
-    private static let discardEntry: CatalogEntry = CatalogEntry(
+    private static let discardEntry = CatalogEntry(
         meaning: "Deletes a restored copy that has never been in production.",
         parameters: location + [copyName],
         actsOutside: true,

@@ -249,7 +249,7 @@ extension CheckKind {
         timeout: .seconds(30)
     )
 
-    private static let kubernetesTraits: Traits = Traits(
+    private static let kubernetesTraits = Traits(
         entry: CatalogEntry(
             meaning: "Fails if a Kubernetes Deployment or StatefulSet has too few available replicas.",
             parameters: [

@@ -51,7 +51,7 @@ package enum DNSProviderKind: String, Kind {
         isFenced: true
     )
 
-    private static let cloudflareEntry: CatalogEntry = CatalogEntry(
+    private static let cloudflareEntry = CatalogEntry(
         meaning: "Batch changes in one zone of Cloudflare DNS.",
         parameters: [
             .required("zone", .zone, "the zone of all records of the group"),

@@ -8,7 +8,7 @@ package struct DirectoryName: Identifier {
 }
 
 extension AgentStep {
-    static let filesPromoteEntry: CatalogEntry = CatalogEntry(
+    static let filesPromoteEntry = CatalogEntry(
         meaning: "Stops replicating a directory into a region, and makes its copy the source for the others.",
         parameters: [
             .required("region", .region, "the region that takes over"),
@@ -26,7 +26,7 @@ extension AgentStep {
 }
 
 extension CheckKind {
-    static let filesReplicationTraits: Traits = Traits(
+    static let filesReplicationTraits = Traits(
         entry: CatalogEntry(
             meaning: "Measures how far a standby's copy of a directory is behind the active region.",
             parameters: [.required("directory", .agents(.directory), "its name in agent.yaml")]

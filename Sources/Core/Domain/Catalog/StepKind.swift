@@ -70,7 +70,7 @@ package enum StepKind: Kind {
         summary: { "Asks an operator\($0.given("question").map { ": \($0)" } ?? ".")" }
     )
 
-    private static let manualEntry: CatalogEntry = CatalogEntry(
+    private static let manualEntry = CatalogEntry(
         meaning: "Asks an operator to do something, and waits for the confirmation. The operator supplies its outputs.",
         parameters: [
             .required("instructions", .text, "what to do"),
@@ -83,7 +83,7 @@ package enum StepKind: Kind {
         summary: { "Manual step: \($0.manualTask)" }
     )
 
-    private static let waitEntry: CatalogEntry = CatalogEntry(
+    private static let waitEntry = CatalogEntry(
         meaning: "Waits for a duration, a time or a check. Its timeout applies only to a check.",
         parameters: [
             .optional("for", .duration, "how long"),

@@ -11,7 +11,7 @@ package struct Instant: InstantProtocol, Codable, Sendable {
     package static let boot = Instant(sinceBoot: .zero)
 
     /// The deadline of what does not expire: a century after boot.
-    package static let never: Instant = Instant(sinceBoot: .seconds(100 * 365 * 86_400))
+    package static let never = Instant(sinceBoot: .seconds(100 * 365 * 86_400))
 
     package func advanced(by duration: Duration) -> Instant { Instant(sinceBoot: sinceBoot + duration) }
     package func duration(to other: Instant) -> Duration { other.sinceBoot - sinceBoot }

@@ -35,7 +35,7 @@ extension Timestamp: CustomStringConvertible {
 
     /// For the header of an e-mail (RFC 5322, 3.3): `Mon, 23 Nov 2026 08:15:02 +0000`.
     package var mailDate: String {
-        let date: CivilDate = CivilDate(daysSince1970: milliseconds.flooredDivision(by: 86_400_000).quotient)
+        let date = CivilDate(daysSince1970: milliseconds.flooredDivision(by: 86_400_000).quotient)
         let month: String = CivilDate.monthAbbreviations[Int(date.month) - 1]
         let time: Substring = description.dropLast(".000Z".count).suffix("00:00:00".count)
         return "\(weekday.rawValue), \(date.day.padded(to: 2)) \(month) \(date.year) \(time) +0000"

@@ -37,7 +37,7 @@ package struct Replica: Hashable, Sendable {
                     problems.append("no pass from \(region): \((error as? PortError)?.message ?? "\(error)")")
                 }
             }
-            let problem: String = String(problems.joined(separator: "; ").prefix(Self.maxProblemLength))
+            let problem = String(problems.joined(separator: "; ").prefix(Self.maxProblemLength))
             state.problem = problem
             throw PortError(.unavailable, problem)
         }
@@ -190,7 +190,7 @@ package struct Replica: Hashable, Sendable {
     package func observe() async -> Observation {
         do throws(PortError) {
             let state: ReplicaState = try await load()
-            var observation: Observation = Observation(
+            var observation = Observation(
                 outcome: .passed,
                 summary: state.isPrimary ? "source since epoch \(state.epoch)" : "no complete pass yet",
                 took: .zero
@@ -232,7 +232,7 @@ package struct Replica: Hashable, Sendable {
     /// - Throws: ``PortError/Code/rejected`` if the directory is no longer the one that the state describes.
     private func tree(of state: ReplicaState) async throws(PortError) -> ReplicaTree {
         try await DedicatedThread.run { () throws(PortError) in
-            let tree: ReplicaTree = try ReplicaTree(path)
+            let tree = try ReplicaTree(path)
             let lost: String? =
                 state.lineage.map(tree.isMarked) == false ? path : state.mounts.subtracting(tree.mounts).min()
             guard let lost else { return tree }

@@ -45,7 +45,7 @@ struct ReplicaTree: Sendable {
 
     /// Where diverged files await an operator; `nil` if there are none. It blocks for as long as the disk does.
     var divergedFiles: String? {
-        let kept: Directory = Directory(path: "\(path)/\(Self.diverged)")
+        let kept = Directory(path: "\(path)/\(Self.diverged)")
         return kept.hasContent ? kept.path : nil
     }
 
@@ -138,7 +138,7 @@ struct ReplicaTree: Sendable {
     private func tool(_ script: String, _ arguments: [String], socket: Int32? = nil) -> BackupTool {
         // The agent's priority for processor time and memory is for leases only.
         let ordinary: [String] = ["nice", "-n", "5", "choom", "-n", "500", "--"]
-        var command: Command = Command(
+        var command = Command(
             ordinary + asOwner + ["sh", "-ec", #"cd "$1"; shift; "# + script, "sh", path] + arguments
         )
         command.socket = socket

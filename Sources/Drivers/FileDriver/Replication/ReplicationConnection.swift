@@ -46,7 +46,7 @@ struct ReplicationConnection {
             try await withTaskCancellationHandler {
                 try await stream.executeThenClose { inbound, _ in
                     try await channel.setOption(.autoRead, value: true).get()
-                    var connection: ReplicationConnection = ReplicationConnection(
+                    var connection = ReplicationConnection(
                         channel: channel,
                         peer: peer,
                         inbound: inbound.makeAsyncIterator()
@@ -86,7 +86,7 @@ struct ReplicationConnection {
 
     /// The peer sends nothing after a message until it gets a reply.
     mutating func receive<Message: Decodable>(_ type: Message.Type) async throws -> Message {
-        var line: Data = Data()
+        var line = Data()
         while line.last != Self.newline {
             guard line.count < Self.maxMessageSize, let bytes = try await next() else {
                 throw PortError(.unavailable, "the connection ended without a valid message")

@@ -17,7 +17,7 @@ package struct PostgresBackups: BackupDriver {
     let replaced: (name: DatabaseName, definition: DatabaseDefinition)?
     let environment: [String: String]
     private let dumps: DumpCatalog?
-    private let clock: SystemTime = SystemTime()
+    private let clock = SystemTime()
 
     /// Backups in a directory or a bucket. `environment` may contain the connection strings of the replaced database.
     package init(

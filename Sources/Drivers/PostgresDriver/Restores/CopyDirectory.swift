@@ -138,7 +138,7 @@ struct CopyDirectory: Sendable {
         let folder: String = "\(path)/fetched"
         try await owner.run(["mkdir", "-p", folder])
         let script: String = #"tar -C "${1%/*}" --no-unquote -cf - "./${1##*/}" | "${@:3}" tar -C "$2" -xf -"#
-        let command: Command = Command(
+        let command = Command(
             Command.withoutSecrets + ["bash", "-o", "pipefail", "-c", script, "bash", file, folder] + account.setpriv
         )
         _ = try await BackupTool(command, named: "copying \(name)").output(atMost: 0)

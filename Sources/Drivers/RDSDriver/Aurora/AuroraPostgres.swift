@@ -66,7 +66,7 @@ package struct AuroraPostgres: DatabaseDriver {
         let key: String = "databases.\(name)"
         var findings: [SetupFinding]
         do throws(AWSFailure) {
-            let preflight: AuroraPreflight = try await AuroraPreflight(of: client.topology(), asking: client)
+            let preflight = try await AuroraPreflight(of: client.topology(), asking: client)
             findings = [.ok("\(key).aurora: \(preflight.topology.summary)")]
             findings += preflight.blockers.map { .error("\(key).aurora: \($0)") }
             findings += (preflight.protectionGaps + preflight.omissions).map { .warning("\(key).aurora: \($0)") }

@@ -31,7 +31,7 @@ actor AuroraReplication {
             // A secondary's readers may restart when the primary is lost. Its volume still has what was last reported.
             return .notRun(((preflight?.blockers ?? []) + [error.message]).joined(separator: "; "))
         }
-        var seen: Observation = Observation(outcome: .passed, summary: role.summary, took: .now - start)
+        var seen = Observation(outcome: .passed, summary: role.summary, took: .now - start)
         // Aurora has no timelines: the positions of all regions are comparable.
         seen.figures[ReplicationFigure.timeline.rawValue] = 1
         // A smaller standby may be intended, so weaker protection pages no one.

@@ -41,7 +41,7 @@ struct DeploymentRollback: ServiceWork {
     private func patch(_ deployment: KubernetesObject) async throws(PortError) -> JSON? {
         try Workload(deployment).requireRollouts()
         let history: [Revision] = try await history(of: deployment)
-        let live: Revision = Revision(deployment)
+        let live = Revision(deployment)
         guard let current = history.first(where: { $0.release == live.release }) else {
             throw PortError(.unavailable, "\(step.resource) has no ReplicaSet for its current template yet")
         }

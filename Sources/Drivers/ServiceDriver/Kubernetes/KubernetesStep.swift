@@ -58,7 +58,7 @@ struct KubernetesStep: Sendable {
     /// In a runbook, this retries through a restart of the API server. A lost cluster must not use up the step's whole timeout.
     func retrying<Answer>(_ ask: () async throws(PortError) -> Answer) async throws(PortError) -> Answer {
         let deadline: ContinuousClock.Instant = .now + (mark.epoch == nil ? .zero : Self.restartTime)
-        var polling: Polling = Polling(request)
+        var polling = Polling(request)
         var (isInDoubt, wasUnavailable): (Bool, Bool) = (false, false)
         while true {
             do throws(PortError) { return try await ask() } catch {
@@ -77,7 +77,7 @@ struct KubernetesStep: Sendable {
 
     /// Polls until nothing is pending. Only a refusal, or the step's timeout, ends it sooner.
     func wait(while pending: () async throws(PortError) -> String?) async throws(PortError) {
-        var polling: Polling = Polling(request)
+        var polling = Polling(request)
         var refusedSince: ContinuousClock.Instant?
         while true {
             do throws(PortError) {
@@ -99,7 +99,7 @@ struct KubernetesStep: Sendable {
         // The failure of the previous rollout stays in the status until this one makes progress.
         let earlier: JSON? = Workload(changed).rolloutFailure
         try await wait { () throws(PortError) in
-            let workload: Workload = Workload(try await read())
+            let workload = Workload(try await read())
             if let pending = workload.pendingRollout, let failure = workload.rolloutFailure, failure != earlier {
                 throw PortError(
                     .rejected,

@@ -11,7 +11,7 @@ struct WorkloadScaling: ServiceWork {
     private var autoscaler: KubernetesResource? { step.definition.autoscalerResource }
 
     func run() async throws(PortError) {
-        let goal: CapacityGoal = try CapacityGoal(step.request)
+        let goal = try CapacityGoal(step.request)
         let first: KubernetesObject = try await step.retrying(step.read)
         try step.mark.requireCurrent(on: first)
         let bounds: ClosedRange<Int>? = try await request(goal)
@@ -41,12 +41,12 @@ struct WorkloadScaling: ServiceWork {
     }
 
     func isDone() async throws(PortError) -> Bool? {
-        let goal: CapacityGoal = try CapacityGoal(step.request)
+        let goal = try CapacityGoal(step.request)
         if let autoscaler {
             let object: KubernetesObject = try await step.client.get(autoscaler)
             guard object.json.applying(Self.patch(ofAutoscaler: object, for: goal)) == object.json else { return false }
         }
-        let workload: Workload = Workload(try await step.read())
+        let workload = Workload(try await step.read())
         return goal.accepts(desired: workload.desired) && workload.pending(goal) == nil
     }
 

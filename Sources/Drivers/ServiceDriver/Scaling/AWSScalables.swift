@@ -20,7 +20,7 @@ struct ScalableECSService: Scalable {
         guard state.schedulingStrategy != "DAEMON" else {
             throw AWSFailure("a daemon service runs one task per instance: scale its Auto Scaling group instead")
         }
-        var capacity: Capacity = Capacity(
+        var capacity = Capacity(
             desired: state.desiredCount,
             bounds: try await autoscaler.bounds(),
             running: state.runningCount,
@@ -116,7 +116,7 @@ struct ScalableGroup: Scalable {
         let counted: [AutoScalingGroup.Instance] = state.instances.filter {
             !$0.state.hasPrefix("Warmed:") && !["Standby", "Detached", "Terminated"].contains($0.state)
         }
-        var capacity: Capacity = Capacity(
+        var capacity = Capacity(
             desired: state.desired,
             bounds: state.bounds,
             running: counted.reduce(0) { $0 + $1.weight },

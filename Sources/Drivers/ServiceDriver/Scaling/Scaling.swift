@@ -9,12 +9,12 @@ struct Scaling: ServiceWork {
     let request: ServiceRequest
 
     func run() async throws(PortError) {
-        let goal: CapacityGoal = try CapacityGoal(request)
+        let goal = try CapacityGoal(request)
         do throws(AWSFailure) { try await reach(goal) } catch { throw PortError(error, about: service.title) }
     }
 
     func isDone() async throws(PortError) -> Bool? {
-        let goal: CapacityGoal = try CapacityGoal(request)
+        let goal = try CapacityGoal(request)
         do throws(AWSFailure) {
             return try await service.capacity().map(goal.isReached) ?? (isCreatedByRunbook && goal.count == 0)
         } catch {
@@ -40,8 +40,8 @@ struct Scaling: ServiceWork {
             guard isCreatedByRunbook, goal.count == 0 else { throw absence }
             return request.print("::output summary=\(service.title) does not exist")
         }
-        var progress: ScalingProgress = ScalingProgress(to: goal, from: first)
-        var polling: Polling = Polling(request)
+        var progress = ScalingProgress(to: goal, from: first)
+        var polling = Polling(request)
         var current: Capacity = first
         var refusal: String?
         while true {

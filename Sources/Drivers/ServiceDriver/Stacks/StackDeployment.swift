@@ -73,7 +73,7 @@ struct StackDeployment: ServiceWork {
             guard let sign = assignment.utf8.firstIndex(of: UInt8(ascii: "=")) else {
                 throw PortError(.rejected, "--parameter \(assignment): write Name=value")
             }
-            let name: String = String(assignment[..<sign])
+            let name = String(assignment[..<sign])
             guard settings.stepParameters?.contains(name) == true else {
                 let key: String = "services.\(request.service).cloudformation.deploy.step_parameters"
                 throw PortError(.rejected, "a step may not set the parameter \(name): add it to \(key) in agent.yaml")
@@ -122,7 +122,7 @@ struct StackDeployment: ServiceWork {
             throw AWSFailure("a drill did not create it, so it may hold production data: \(remedy)")
         }
         var previous: [String: String] = existing?.parameters.filter { !volatileParameters.contains($0.key) } ?? [:]
-        var change: CloudFormationStack.Change = CloudFormationStack.Change(template)
+        var change = CloudFormationStack.Change(template)
         (change.role, change.capabilities) = (settings.role, settings.capabilities ?? [])
         if existing == nil, request.isDrill { change.tags = [State.rehearsalTag: "true"] }
         if let existing, takesOver(existing) {

@@ -16,7 +16,7 @@ extension CloudFormationStack {
     func settled(for request: ServiceRequest, isStale: (State?) -> Bool = { _ in false }) async throws(AWSFailure)
         -> State?
     {
-        var polling: Polling = Polling(request)
+        var polling = Polling(request)
         var staleSamples: Int = 0
         while true {
             let current: State? = try await retrying(request.print, state)

@@ -21,18 +21,17 @@ struct Schema: Sendable {
 // Single values.
 extension Schema {
     /// The reader takes any scalar as a text, whereas editors see `owner: 42` as a number.
-    static let text: Schema = Schema(["type": ["string", "number", "boolean"]])
-    static let string: Schema = Schema(["type": "string"])
+    static let text = Schema(["type": ["string", "number", "boolean"]])
+    static let string = Schema(["type": "string"])
     static let textOrFile: Schema = .anyOf([.text, .object([("file", .text)], required: ["file"])])
     static let duration: Schema = .matching(durationPattern)
     static let durationPattern: String = "^([0-9]+(d|h|m|s|ms))+$"
     /// Quoted or not.
-    static let wholeNumber: Schema = Schema(["type": ["integer", "string"], "pattern": "^[+-]?[0-9]+$"])
+    static let wholeNumber = Schema(["type": ["integer", "string"], "pattern": "^[+-]?[0-9]+$"])
     /// Quoted or not.
-    static let flag: Schema =
-        Schema([
-            "type": ["boolean", "string"], "pattern": .text("^\(alternation(of: Parameter.flags.keys.sorted()))$"),
-        ])
+    static let flag = Schema([
+        "type": ["boolean", "string"], "pattern": .text("^\(alternation(of: Parameter.flags.keys.sorted()))$"),
+    ])
 
     static func matching(_ pattern: String) -> Schema { string.adding(["pattern": .text(pattern)]) }
 

@@ -18,7 +18,7 @@ struct AttendedExecution {
 
     /// Returns when the execution has ended, or waits for a decision that no one is there to make.
     mutating func follow() async throws(CommandFailure) -> Execution {
-        var log: FollowLog = FollowLog(isInProgress: false, showsWaits: false)
+        var log = FollowLog(isInProgress: false, showsWaits: false)
         var next: Int = 0
         defer { block.clear() }
         while true {

@@ -91,7 +91,7 @@ struct RunOptions: ParsableArguments {
 }
 
 extension CommandFailure {
-    static let standaloneOnly: CommandFailure = CommandFailure(
+    static let standaloneOnly = CommandFailure(
         .usage,
         "the standalone options need a plan file; remove them, or name the file"
     )

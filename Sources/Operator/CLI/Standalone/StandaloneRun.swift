@@ -22,7 +22,7 @@ struct StandaloneRun {
             throw CommandFailure(.usage, "a standalone run ends with this process; remove --no-follow")
         }
         let state: StandaloneState = try await session.applyPlan()
-        let result: RunResult = RunResult(session: session, options: options)
+        let result = RunResult(session: session, options: options)
         if !isDryRun, let last = state.lastExecution, result.isPending(last), job.matches(last.state.header, state.plan)
         {
             session.environment.warn(
@@ -40,7 +40,7 @@ struct StandaloneRun {
             (id, answers) = (state.nextExecution, try await start(state, result))
             guard !isDryRun else { return }
         }
-        var attended: AttendedExecution = AttendedExecution(id, in: session, answers: answers)
+        var attended = AttendedExecution(id, in: session, answers: answers)
         let execution: Execution
         do throws(CommandFailure) { execution = try await attended.follow() } catch {
             let cause: String = Task.isCancelled ? CommandFailure.stoppedByOperator.message : error.message
@@ -78,7 +78,7 @@ struct StandaloneRun {
         guard job.matches(header, state.plan), !isDryRun else {
             throw CommandFailure(.refused, "\(open.id) is not finished\n\(choices)")
         }
-        let answers: GivenAnswers = try GivenAnswers(
+        let answers = try GivenAnswers(
             options,
             inputs: inputs,
             declared: Array((header.inputs ?? [:]).keys),
@@ -109,7 +109,7 @@ struct StandaloneRun {
 
     private func start(_ state: StandaloneState, _ result: RunResult) async throws(CommandFailure) -> GivenAnswers {
         let scenario: Scenario = try await scenario(in: state.plan)
-        let answers: GivenAnswers = try GivenAnswers(
+        let answers = try GivenAnswers(
             options,
             inputs: inputs,
             declared: (scenario.inputs ?? []).map(\.id.rawValue),
@@ -215,7 +215,7 @@ struct StandaloneRun {
                 }
                 return try await move(by: scenario, values, state)
             }
-            var run: RunRequest = RunRequest(scenario.id, application: application, reason: reason, dryRun: true)
+            var run = RunRequest(scenario.id, application: application, reason: reason, dryRun: true)
             (run.inputs, run.restoreOnly, run.overrides) = (values, restoreOnly, overrides)
             _ = try await preview { loss in
                 run.acceptedLoss = loss
@@ -231,7 +231,7 @@ struct StandaloneRun {
     {
         let unfinished: RegionID? = state.unfinishedMove.flatMap { $0.scenario == scenario.id ? $0.target : nil }
         let home: RegionID? = scenario.id == "failback" ? state.plan.home : nil
-        var move: MoveRequest = MoveRequest(
+        var move = MoveRequest(
             kind: .failover,
             application: state.plan.application,
             target: target ?? unfinished ?? home,

@@ -27,7 +27,7 @@ struct StandaloneSession: Sendable {
         opening open: StandaloneEngine.Open,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) {
-        let session: StandaloneSession = try StandaloneSession(command, file, open, environment)
+        let session = try StandaloneSession(command, file, open, environment)
         let failure: CommandFailure? = await withTaskGroup(of: CommandFailure?.self) { group in
             group.addTask {
                 do { try await session.engine.run() } catch { return CommandFailure(.failed, "\(error)") }
@@ -56,8 +56,8 @@ struct StandaloneSession: Sendable {
         _ open: StandaloneEngine.Open,
         _ base: CommandEnvironment
     ) throws(CommandFailure) {
-        let findings: PlanFindings = try PlanFindings(file: file, isStandalone: true)
-        let errors: CommandFailure = CommandFailure(.failed, "the plan has errors:\n\(findings.errors)")
+        let findings = try PlanFindings(file: file, isStandalone: true)
+        let errors = CommandFailure(.failed, "the plan has errors:\n\(findings.errors)")
         // These names become paths.
         guard let plan = findings.plan, plan.application.isWellFormed, plan.regions.allSatisfy(\.id.isWellFormed) else {
             throw errors
@@ -126,7 +126,7 @@ struct StandaloneSession: Sendable {
         await engine.startAgents()
         let deadline: Instant =
             environment.time.now.instant + (checks.map(\.timeout).max() ?? .zero) + probeTimeout
-        var progress: Progress = Progress(environment)
+        var progress = Progress(environment)
         while await !engine.hasResults(of: checks.map(\.id), in: regions), environment.time.now.instant < deadline {
             progress.show("running checks")
             try await pause()
@@ -164,7 +164,7 @@ struct StandaloneSession: Sendable {
 }
 
 extension CommandFailure {
-    static let stoppedByOperator: CommandFailure = CommandFailure(.failed, "interrupted")
+    static let stoppedByOperator = CommandFailure(.failed, "interrupted")
 
     /// Exit code 4 would mean that no controller answers.
     fileprivate init(local error: PortError) {

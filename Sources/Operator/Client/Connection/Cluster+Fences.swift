@@ -7,7 +7,7 @@ extension Cluster {
         async throws(CommandFailure)
     {
         let deadline: Instant = environment.time.now.instant + .seconds(30)
-        var tolerance: OutageTolerance = OutageTolerance(environment)
+        var tolerance = OutageTolerance(environment)
         var pending: [AgentID] = []
         while environment.time.now.instant < deadline {
             do throws(CommandFailure) {

@@ -19,7 +19,7 @@ package struct StandalonePaths: Hashable, Sendable {
     package static let planPointer: String = "plan"
 
     package init(plan: String, application: ApplicationID, stateDirectory: String?) {
-        let file: URL = URL(fileURLWithPath: plan)
+        let file = URL(fileURLWithPath: plan)
         self.plan = file.path
         commands = file.deletingPathExtension().path + ".commands.yaml"
         directory = file.deletingLastPathComponent().path

@@ -32,7 +32,7 @@ struct NodeList {
         let place: String? = node.from == nil && node.kind != .dns ? node.region.map { "in \($0)" } : nil
         let summary: String = [node.detail, place].compactMap(\.self).joined(separator: " · ")
         let name: String = node.from == nil ? node.localTitle : node.title
-        let paths: MapPage = MapPage(map: map, view: view)
+        let paths = MapPage(map: map, view: view)
         var lines: [HTML] = summary.isEmpty ? [] : ["\(text: summary)"]
         if let problem = node.problem { lines.append("<b>\(text: problem)</b>") }
         lines += node.evidence.map { #"<span class="soft">\#(text: $0)</span>"# }

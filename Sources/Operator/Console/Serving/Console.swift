@@ -77,7 +77,7 @@ final class Console: Sendable {
     // MARK: Pages
 
     private func show(_ path: [String], _ fields: [String: String], _ view: RenderContext) async -> PageReply {
-        let placeholder: PlaceholderPage = PlaceholderPage(path: path, fields: fields, view: view)
+        let placeholder = PlaceholderPage(path: path, fields: fields, view: view)
         if path.count == 3, Self.files.contains([path[0], path[2]]) {
             // A placeholder cannot turn into a file, so this waits almost until the web server's limit of 30 s.
             let reply: PageReply? = await environment.result(within: .seconds(25)) { [self] in
@@ -91,7 +91,7 @@ final class Console: Sendable {
                     retries: false
                 )
         }
-        let key: PageLoader.Key = PageLoader.Key(
+        let key = PageLoader.Key(
             session: view.token,
             path: path,
             fields: fields,

@@ -91,8 +91,8 @@ final class Schemas {
         let path: String = DocComments.path(of: type)
         if let type = type as? any (CaseIterable & RawRepresentable).Type { return try choice(type, at: path) }
         guard DocComments.cases(at: path).isEmpty else { return try union(type, at: path) }
-        let probe: Probe = Probe(self)
-        let sample: Value = try Value(from: probe)
+        let probe = Probe(self)
+        let sample = try Value(from: probe)
         if let schema = probe.scalar { return (sample, Shape(schema: schema, text: DocComments.text(at: path))) }
         return (sample, try object(probe, printed: try Self.printed(sample), at: path))
     }
@@ -133,8 +133,8 @@ final class Schemas {
         var properties: [String: JSON] = [:]
         var samples: [Value] = []
         for name in DocComments.cases(at: path) {
-            let probe: Probe = Probe(self, choosing: name)
-            let sample: Value = try Value(from: probe)
+            let probe = Probe(self, choosing: name)
+            let sample = try Value(from: probe)
             let values: Shape? = try probe.nested.map {
                 try object($0, printed: try Self.printed(sample)?[name], at: "\(path)/\(name)")
             }
@@ -269,7 +269,7 @@ private struct Fields<Key: CodingKey>: KeyedDecodingContainerProtocol {
     func nestedContainer<Names: CodingKey>(keyedBy type: Names.Type, forKey key: Key) throws -> KeyedDecodingContainer<
         Names
     > {
-        let nested: Probe = Probe(probe.schemas)
+        let nested = Probe(probe.schemas)
         probe.nested = nested
         return nested.container(keyedBy: type)
     }

@@ -17,7 +17,7 @@ struct StatedContact {
             guard case .row(let header, let cells) = block.kind else {
                 return isListed && block.kind != .code ? StatedContact(item: block, of: document) : nil
             }
-            let columns: Phrase = Phrase(header.joined(separator: " "))
+            let columns = Phrase(header.joined(separator: " "))
             let isAboutPeople: Bool = columns.has(names) || columns.has(roles)
             guard
                 isListed && isAboutPeople || isAboutPeople && columns.has("phone email contact")
@@ -57,7 +57,7 @@ struct StatedContact {
                 )
             }
             guard !Phrase(rest).tokens.isEmpty else { continue }
-            let phrase: Phrase = Phrase(column)
+            let phrase = Phrase(column)
             if phrase.has(Self.roles), fields[.role] == nil {
                 fields[.role] = rest.stripped
             } else if phrase.has(Self.names), fields[.name] == nil {

@@ -67,7 +67,7 @@ struct Markdown {
             ? 0 : lines[block.lines.lowerBound].prefixMatch(of: /\ *(?:\d+[.)]|[-*+]) +(?:\[[ xX]\] +)?/)?.0.count ?? 0
         return block.lines.filter { !markupLines.contains($0) }.map { index in
             let line: String = lines[index]
-            let rest: String = String(
+            let rest = String(
                 line.dropFirst(
                     index == block.lines.lowerBound ? marker : line.prefix(marker).prefix { $0 == " " }.count
                 )
@@ -121,7 +121,7 @@ struct Markdown {
     }
 
     private mutating func add(_ kind: Block.Kind, _ node: Node, title: String = "") {
-        var block: Block = Block(kind: kind, lines: 0..<0, title: title)
+        var block = Block(kind: kind, lines: 0..<0, title: title)
         for part in node.descendants {
             if part.type == "code" { block.inlineCode.append(part.literal) }
             if part.type == "code_block" { block.listings.append(listing(part)) }

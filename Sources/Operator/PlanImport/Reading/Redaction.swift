@@ -12,7 +12,7 @@ struct Redaction {
     init(_ text: String) {
         var isInKey: Bool = false
         for raw in text.replacing("\r\n", with: "\n").escaping(["\r": "\n", "\u{FEFF}": ""]).fields(separatedBy: "\n") {
-            let line: String = String(
+            let line = String(
                 String.UnicodeScalarView(raw.unicodeScalars.map { Self.isPrintable($0) ? $0 : " " })
             )
             var safe: String = line

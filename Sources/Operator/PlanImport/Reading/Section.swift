@@ -78,7 +78,7 @@ struct Section {
         while let block = rest.first {
             switch block.kind {
             case .heading, .label:
-                var child: Section = Section(heading: block)
+                var child = Section(heading: block)
                 guard child.level > level else { return markSteps() }
                 rest.removeFirst()
                 child.read(&rest)

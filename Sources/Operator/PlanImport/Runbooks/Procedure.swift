@@ -121,7 +121,7 @@ struct ProcedureSearch {
             Phrase(header.first ?? "").has("scenario failure incident disaster event"),
             let action = zip(header, cells).dropFirst().first(where: { Phrase($0.0).consists(of: .procedure) })
         else { return nil }
-        let step: Instruction = Instruction(
+        let step = Instruction(
             title: action.1,
             line: block.lines.lowerBound,
             text: document.fields(of: block),

@@ -21,7 +21,7 @@ struct StepReader {
     /// `nil` if the section has no steps.
     static func procedure(of section: Section, under parent: String, in document: Markdown) -> Procedure? {
         let heading: [String] = section.heading.map { document.text(of: $0) } ?? []
-        var reader: StepReader = StepReader(
+        var reader = StepReader(
             document: document,
             procedure: Procedure(title: section.title, parent: parent, heading: heading, blocks: section.allBlocks)
         )

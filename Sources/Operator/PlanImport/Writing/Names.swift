@@ -16,7 +16,7 @@ struct Names {
 
     /// The first words of a title without its numbering; `nil` if it has no Latin letters.
     static func slug(_ title: String) -> String? {
-        let phrase: Phrase = Phrase(
+        let phrase = Phrase(
             title.withoutAsides.prefix(200).split(separator: /[:.,;] +(?=[a-z.\/])/).first {
                 Phrase($0).words.count > 1
             } ?? title.withoutAsides.prefix(200)

@@ -7,7 +7,7 @@ struct ScenarioWriter {
     private let commandsFile: String
     private let backup: String?
     private var names: Names
-    private var hookNames: Names = Names()
+    private var hookNames = Names()
     private(set) var scenarios: [String] = []
     private(set) var hooks: [String] = []
     private(set) var summaries: [ImportSummary.Scenario] = []
@@ -30,7 +30,7 @@ struct ScenarioWriter {
             qualified,
             fallback: "scenario-\(summaries.count + 1)"
         )
-        var summary: ImportSummary.Scenario = ImportSummary.Scenario(
+        var summary = ImportSummary.Scenario(
             id: id,
             line: (procedure.blocks.first?.lines.lowerBound ?? 0) + 1,
             steps: procedure.steps.count

@@ -19,7 +19,7 @@ package struct ExecutionReport: Sendable {
         -> ExecutionReport
     {
         let progress: ExecutionProgress = try await cluster.ask(.execution(id, outputFrom: 0))
-        let trail: ExecutionTrail = try await ExecutionTrail(of: progress.view, from: cluster)
+        let trail = try await ExecutionTrail(of: progress.view, from: cluster)
         guard let header = trail.header, let plan = trail.applied?.plan else {
             throw CommandFailure(.failed, "the journal does not have the start of \(id) yet; try again")
         }

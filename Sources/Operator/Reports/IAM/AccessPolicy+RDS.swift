@@ -6,7 +6,7 @@ import Domain
 extension AccessPolicy {
     mutating func allow(_ actions: [BackupAction], on rds: BackupDefinition.RDS) {
         allow("rds", ["DescribeDBInstanceAutomatedBackups", "DescribeDBInstances", "DescribeDBSnapshots"], on: "*")
-        let own: InstanceARNs = InstanceARNs(rds.own.instance, in: rds.shared.region)
+        let own = InstanceARNs(rds.own.instance, in: rds.shared.region)
         let targets: [String] =
             (actions.contains(.test) ? [own.test] : []) + (actions.contains(.restore) ? [own.copies] : [])
         if !targets.isEmpty {
@@ -35,7 +35,7 @@ extension AccessPolicy {
         // Names change while an old instance is replaced.
         allow("rds", ["DescribeDBInstanceAutomatedBackups", "DescribeDBInstances"], on: "*")
         allow("cloudwatch", ["GetMetricStatistics"], on: "*")
-        let own: InstanceARNs = InstanceARNs(rds.own.instance, in: rds.shared.region)
+        let own = InstanceARNs(rds.own.instance, in: rds.shared.region)
         let actions: [DatabaseAction] = steps.compactMap(\.databaseAction)
         if actions.contains(.promote) {
             allow("rds", ["AddTagsToResource", "PromoteReadReplica"], on: own.instance)
@@ -43,7 +43,7 @@ extension AccessPolicy {
         }
         // After a promotion, an operator may rejoin the old instance manually.
         guard let source = rds.own.source, actions.contains(.rejoin) || actions.contains(.promote) else { return }
-        let primary: InstanceARNs = InstanceARNs(source.instance, in: source.region)
+        let primary = InstanceARNs(source.instance, in: source.region)
         allow("rds", ["AddTagsToResource", "ModifyDBInstance", "RebootDBInstance"], on: own.instance)
         allow("rds", ["ModifyDBInstance", "StopDBInstance"], on: own.kept)
         // The new replica is given the old instance's parameter group.

@@ -42,7 +42,7 @@ package struct AccessPolicy: Encodable {
         when condition: [String: [String: [String]]]
     ) {
         let names: [String] = actions.map { "\(service):\($0)" }
-        let statement: Statement = Statement(actions: names, resources: resources, condition: condition)
+        let statement = Statement(actions: names, resources: resources, condition: condition)
         if !statements.contains(statement) { statements.append(statement) }
     }
 

@@ -24,7 +24,7 @@ package struct MapDrawing {
     }
 
     private func svg(_ size: Size, prelude: String = "") -> String {
-        let layout: MapLayout = MapLayout(map, width: size.width)
+        let layout = MapLayout(map, width: size.width)
         let height: Int = layout.height + 28
         let regions: [String] = layout.boxes.flatMap { box in
             [region(box.region, box.frame, size)] + box.tiles.map { tile($0, size) }
@@ -56,13 +56,13 @@ package struct MapDrawing {
     // MARK: Nodes
 
     private func region(_ node: SystemMap.Node, _ box: MapFrame, _ size: Size) -> String {
-        let header: MapFrame = MapFrame(x: box.x, y: box.y, width: box.width, height: MapLayout.headerHeight - 4)
+        let header = MapFrame(x: box.x, y: box.y, width: box.width, height: MapLayout.headerHeight - 4)
         let role: String = MapFont.regular.fitting(node.label ?? "", in: 80)
         let roleWidth: Int = MapFont.regular.width(of: role) + 16
         let room: Int = box.width - 34 - MapLayout.padding
         // The role moves up onto the border if the name needs its place.
         let isCrowded: Bool = MapFont.heading.width(of: node.name) + roleWidth + 4 > room
-        let badge: MapFrame = MapFrame(
+        let badge = MapFrame(
             x: box.right - MapLayout.padding - roleWidth,
             y: box.y + (isCrowded ? -10 : 12),
             width: roleWidth,
@@ -131,7 +131,7 @@ package struct MapDrawing {
         var content: String =
             "<title>\(Self.escape(name + (node.problem.map { "\n\($0)" } ?? "")))</title>" + parts.joined()
         if map.rootCauses.contains(node.id) {
-            let flag: MapFrame = MapFrame(
+            let flag = MapFrame(
                 x: frame.x + 7,
                 y: frame.y - MapTile.flagHeight,
                 width: MapTile.flagWidth,
@@ -160,7 +160,7 @@ package struct MapDrawing {
                 "L\(near(corner, towards: points[index - 1]))Q\(corner.x) \(corner.y) \(near(corner, towards: points[index + 1]))"
         }
         let (dx, dy): (Int, Int) = ((end.x - last.x).signum(), (end.y - last.y).signum())
-        let base: MapPoint = MapPoint(x: end.x - 11 * dx, y: end.y - 11 * dy)
+        let base = MapPoint(x: end.x - 11 * dx, y: end.y - 11 * dy)
         return """
             <g class="arrow \(arrow.purpose.rawValue) \(arrow.state.rawValue)">\
             <path class="shaft" d="M\(start.x) \(start.y)\(bends.joined())L\(base.x) \(base.y)"/>\

@@ -192,7 +192,7 @@ struct MapLayout {
         let (start, end): (Int, Int) = sign > 0 ? (source.right, target.x) : (source.x, target.right)
         let beside: Int = isMove ? source.y + Self.headerHeight / 2 : databaseLevel
         let level: Int = isStacked ? source.y + source.height * (isMove ? 1 : 3) / 5 : beside
-        let label: MapPoint = MapPoint(x: (frames[link.gap].right + frames[link.gap + 1].x) / 2 - 4 * sign, y: level)
+        let label = MapPoint(x: (frames[link.gap].right + frames[link.gap + 1].x) / 2 - 4 * sign, y: level)
         var corners: [(Int, Int)] = [(start, level), (end, level)]
         if !link.isDirect {
             let (exit, lane): (Int, Int) = (start - (isMove ? 40 : 24) * sign, source.bottom + (isMove ? 18 : 10))

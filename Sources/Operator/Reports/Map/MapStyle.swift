@@ -39,7 +39,7 @@ package enum MapStyle {
         """
     }
 
-    private static let light: Palette = Palette(
+    private static let light = Palette(
         paper: "#fff",
         panel: "#f4f6f8",
         line: "#d5dae0",
@@ -53,7 +53,7 @@ package enum MapStyle {
         badTint: "#fdeeec"
     )
 
-    private static let dark: Palette = Palette(
+    private static let dark = Palette(
         paper: "#12161a",
         panel: "#1b2026",
         line: "#333b44",

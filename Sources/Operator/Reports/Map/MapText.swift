@@ -9,7 +9,7 @@ package struct MapText {
 
     /// One row for each region, then the arrows and the root causes.
     package var compact: [StyledText] {
-        var table: Table = Table("MAP", "SERVICE", "DATABASE", "CONTROL PLANE", "REACHABLE FROM")
+        var table = Table("MAP", "SERVICE", "DATABASE", "CONTROL PLANE", "REACHABLE FROM")
         for region in map.regions {
             let members: [SystemMap.Node] = map.members(of: region)
             let cells: [StyledText] = [MapLayer.service, .database, .control, .network].map { layer in
@@ -50,7 +50,7 @@ package struct MapText {
     }
 
     private func line(_ node: SystemMap.Node) -> StyledText {
-        let state: StyledText = StyledText(node.state == .healthy ? "" : ": \(node.state.rawValue)", node.state.ink)
+        let state = StyledText(node.state == .healthy ? "" : ": \(node.state.rawValue)", node.state.ink)
         return Self.marked(node, node.localTitle) + StyledText(node.detail.map { " (\($0))" } ?? "", .faint) + state
             + (map.rootCauses.contains(node.id) ? Self.pointer : "")
     }
@@ -76,5 +76,5 @@ package struct MapText {
         texts.enumerated().map { StyledText($0 == 0 ? label : "", .faint).padded(to: 8) + StyledText($1) }
     }
 
-    private static let pointer: StyledText = StyledText(" ◀ root cause", .bad)
+    private static let pointer = StyledText(" ◀ root cause", .bad)
 }

@@ -47,7 +47,7 @@ struct MapTile {
     private(set) var shape: Shape = .chip
     private(set) var text: String
     private(set) var detail: String?
-    private(set) var frame: MapFrame = MapFrame()
+    private(set) var frame = MapFrame()
 
     /// Its text leaves out what its place in a region's box already says.
     init(_ node: SystemMap.Node, in map: SystemMap) {

@@ -4,7 +4,7 @@ import Domain
 
 /// `holdfast render-stack`: needs neither a controller nor AWS.
 struct RenderStackCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "render-stack",
         abstract: "Regenerates the CloudFormation template and the bundles of holdfast init --aws.",
         discussion: """
@@ -25,11 +25,11 @@ struct RenderStackCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let directory: ClusterDirectory = ClusterDirectory(named: dir)
+        let directory = ClusterDirectory(named: dir)
         guard let layout = try directory.setUp()?.aws else {
             throw CommandFailure(.usage, "\(directory.path) is not from holdfast init --aws: name that one with --dir")
         }
-        let inputs: StackInputs = try StackInputs(layout, in: directory)
+        let inputs = try StackInputs(layout, in: directory)
         guard inputs.problems.isEmpty else { throw CommandFailure(.failed, inputs.problems.joined(separator: "\n")) }
         try StackFiles(layout, inputs).write()
         for region in layout.regions {
@@ -37,7 +37,7 @@ struct RenderStackCommand: RunnableCommand {
                 try update(host, with: inputs.agents[region.id], in: directory, environment.now)
             }
         }
-        let report: Report = Report(template: directory.templateFile, warnings: inputs.warnings)
+        let report = Report(template: directory.templateFile, warnings: inputs.warnings)
         try output.show(report, in: environment, as: [StyledText("\(report.template) and the bundles are up to date")])
         if output.output == .text { report.warnings.forEach(environment.warn) }
     }
@@ -45,7 +45,7 @@ struct RenderStackCommand: RunnableCommand {
     private func update(_ host: String, with agent: StackAgent?, in directory: ClusterDirectory, _ now: Timestamp)
         throws(CommandFailure)
     {
-        var bundle: StoredBundle = try StoredBundle(directory.bundleFile(host))
+        var bundle = try StoredBundle(directory.bundleFile(host))
         if let text = agent?.text.replacing("\r\n", with: "\n") {
             bundle.replace("agent.yaml", with: text.hasSuffix("\n") ? text : text + "\n")
         }

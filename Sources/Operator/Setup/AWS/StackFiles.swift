@@ -30,7 +30,7 @@ struct StackFiles {
             )
         }
         let script: String = String(cString: holdfast_stack_script()).replacing("# @layout\n", with: variables)
-        let hostScript: String = String(cString: holdfast_stack_host_script())
+        let hostScript = String(cString: holdfast_stack_host_script())
         try TextFile.replace(directory.templateFile, with: template, .everyone)
         try TextFile.replace("\(directory.path)/aws/holdfast-host", with: hostScript, .everyone)
         try TextFile.replace(directory.stackScript, with: script, .everyone)

@@ -64,7 +64,7 @@ struct StackInit {
         var nodes: [ControllerNode] = []
         for region in layout.regions {
             guard let id = region.controller else { continue }
-            let host: HostAddress = try HostAddress(region.hosts[0])
+            let host = try HostAddress(region.hosts[0])
             nodes.append(ControllerNode(id: id, region: region.id, host: host, aliases: [StackLayout.tunnelAddress]))
         }
         topology = ControllerTopology(all: nodes)
@@ -103,7 +103,7 @@ struct StackInit {
         let places: [RegionHosts] = try regions.filter { files[$0.id] == nil }.map { region throws(CommandFailure) in
             try RegionHosts("\(region.id)=\(region.hosts[0])")
         }
-        let settings: AgentSettings = try AgentSettings(paths, of: plan.plan, on: places)
+        let settings = try AgentSettings(paths, of: plan.plan, on: places)
         warnings += settings.warnings
         for place in places {
             agents[place.region] = settings.hosts[place.first]?.sections
@@ -139,7 +139,7 @@ struct StackInit {
             for folder in ["aws", "aws/packages", "files", "files/controllers"] { try directory.makeFolder(folder) }
             var bundles: [HostBundle] = []
             for region in layout.regions { bundles += try makeBundles(in: region, now) }
-            let setUp: SetUp = SetUp(
+            let setUp = SetUp(
                 application: plan.plan.application,
                 writePorts: [],
                 hosts: try directory.write(bundles, topology, serving: []),
@@ -167,7 +167,7 @@ struct StackInit {
             try carried[region.id]?.copy(to: "\(directory.path)/files/\(region.id)")
         }
         return try region.hosts.map { address throws(CommandFailure) in
-            let host: HostAddress = try HostAddress(address)
+            let host = try HostAddress(address)
             var bundle: HostBundle = try directory.bundle(for: host, now)
             if let node = topology.all.first(where: { $0.host == host }) {
                 var part: HostBundle.Part =

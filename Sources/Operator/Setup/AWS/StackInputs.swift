@@ -47,7 +47,7 @@ struct StackInputs {
     init(agentsIn regions: [RegionID], of directory: ClusterDirectory) throws(CommandFailure) {
         (self.regions, self.directory) = (regions, directory)
         for file in directory.files(in: ".") where file.hasSuffix(".yaml") {
-            let plan: MonitoredPlan = try MonitoredPlan(file: file.replacing("/./", with: "/"), keepsFencing: true)
+            let plan = try MonitoredPlan(file: file.replacing("/./", with: "/"), keepsFencing: true)
             plans.append(plan.plan)
             for section in (try? Tree(yaml: plan.text))?.entries ?? [] {
                 let files: [String] = Self.files(namedIn: section.value)

@@ -48,7 +48,7 @@ struct StackLayout: Codable, Hashable, Sendable {
         let settings: [RegionID: String] = try RegionOption.values(of: "--network", options.network, among: names)
         var regions: [StackRegion] = []
         for (index, name) in names.enumerated() {
-            var region: StackRegion = StackRegion(
+            var region = StackRegion(
                 id: name,
                 name: name.rawValue,
                 range: "10.\(251 + index).0.0/\(StackRegion.prefixLength)",

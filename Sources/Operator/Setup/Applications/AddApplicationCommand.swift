@@ -7,7 +7,7 @@ import Runbook
 
 /// `holdfast add-application`.
 struct AddApplicationCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "add-application",
         abstract: "Guards another application: sets up its standby, fences and plan, and updates the bundles.",
         discussion: """
@@ -44,15 +44,15 @@ struct AddApplicationCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let job: Maintenance = try Maintenance("add-application", options, skipping: [], output, environment)
+        let job = try Maintenance("add-application", options, skipping: [], output, environment)
         let (edit, cluster): (DirectoryEdit, Cluster) = (try DirectoryEdit(job.directory), job.cluster)
         let status: StatusView = try await cluster.ask(.status)
         try await requireNew(status, edit, cluster)
         let outline: ApplicationOutline = try await outline(edit, status, try await cluster.ask(.agents), environment)
         let places: [ControllerID: RegionID] = status.controllers.reduce(into: [:]) { $0[$1.id] = $1.place?.region }
-        let facts: LintFacts = LintFacts(controllers: places.count == status.controllers.count ? places : nil)
-        let plan: FirstPlan = try FirstPlan(outline, facts: facts)
-        let addition: ApplicationAddition = try await ApplicationAddition(outline, plan, edit, job)
+        let facts = LintFacts(controllers: places.count == status.controllers.count ? places : nil)
+        let plan = try FirstPlan(outline, facts: facts)
+        let addition = try await ApplicationAddition(outline, plan, edit, job)
         let file: String = job.directory.planFile(application)
         if output.output == .text { plan.cautions(in: file).forEach(environment.warn) }
         guard !dryRun else { return try output.confirm(OperatorAnswer(.done, addition.preview), in: environment) }
@@ -102,8 +102,8 @@ struct AddApplicationCommand: RunnableCommand {
         let standby: RegionHosts = try Self.hosts("--standby", named, among: agents, besides: [active])
         let rest: [RegionID] = others.filter { $0 != standby.region }
         let watching: RegionID? = rest.first { first?.region($0)?.role == .witness } ?? rest.first
-        let interview: Interview = Interview(environment: environment, isAsking: false)
-        let placement: Placement = Placement(
+        let interview = Interview(environment: environment, isAsking: false)
+        let placement = Placement(
             active: active,
             standby: standby,
             witness: try (witness ?? watching?.rawValue).map { text throws(CommandFailure) in
@@ -130,14 +130,14 @@ struct AddApplicationCommand: RunnableCommand {
         among agents: [BundledAgent],
         besides others: [RegionHosts]
     ) throws(CommandFailure) -> RegionHosts {
-        let name: String = String(text.prefix { $0 != "=" })
+        let name = String(text.prefix { $0 != "=" })
         let known: [String] = agents.filter { $0.region.rawValue == name }.map(\.host)
         do throws(CommandFailure) {
             guard !known.isEmpty else {
                 let remedy: String = name.remedy(among: Set(agents.map(\.region.rawValue)).sorted())
                 throw CommandFailure(.usage, "the cluster has no region \(name); \(remedy)")
             }
-            let region: RegionHosts = try RegionHosts(
+            let region = try RegionHosts(
                 text == name ? "\(name)=\(known.joined(separator: ","))" : text,
                 besides: others
             )

@@ -51,7 +51,7 @@ struct AgentDocument {
             )
         }
         let others: [Tree.Entry] = entries(entry.section)
-        let indent: String = String(repeating: " ", count: others.first.map { $0.keyPlace.column - 1 } ?? 2)
+        let indent = String(repeating: " ", count: others.first.map { $0.keyPlace.column - 1 } ?? 2)
         let new: [String] = entry.lines.map { indent + $0 }
         let span: Range<Int> = span(of: entry.section, in: tree)
         var section: Tree = others.isEmpty ? .table : tree[entry.section] ?? .table

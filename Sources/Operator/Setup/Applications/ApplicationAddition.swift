@@ -41,7 +41,7 @@ struct ApplicationAddition {
         if TextFile.exists(planFile), try TextFile.read(planFile) != plan.text {
             throw CommandFailure(.refused, "\(planFile) exists, and is never overwritten: move it away")
         }
-        let leftovers: ApplicationFootprint = ApplicationFootprint(
+        let leftovers = ApplicationFootprint(
             application: outline.application,
             prefix: outline.prefix
         )
@@ -94,12 +94,12 @@ struct ApplicationAddition {
         in region: RegionHosts,
         replacing leftovers: ApplicationFootprint
     ) async throws(CommandFailure) -> Host {
-        let settings: HostSettings = try HostSettings(
+        let settings = try HostSettings(
             outline,
             in: region,
             isFirst: agent.host == region.first.description
         )
-        var document: AgentDocument = try await AgentDocument(on: agent.host, remote)
+        var document = try await AgentDocument(on: agent.host, remote)
         let hasFence: Bool = document.tree["fences"]?[outline.application.rawValue] != nil
         try leftovers.remove(from: &document)
         for fence in document.entries("fences") {

@@ -333,15 +333,15 @@ private enum Questions {
     }
     static let dnsKey = Question(option: "--dns-key", text: "File of the TSIG key or API token")
     static let alerts = Question(option: "--alerts", text: "URL to which alerts are posted (none: not now)")
-    static let files: Question = Question(
+    static let files = Question(
         option: "--files",
         text: "Directories to replicate, such as /var/lib/gitea (none: no files)"
     )
-    static let exclude: Question = Question(
+    static let exclude = Question(
         option: "--files-exclude",
         text: "Patterns to leave out, such as /data/queues /log"
     )
-    static let jobs: Question = Question(
+    static let jobs = Question(
         option: "--job",
         text: "systemd units that run only in the active region, such as gitea.service (none: leave them alone)"
     )

@@ -91,7 +91,7 @@ struct DirectoryEdit {
 
     mutating func add(_ outline: ApplicationOutline) throws(CommandFailure) {
         for region in [outline.active, outline.standby] {
-            let shared: HostSettings = try HostSettings(outline, in: region, isFirst: false)
+            let shared = try HostSettings(outline, in: region, isFirst: false)
             for entry in shared.entries { try regions[region.region]?.add(entry) }
             newLogins[directory.loginFile(region.region, prefix: outline.prefix)] = shared.login
             for index in bundles.indices where region.hosts.map(\.description).contains(bundles[index].host) {
@@ -143,7 +143,7 @@ extension StoredBundle {
     }
 
     fileprivate mutating func add(_ outline: ApplicationOutline, in region: RegionHosts) throws(CommandFailure) {
-        let settings: HostSettings = try HostSettings(outline, in: region, isFirst: host == region.first.description)
+        let settings = try HostSettings(outline, in: region, isFirst: host == region.first.description)
         var document: AgentDocument = try document()
         for entry in settings.entries { try document.add(entry) }
         replace("agent.yaml", with: document.text)

@@ -10,7 +10,7 @@ import YAML
 
 /// `holdfast remove-application`.
 struct RemoveApplicationCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "remove-application",
         abstract: "Stops guarding an application, without interrupting its writes.",
         discussion: """
@@ -38,8 +38,8 @@ struct RemoveApplicationCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let maintenance: Maintenance = try Maintenance("remove-application", options, output, environment)
-        var removal: ApplicationRemoval = try await ApplicationRemoval(
+        let maintenance = try Maintenance("remove-application", options, output, environment)
+        var removal = try await ApplicationRemoval(
             of: application,
             owner: ownerDsnFile,
             maintenance
@@ -150,7 +150,7 @@ private struct ApplicationRemoval {
         }
         var hasActiveFence: Bool = fenced.contains { $0.region == active }
         for agent in agents.filter({ $0.region != active }) + agents.filter({ $0.region == active }).reversed() {
-            let old: AgentDocument = try await AgentDocument(on: agent.host, remote)
+            let old = try await AgentDocument(on: agent.host, remote)
             var document: AgentDocument = old
             try footprint.remove(from: &document)
             let removed: [String] = (old.tree.entries ?? []).map(\.key).flatMap { section in

@@ -36,7 +36,7 @@ struct CarriedFiles {
         else { return nil }
         let prefix: String = source == "/" ? source : source + "/"
         guard file.hasPrefix(prefix) else { return leave(path, "it is outside the plan's directory") }
-        let name: String = String(file.dropFirst(prefix.count))
+        let name = String(file.dropFirst(prefix.count))
         guard files[name] == nil else { return "\(Self.folder)/\(name)" }
         guard found[.type] as? FileAttributeType == .typeRegular else { return leave(name, "it is not a single file") }
         let used: Int = files.values.reduce(0) { $0 + $1.contents.count }
@@ -75,7 +75,7 @@ struct CarriedFiles {
     /// Writes them below a directory that stands for /etc/holdfast.
     func copy(to directory: String) throws(CommandFailure) {
         for (name, file) in files {
-            let url: URL = URL(fileURLWithPath: "\(directory)/\(Self.folder)/\(name)")
+            let url = URL(fileURLWithPath: "\(directory)/\(Self.folder)/\(name)")
             do {
                 try FileManager.default.createDirectory(
                     at: url.deletingLastPathComponent(),

@@ -65,7 +65,7 @@ struct MonitoredHosts {
             throw CommandFailure(.usage, "the plan has no \(role.rawValue) region: add one, or leave this option out")
         }
         let isNamed: Bool = text.contains("=") || names.count > 1
-        let hosts: RegionHosts = try RegionHosts(isNamed ? text : "\(first)=\(text)", besides: others)
+        let hosts = try RegionHosts(isNamed ? text : "\(first)=\(text)", besides: others)
         guard names.contains(hosts.region.rawValue) else {
             let remedy: String = hosts.region.rawValue.remedy(among: names)
             throw CommandFailure(.usage, "the plan has no \(role.rawValue) region \(hosts.region); \(remedy)")

@@ -52,7 +52,7 @@ struct StandaloneMigration {
             () throws(CommandFailure) in
             try directory.write(plan.text, to: directory.planFile(plan.plan.application), .everyone)
             try history?.write(for: hosts.controller, into: directory)
-            let setUp: SetUp = SetUp(
+            let setUp = SetUp(
                 application: plan.plan.application,
                 writePorts: [],
                 hosts: try makeBundles(now),

@@ -11,7 +11,7 @@ extension ClusterDirectory {
         }
         let application: ApplicationOutline = outline.first
         for region in application.placement.regions.reversed() {
-            let shared: HostSettings = try HostSettings(application, in: region, isFirst: false)
+            let shared = try HostSettings(application, in: region, isFirst: false)
             try write(shared.configuration(outline.controllers), to: agentFile(region.region), .everyone)
             if let login = shared.login { try write(login, to: loginFile(region.region), .ownerOnly) }
             for host in region.hosts {
@@ -122,8 +122,8 @@ extension ClusterDirectory {
         _ outline: ClusterOutline,
         _ now: Timestamp
     ) throws(CommandFailure) -> HostBundle.Part {
-        let settings: HostSettings = try HostSettings(outline.first, in: region, isFirst: true)
-        var part: HostBundle.Part = HostBundle.Part(
+        let settings = try HostSettings(outline.first, in: region, isFirst: true)
+        var part = HostBundle.Part(
             program: .agent,
             preparations: settings.requirements,
             commands: settings.files

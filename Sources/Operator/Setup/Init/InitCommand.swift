@@ -69,14 +69,14 @@ struct InitCommand: RunnableCommand {
     }
 
     private func generateStack(_ level: StackLayout.Level, in environment: CommandEnvironment) throws(CommandFailure) {
-        let stack: StackInit = try StackInit(self, level, in: environment)
+        let stack = try StackInit(self, level, in: environment)
         let setUp: SetUp = try stack.run(now: environment.now)
-        let inputs: StackInputs = try StackInputs(stack.layout, in: stack.directory)
+        let inputs = try StackInputs(stack.layout, in: stack.directory)
         let warnings: [String] =
             stack.warnings + inputs.warnings + inputs.problems + (level == .monitored ? [setUp.singleController] : [])
-        let cost: StackCost = StackCost(stack.layout)
+        let cost = StackCost(stack.layout)
         let carried: [String] = stack.carriedHistory.map { [$0.summary] } ?? []
-        var report: InitReport = InitReport(setUp, in: stack.directory, isPlanValid: true, environment)
+        var report = InitReport(setUp, in: stack.directory, isPlanValid: true, environment)
         (report.carriedOver, report.warnings) = (carried, warnings)
         (report.template, report.monthlyCost) = (stack.directory.templateFile, cost)
         let editing: String =
@@ -91,8 +91,8 @@ struct InitCommand: RunnableCommand {
     }
 
     private func generateManifests(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let job: KubernetesInit = try await KubernetesInit(self, in: environment)
-        var report: InitReport = InitReport(
+        let job = try await KubernetesInit(self, in: environment)
+        var report = InitReport(
             try job.run(in: environment),
             in: job.directory,
             isPlanValid: true,
@@ -105,10 +105,10 @@ struct InitCommand: RunnableCommand {
     }
 
     private func migrate(_ file: String, in environment: CommandEnvironment) throws(CommandFailure) {
-        let migration: StandaloneMigration = try StandaloneMigration(self, from: file, in: environment)
+        let migration = try StandaloneMigration(self, from: file, in: environment)
         let setUp: SetUp = try migration.run(now: environment.now)
         let warnings: [String] = migration.warnings + [setUp.singleController]
-        var report: InitReport = InitReport(setUp, in: migration.directory, isPlanValid: true, environment)
+        var report = InitReport(setUp, in: migration.directory, isPlanValid: true, environment)
         (report.carriedOver, report.warnings) = (migration.carriedOver, warnings)
         let hints: [StyledText] =
             migration.carriedOver.map { StyledText("Carried over \($0).") }

@@ -47,7 +47,7 @@ extension InitOptions {
             let isInStandby: Bool = mayUseStandby && text.hasPrefix("\(standby.region)=")
             return try Self.controller(text, outside: isInStandby ? [active] : [active, standby])
         }
-        let placement: Placement = Placement(
+        let placement = Placement(
             active: active,
             standby: standby,
             witness: witness,

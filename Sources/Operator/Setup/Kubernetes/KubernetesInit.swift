@@ -22,7 +22,7 @@ struct KubernetesInit {
                 throw CommandFailure(.usage, "\(option) has too many addresses: \(Self.addresses)")
             }
         }
-        let workload: KubernetesWorkload = try KubernetesWorkload(command.kubernetes, of: outline.first)
+        let workload = try KubernetesWorkload(command.kubernetes, of: outline.first)
         outline.first.workload = workload
         self.outline = outline
         image = try command.kubernetes.image()
@@ -86,7 +86,7 @@ struct KubernetesInit {
                 days: CertificateLifetime.authority,
                 now: environment.now
             )
-            let setUp: SetUp = SetUp(
+            let setUp = SetUp(
                 application: first.application,
                 writePorts: [],
                 hosts: layout.regions.flatMap(\.pods),

@@ -8,7 +8,7 @@ import Reports
 
 /// `holdfast render-manifests`: needs neither a controller nor Kubernetes.
 struct RenderManifestsCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "render-manifests",
         abstract: "Regenerates the Secrets, Roles and SQL scripts of holdfast init --kubernetes.",
         discussion: """
@@ -28,14 +28,14 @@ struct RenderManifestsCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let directory: ClusterDirectory = ClusterDirectory(named: dir)
+        let directory = ClusterDirectory(named: dir)
         guard let layout = try directory.setUp()?.kubernetes else {
             throw CommandFailure(
                 .usage,
                 "\(directory.path) is not from holdfast init --kubernetes: name that one with --dir"
             )
         }
-        let report: Report = Report(manifests: try KubernetesManifests(layout, in: directory, environment).write())
+        let report = Report(manifests: try KubernetesManifests(layout, in: directory, environment).write())
         let lines: [StyledText] = [
             "The manifests are up to date. Apply them:", StyledText("  \(layout.applyCommand(directory))", .strong),
             "If you have edited the agents' files, also restart the agents:",

@@ -47,7 +47,7 @@ struct AddressChange: Sendable {
     func applied(to text: String) -> String {
         compiled.reduce(text) { text, substitution in
             // Matches may end inside a `Character`, such as CR LF.
-            var result: String.UnicodeScalarView = String.UnicodeScalarView()
+            var result = String.UnicodeScalarView()
             var start: String.Index = text.startIndex
             for match in text.matches(of: substitution.regex.matchingSemantics(.unicodeScalar)) {
                 result += text.unicodeScalars[start..<match.1.endIndex]

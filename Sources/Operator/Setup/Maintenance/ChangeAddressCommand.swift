@@ -7,7 +7,7 @@ import OperatorAPI
 
 /// `holdfast change-address`.
 struct ChangeAddressCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "change-address",
         abstract: "Updates the cluster after a host's IP address has changed.",
         discussion: """
@@ -25,9 +25,9 @@ struct ChangeAddressCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let change: AddressChange = try AddressChange(from: old, to: new)
-        let job: Maintenance = try Maintenance("change-address", options, output, environment)
-        let work: Readdressing = Readdressing(change: change, job: job)
+        let change = try AddressChange(from: old, to: new)
+        let job = try Maintenance("change-address", options, output, environment)
+        let work = Readdressing(change: change, job: job)
         let operatorFile: String? = options.cluster.connection.file(in: environment)
         job.report("checking the hosts")
         try await work.checkHosts()
@@ -38,7 +38,7 @@ struct ChangeAddressCommand: RunnableCommand {
             // Agents cannot hear of a pause until they know where the only controller is.
             try await work.updateFiles(operatorFile)
             try await work.restartAgents()
-            let reconnected: Maintenance = try Maintenance("change-address", options, output, environment)
+            let reconnected = try Maintenance("change-address", options, output, environment)
             try await reconnected.restartController(on: change.new)
             try await Readdressing(change: change, job: reconnected).updatePlans()
         } else {
@@ -147,7 +147,7 @@ private struct Readdressing {
 
     /// Its etcd member keeps its data, and gets a certificate and a peer URL with the new address.
     func moveController() async throws(CommandFailure) {
-        var bundle: StoredBundle = try StoredBundle(job.directory.bundleFile(change.new))
+        var bundle = try StoredBundle(job.directory.bundleFile(change.new))
         let others: [String] = try job.hosts().filter(\.hasController).map(\.host).filter { $0 != change.new }
         if let settings = bundle.file("etcd.env"), let other = others.first,
             let name = settings.firstMatch(of: /ETCD_NAME=(\S+)/)?.1,

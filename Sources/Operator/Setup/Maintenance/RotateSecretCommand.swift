@@ -5,7 +5,7 @@ import OperatorAPI
 
 /// `holdfast rotate-secret`.
 struct RotateSecretCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "rotate-secret",
         abstract: "Replaces a secret on all hosts and in their bundles, without interrupting writes.",
         discussion: """
@@ -35,7 +35,7 @@ struct RotateSecretCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let file: SecretFile? = try from.map { path throws(CommandFailure) in try SecretFile(secret, from: path) }
-        let job: Maintenance = try Maintenance("rotate-secret", options, output, environment)
+        let job = try Maintenance("rotate-secret", options, output, environment)
         try await job.requireEveryHost()
         if let file {
             try await file.rotate(job)

@@ -7,7 +7,7 @@ import OperatorAPI
 /// `holdfast uninstall`. The pause keeps the active fences open, stopping the controllers rules out a move, and each
 /// host checks for itself that removing its fences makes nothing writable.
 struct UninstallCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "uninstall",
         abstract: "Stops Holdfast on all hosts and removes its fences, without interrupting writes.",
         discussion: """
@@ -36,7 +36,7 @@ struct UninstallCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let job: Maintenance = try Maintenance("uninstall", options, output, environment)
+        let job = try Maintenance("uninstall", options, output, environment)
         let name: String = try job.directory.pki.index().cluster
         guard name == cluster else {
             throw CommandFailure(

@@ -6,7 +6,7 @@ import OperatorAPI
 
 /// `holdfast pki enable-renewal`.
 struct PKIEnableRenewalCommand: RunnableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "enable-renewal",
         abstract: "Creates the issuer with which controllers renew certificates.",
         discussion: """

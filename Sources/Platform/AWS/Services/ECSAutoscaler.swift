@@ -18,7 +18,7 @@ package struct ECSAutoscaler: Sendable {
     }
 
     package func update(bounds: ClosedRange<Int>) async throws(AWSFailure) {
-        let input: Message = Message(resource: resource, minimum: bounds.lowerBound, maximum: bounds.upperBound)
+        let input = Message(resource: resource, minimum: bounds.lowerBound, maximum: bounds.upperBound)
         _ = try await call("RegisterScalableTarget", input)
     }
 

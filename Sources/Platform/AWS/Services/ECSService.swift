@@ -77,7 +77,7 @@ package struct ECSService: Sendable {
     }
 
     package func update(desired: Int) async throws(AWSFailure) {
-        let input: Input = Input(cluster: cluster, service: name, desiredCount: desired)
+        let input = Input(cluster: cluster, service: name, desiredCount: desired)
         let _: RegionalAPI.Ignored = try await call("UpdateService", input)
     }
 
@@ -88,7 +88,7 @@ package struct ECSService: Sendable {
             let nextToken: String?
         }
         struct Response: Decodable { let tasks: [ServiceTask] }
-        var input: Input = Input(cluster: cluster, serviceName: name, desiredStatus: stopped ? "STOPPED" : "RUNNING")
+        var input = Input(cluster: cluster, serviceName: name, desiredStatus: stopped ? "STOPPED" : "RUNNING")
         var tasks: [ServiceTask] = []
         for _ in 0..<Self.maxPages {
             let page: Page = try await call("ListTasks", input)

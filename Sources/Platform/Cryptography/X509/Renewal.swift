@@ -33,7 +33,7 @@ package enum Renewal {
             else {
                 throw .malformed("the installed key does not belong to the installed certificate")
             }
-            let endorsement: CertificateDraft = try CertificateDraft(
+            let endorsement = try CertificateDraft(
                 subject: "key endorsement",
                 validity: try Certificate(original).validity,
                 publicKey: key.pointer
@@ -64,7 +64,7 @@ package enum Renewal {
         guard depth == 1, presented.count == chainLength else {
             throw CryptographyError(.mismatch, "the renewal issuer signed it, but it is not a renewal")
         }
-        let original: Certificate = try Certificate(presented[2])
+        let original = try Certificate(presented[2])
         guard X509_verify(presented[2], X509_get0_pubkey(path[2])) == 1,
             original.names == AlternativeNames(of: path[0]),
             X509_verify(presented[3], X509_get0_pubkey(presented[2])) == 1,
@@ -118,7 +118,7 @@ extension CertificateAuthority {
     /// - Throws: ``CryptographyError`` when libcrypto refuses.
     package func issueIntermediate(name: String, uris: [String]) throws(CryptographyError) -> IssuedCertificate {
         let key: PrivateKey = try PrivateKey.generate()
-        let draft: CertificateDraft = try CertificateDraft(
+        let draft = try CertificateDraft(
             subject: name,
             validity: certificate.validity,
             publicKey: key.pointer
@@ -149,11 +149,11 @@ extension CertificateAuthority {
                     "a renewal request must hold the sender's original certificate and a key signed with it"
                 )
             }
-            let validity: Validity = Validity(
+            let validity = Validity(
                 notBefore: current.validity.notBefore,
                 notAfter: min(now + current.original.lifetime, certificate.notAfter)
             )
-            let draft: CertificateDraft = try CertificateDraft(subject: "renewal", validity: validity, publicKey: key)
+            let draft = try CertificateDraft(subject: "renewal", validity: validity, publicKey: key)
             guard X509_set_subject_name(draft.pointer, X509_get_subject_name(pair[0])) == 1 else {
                 throw .library("cannot name a certificate")
             }

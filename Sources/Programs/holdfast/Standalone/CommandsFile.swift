@@ -46,7 +46,7 @@ struct CommandsFile {
     func capabilities(in region: RegionID) throws(PortError) -> AgentCapabilities {
         let own: Sections? = contents.shared.regions?[region]
         let resources: AgentResources = contents.own.shared.overridden(by: own?.shared)
-        var configuration: AgentConfiguration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
+        var configuration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
         try write(configuration, of: region)
         configuration.own.hooks = try hooks(of: contents.own, at: "")
             .merging(try hooks(of: own, at: "regions.\(region).")) { $1 }
@@ -84,7 +84,7 @@ struct CommandsFile {
     }
 
     private func write(_ configuration: AgentConfiguration, of region: RegionID) throws(PortError) {
-        let encoder: JSONEncoder = JSONEncoder()
+        let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let text: Data
         do { text = try encoder.encode(configuration) } catch {

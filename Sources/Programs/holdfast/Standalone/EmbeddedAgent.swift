@@ -23,14 +23,14 @@ actor EmbeddedAgent {
     init(_ capabilities: AgentCapabilities, in directory: String, link: InProcessLink, logger: Logger)
         async throws(PortError)
     {
-        let memory: LeaseStateFiles = LeaseStateFiles(AgentDirectories(state: directory, runtime: directory))
+        let memory = LeaseStateFiles(AgentDirectories(state: directory, runtime: directory))
         let saved: SavedLeaseState = try await memory.recall()
-        let hooks: LocalHookRunner = try await LocalHookRunner(
+        let hooks = try await LocalHookRunner(
             definitions: capabilities.hooks,
             ledger: "\(directory)/hooks",
             log: logger
         )
-        let ports: AgentPorts = AgentPorts(
+        let ports = AgentPorts(
             time: SystemTime(),
             link: link,
             checks: AbandonedChecks(runner: capabilities.checks),
@@ -40,7 +40,7 @@ actor EmbeddedAgent {
             status: NoStatus(),
             supervisor: NoServiceManager()
         )
-        var hello: AgentHello = AgentHello(
+        var hello = AgentHello(
             process: saved.process,
             version: ProgramVersion.text,
             hooks: hooks.hooks,
@@ -105,7 +105,7 @@ private struct NoStatus: StatusPublisher {
 /// `holdfast agent`: an embedded agent runs each built-in step in a process of this same program.
 struct EmbeddedAgentCommand: AsyncParsableCommand {
     static let name: String = "agent"
-    static let configuration: CommandConfiguration = CommandConfiguration(
+    static let configuration = CommandConfiguration(
         commandName: "holdfast \(name)",
         abstract: "Runs a built-in step of a standalone plan, as holdfast-agent does.",
         subcommands: StepCommands.all

@@ -22,7 +22,7 @@ actor EmbeddedCluster: StandaloneEngine {
     private let paths: StandalonePaths
     private let application: ApplicationID
     private let store: SQLiteCoordinationStore
-    private let gateway: InProcessGateway = InProcessGateway()
+    private let gateway = InProcessGateway()
     private let controller: Controller
     private let logger: Logger
     private var agents: [EmbeddedAgent] = []
@@ -31,7 +31,7 @@ actor EmbeddedCluster: StandaloneEngine {
     /// Locks the journal until ``run()`` returns.
     init(_ paths: StandalonePaths, application: ApplicationID) throws(PortError) {
         try DurableFile.createDirectory(paths.reports)
-        let journal: StoreDirectory = StoreDirectory(paths.journal)
+        let journal = StoreDirectory(paths.journal)
         do throws(PortError) {
             store = try SQLiteCoordinationStore(journal, controller: InProcessGateway.controller)
         } catch {
@@ -40,11 +40,11 @@ actor EmbeddedCluster: StandaloneEngine {
         }
         try Self.claimState(paths)
         LoggingSystem.bootstrapHoldfast()
-        var logger: Logger = Logger(label: "holdfast")
+        var logger = Logger(label: "holdfast")
         logger.logLevel = .critical
-        var settings: ControllerSettings = ControllerSettings(id: InProcessGateway.controller, region: "standalone")
+        var settings = ControllerSettings(id: InProcessGateway.controller, region: "standalone")
         settings.isStandalone = true
-        let ports: ControllerPorts = ControllerPorts(
+        let ports = ControllerPorts(
             time: SystemTime(),
             store: store,
             gateway: gateway,
@@ -60,7 +60,7 @@ actor EmbeddedCluster: StandaloneEngine {
     /// Two plans of one application, such as those of staging and production, must not resume each other's runs.
     private static func claimState(_ paths: StandalonePaths) throws(PortError) {
         let pointer: String = "\(paths.state)/\(StandalonePaths.planPointer)"
-        let name: String = String(paths.plan.dropFirst(paths.directory.count).drop { $0 == "/" })
+        let name = String(paths.plan.dropFirst(paths.directory.count).drop { $0 == "/" })
         if let owner = try? Client.TextFile.read(pointer), owner != name,
             Client.TextFile.exists("\(paths.directory)/\(owner)")
         {
@@ -86,7 +86,7 @@ actor EmbeddedCluster: StandaloneEngine {
     // MARK: Agents
 
     func connectAgents(for plan: Plan) async throws(PortError) {
-        let file: CommandsFile = try CommandsFile(paths, of: plan)
+        let file = try CommandsFile(paths, of: plan)
         for region in plan.regions.map(\.id) {
             agents.append(
                 try await EmbeddedAgent(

@@ -27,7 +27,7 @@ final class InProcessGateway: AgentGateway {
 
     /// The link for the region's agent, which is named after it.
     func connect(_ region: RegionID) -> InProcessLink {
-        let link: InProcessLink = InProcessLink(of: region, to: inbox)
+        let link = InProcessLink(of: region, to: inbox)
         state.withLock { $0.links[link.agent] = link }
         inbox.add([.connected(0, .agent(region: region, id: link.agent))])
         return link
@@ -41,7 +41,7 @@ final class InProcessGateway: AgentGateway {
             return state.lastRequest
         }
         defer { state.withLock { $0.requests[number] = nil } }
-        let id: OperatorRequest.ID = OperatorRequest.ID(connection: 0, number: number)
+        let id = OperatorRequest.ID(connection: 0, number: number)
         inbox.add([.requested(OperatorRequest(id: id, from: name, may: .act, body: body, at: SystemTime().instant))])
         for await answer in answers.items { return answer }
         throw PortError(.rejected, "interrupted")

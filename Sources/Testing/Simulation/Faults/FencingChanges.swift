@@ -4,7 +4,7 @@ extension [TimedFault] {
     /// With changes of the fencing mode at random times, half of them just around another fault. Restores are left out: after one, S1 rests on the
     /// operator's statement (safety contract, 3.9).
     func withFencingChanges(in setting: Setting, span: Duration) -> [TimedFault] {
-        var random: SeededRandom = SeededRandom(seed: setting.seed, stream: .faults, of: "fencing")
+        var random = SeededRandom(seed: setting.seed, stream: .faults, of: "fencing")
         let kept: [TimedFault] = filter { timed in
             if case .glassBroken = timed.fault { false } else { !timed.fault.isLossOfControlPlane }
         }

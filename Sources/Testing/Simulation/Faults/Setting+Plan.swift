@@ -3,7 +3,7 @@ import Domain
 extension Setting {
     /// The plan of one application. Another draft differs in what does not matter, so that applying it is a real change.
     func plan(of application: ApplicationID, draft: Int = 1, fencing chosen: Fencing? = nil) -> Plan {
-        var warm: Plan = Plan(
+        var warm = Plan(
             application: application,
             priority: applications.firstIndex(of: application) ?? 0,
             objectives: Objectives(rto: .seconds(3600), rpo: rpo),

@@ -137,7 +137,7 @@ final class AgentHost: @unchecked Sendable {
     }
 
     private func hello(_ process: ProcessNumber) -> AgentHello {
-        var hello: AgentHello = AgentHello(
+        var hello = AgentHello(
             process: process,
             version: "simulated",
             hooks: hooks,

@@ -48,7 +48,7 @@ package struct FailureReport: Sendable {
 extension Setting {
     /// The smallest cluster that fails over automatically and survives the loss of any region.
     static var ofNodeFailures: Setting {
-        var setting: Setting = Setting(
+        var setting = Setting(
             seed: 1,
             regions: [
                 Region(id: "a", role: .active), Region(id: "b", role: .standby), Region(id: "c", role: .witness),

@@ -8,7 +8,7 @@ final class FailureRun {
     private let onCall: OnCallOperator
     private let onEvent: ((Duration, WorldEvent) -> Void)?
     private var checkers: Checkers
-    private var report: FailureReport = FailureReport()
+    private var report = FailureReport()
     private var injectedAt: Instant
     /// The incidents that have paged; the deduplication key stands for one that could not be journalled.
     private var paged: [String] = []
@@ -35,7 +35,7 @@ final class FailureRun {
 
     /// `nil` if the cluster does not become ready.
     static func healthyMap() -> SystemMap? {
-        let run: FailureRun = FailureRun([])
+        let run = FailureRun([])
         defer { run.world.end() }
         guard run.setUp() else { return nil }
         // It is ready before etcd and the backups have been probed.

@@ -3,7 +3,7 @@ import Domain
 /// The parts of the world that only node failures need, and the effects of those failures on the rest of it.
 final class Infrastructure {
     private unowned let world: World
-    var servers: PostgresServers = PostgresServers()
+    var servers = PostgresServers()
     /// Those that are not repaired yet.
     private(set) var faults: [NodeFault] = []
     /// Each controller's last probe of etcd.
@@ -80,7 +80,7 @@ final class Infrastructure {
         servers.areConnected = zip(hosts, hosts.dropFirst()).allSatisfy {
             world.network.canTalk(.region($0.region), .region($1.region))
         }
-        let members: EtcdMembers = EtcdMembers(world: world, faults: faults)
+        let members = EtcdMembers(world: world, faults: faults)
         let cuts: [Fault] = world.controllers.filter { !members.serve($0) }.flatMap {
             Self.cuts(between: $0.site, .store)
         }

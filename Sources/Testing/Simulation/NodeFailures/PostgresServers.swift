@@ -62,7 +62,7 @@ struct PostgresServers {
     }
 
     func description(in region: RegionID) -> DatabaseDescription {
-        var description: DatabaseDescription = DatabaseDescription(name: Self.name, application: nil)
+        var description = DatabaseDescription(name: Self.name, application: nil)
         if !running.contains(region) {
             (description.reason, description.startCommand) = ("connection refused", Self.startCommand)
         } else if !isPrimary(region) {

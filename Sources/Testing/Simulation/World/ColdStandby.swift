@@ -44,7 +44,7 @@ extension Setting {
                 action: Action(uses: "backup.restore", with: ["region": "{{target}}", "backup": .text(name)])
             )
         }
-        let deploy: Step = Step(
+        let deploy = Step(
             id: "deploy",
             action: Self.inTarget("deploy"),
             needs: restores.map(\.id),
@@ -53,7 +53,7 @@ extension Setting {
         plan.scenarios[0].runbook =
             restores + [deploy] + warm.scenarios[0].runbook.filter { ["activate", "dns"].contains($0.id) }
         if let index = plan.scenarios.firstIndex(where: { !$0.movesRegion }) {
-            var teardown: Step = Step(id: "teardown", action: Self.inTarget("teardown"))
+            var teardown = Step(id: "teardown", action: Self.inTarget("teardown"))
             teardown.isTeardown = true
             plan.scenarios[index].runbook = restores + [deploy, teardown]
             plan.drills[0].rehearses = standby
@@ -76,7 +76,7 @@ extension World {
         }
         guard case .succeeded = state, let region = setting.coldStandby, request.parameters["target"] == region.rawValue
         else { return state }
-        let place: Place = Place(application: request.application, region: region)
+        let place = Place(application: request.application, region: region)
         if request.hook == "teardown" { services.unbuilt.insert(place) }
         guard request.hook == "deploy" else { return state }
         guard services.isReady(request.application, in: region) else {

@@ -46,7 +46,7 @@ final class Services {
     func hasPower(_ region: RegionID) -> Bool { (powerLosses[region] ?? 0) == 0 }
 
     func serves(_ application: ApplicationID, in region: RegionID) -> Bool {
-        let place: Place = Place(application: application, region: region)
+        let place = Place(application: application, region: region)
         return hasPower(region) && (broken[place] ?? 0) == 0 && !unbuilt.contains(place)
     }
 

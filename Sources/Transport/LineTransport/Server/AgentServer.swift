@@ -138,5 +138,5 @@ struct ServerParts: Sendable {
     let hub: GatewayHub
     let handshakeQueue: HandshakeQueue
     let rejectedConnections: RejectedConnections
-    let issuer: RenewalIssuer = RenewalIssuer()
+    let issuer = RenewalIssuer()
 }

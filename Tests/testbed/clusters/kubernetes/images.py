@@ -16,7 +16,7 @@ from testbed.support.programs import run
 
 REGISTRY: str = "registry.example.com"
 RUNTIME: Path = TOOLS / "runtime"
-POSTGRESQL: Path = Path("/usr/lib/postgresql/15")
+POSTGRESQL = Path("/usr/lib/postgresql/15")
 PATH: str = f"/usr/bin:/bin:{POSTGRESQL}/bin"
 USERS: dict[str, int] = {"root": 0, "postgres": 26, "holdfast": 7420}
 

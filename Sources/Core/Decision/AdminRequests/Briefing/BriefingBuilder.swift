@@ -209,7 +209,7 @@ struct BriefingBuilder {
     private func watching() -> Briefing? {
         guard state.plan.isWatchOnly else { return nil }
         guard service != .served else {
-            let ready: Briefing.Next = Briefing.Next(
+            let ready = Briefing.Next(
                 "to see what guarding it would need",
                 "holdfast ready \(application)"
             )

@@ -8,7 +8,7 @@ extension BriefingBuilder {
     /// Adds the choice between waiting and failing over, or why a failover is impossible.
     func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
         let targets = state.plan.targets(from: active)
-        var request: Attribution = Attribution(by: "", reason: "")
+        var request = Attribution(by: "", reason: "")
         let needsStatement: Bool = recovery.needsStatement(state)
         if needsStatement { request.stoppedRegion = active }
         let cause = FailoverCause.failover(request)

@@ -26,7 +26,7 @@ extension GraphBuilder {
             seen.isEmpty && owners.isEmpty || $0.hello?.hooks.contains(.rejoin, for: name.rawValue) == true
         }.map { .of(.agent, $0.id) }
         let fences: [NodeID] = region == active ? graph.ids(of: .fence, in: [region]) : []
-        var node: Node = Node(
+        var node = Node(
             .database,
             region,
             name,
@@ -151,7 +151,7 @@ extension GraphBuilder {
                 || state.plan.checks.contains { graph.ids(failing: $0.id).contains(id) }
         }
         let fences: [NodeID] = region == active ? graph.ids(of: .fence, in: [region]) : []
-        var node: Node = Node(.service, region, in: region, on: [.of(.region, region)] + databases + fences)
+        var node = Node(.service, region, in: region, on: [.of(.region, region)] + databases + fences)
         node.name = application.rawValue
         let remedy: Remedy = .manual(
             "repair \(application) in \(region); for the evidence",
@@ -199,7 +199,7 @@ extension GraphBuilder {
             let reverse: [NodeID] = [NodeID.of(.networkPath, region, vote.region)].filter {
                 graph.hasFailed($0) && graph[$0]?.causedBy == nil
             }
-            var node: Node = Node(
+            var node = Node(
                 .networkPath,
                 vote.region,
                 region,
@@ -238,7 +238,7 @@ extension GraphBuilder {
         let gauges: [NodeID] = seen.isEmpty && stops.isEmpty ? graph.ids(of: .agent, in: [region]) : []
         let hooks: [NodeID] =
             down.contains { $0.check.database == nil && !$0.isAboutLag } ? [.of(.service, region)] : []
-        var node: Node = Node(
+        var node = Node(
             .replication,
             region,
             in: region,

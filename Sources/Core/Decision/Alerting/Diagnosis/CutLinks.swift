@@ -9,7 +9,7 @@ extension GraphBuilder {
             for other in regions[(index + 1)...] {
                 let evidence: [String] = evidence(ofCutBetween: site, other)
                 guard !evidence.isEmpty else { continue }
-                var node: Node = Node(.networkPath, other, site, in: site)
+                var node = Node(.networkPath, other, site, in: site)
                 node.from = other
                 node.mark(
                     .failed,

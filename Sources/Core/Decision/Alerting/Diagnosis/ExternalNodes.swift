@@ -12,7 +12,7 @@ extension GraphBuilder {
             let sources: [NodeID] = graph.ids(of: .region, .database, in: [active]).filter {
                 graph[$0]?.state != .unknown
             }
-            var node: Node = Node(.backup, region, check, in: region, on: sources)
+            var node = Node(.backup, region, check, in: region, on: sources)
             node.evidence = own.map(\.text)
             if own.contains(where: \.isDown) {
                 node.mark(
@@ -29,7 +29,7 @@ extension GraphBuilder {
     }
 
     mutating func addDNS(_ group: DNSGroupID) {
-        var node: Node = Node(.dns, group, in: target(of: group))
+        var node = Node(.dns, group, in: target(of: group))
         var impact: DependencyGraph.Impact = .failover
         let lacks: [String] = shortfalls { $0.dns == group } + failedChange(of: group)
         let incident: Incident? = cluster.openIncident(about: .dns(group, application))
@@ -85,7 +85,7 @@ extension GraphBuilder {
     }
 
     mutating func addChannel(_ channel: Channel) {
-        var node: Node = Node(.channel, channel.id, in: nil)
+        var node = Node(.channel, channel.id, in: nil)
         let lacks: [String] = shortfalls { $0.channel == channel.id }
         let failure: [String] = cluster.failedDeliveries[channel.id].map { ["its last delivery failed: \($0)"] } ?? []
         // With nothing left to retry, no delivery would show that it has been repaired.

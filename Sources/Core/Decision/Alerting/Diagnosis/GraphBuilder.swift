@@ -22,7 +22,7 @@ struct GraphBuilder {
     let members: StoreMembers
     let isBlind: Bool
     let move: (source: RegionID, target: RegionID)?
-    var graph: DependencyGraph = DependencyGraph()
+    var graph = DependencyGraph()
     private var agents: [RegionID: Agents] = [:]
 
     var monitoring: Monitoring { _read { yield alerting.monitoring } }
@@ -66,7 +66,7 @@ struct GraphBuilder {
     }
 
     private func sortedAgents(in region: RegionID) -> Agents {
-        var sorted: Agents = Agents()
+        var sorted = Agents()
         let (silence, now): (Duration, Instant) = (state.plan.detection.silenceAfter, now.instant)
         for agent in monitoring.agents.all(in: region, where: { $0.isExpected(at: now) }) {
             let isOverdue: Bool =
@@ -142,15 +142,15 @@ extension Alerting {
 
     /// Whether a silent region may be about to turn out lost.
     func isDiagnosisPending(for state: ApplicationState) -> Bool {
-        let builder: GraphBuilder = GraphBuilder(of: state, by: self)
+        let builder = GraphBuilder(of: state, by: self)
         return state.plan.regions.contains {
             builder.hasJustFallenSilent($0.id) && builder.graph[.of(.region, $0.id)]?.state == .healthy
         }
     }
 
     func map(of state: ApplicationState) -> SystemMap {
-        let builder: GraphBuilder = GraphBuilder(of: state, by: self)
-        var map: SystemMap = SystemMap(
+        let builder = GraphBuilder(of: state, by: self)
+        var map = SystemMap(
             application: builder.application,
             at: now.wall,
             active: builder.active,

@@ -5,7 +5,7 @@ import OperatorAPI
 extension GraphBuilder {
     mutating func addRegion(_ region: RegionID) {
         let (own, planned): (Agents, PlannedRegion?) = (agents(in: region), state.plan.region(region))
-        var node: Node = Node(.region, region, in: region)
+        var node = Node(.region, region, in: region)
         node.label =
             region == active
             ? "active"
@@ -78,7 +78,7 @@ extension GraphBuilder {
     mutating func addControlPlane() {
         for controller in snapshot.controllerSet.everyone { addController(controller) }
         for member in members.all {
-            var node: Node = Node(
+            var node = Node(
                 .etcdMember,
                 member.probed.name,
                 in: member.region,
@@ -102,7 +102,7 @@ extension GraphBuilder {
             graph.add(node, .failover)
         }
 
-        var store: Node = Node(.store, in: nil, on: graph.ids(of: .etcdMember))
+        var store = Node(.store, in: nil, on: graph.ids(of: .etcdMember))
         if let undecided = monitoring.undecided(at: now) {
             let lacksQuorum: Bool = !members.all.isEmpty && !members.hasQuorum
             if !lacksQuorum, !members.faults.contains(where: \.stopsWrites) { store.dependsOn = [] }
@@ -125,7 +125,7 @@ extension GraphBuilder {
 
     private mutating func addController(_ id: ControllerID) {
         let (region, title): (RegionID?, String) = (snapshot.places[id]?.region, "controller \(snapshot.title(of: id))")
-        var node: Node = Node(.controller, id, in: region, on: region.map { [.of(.region, $0)] } ?? [])
+        var node = Node(.controller, id, in: region, on: region.map { [.of(.region, $0)] } ?? [])
         switch isOnline(id) {
         case nil: node.state = .unknown
         case false?:
@@ -180,7 +180,7 @@ extension GraphBuilder {
     }
 
     private mutating func addHost(of agent: AgentView, isHeard: Bool) {
-        var host: Node = Node(.host, agent.id, in: agent.region, on: [.of(.region, agent.region)])
+        var host = Node(.host, agent.id, in: agent.region, on: [.of(.region, agent.region)])
         host.state = isHeard ? .healthy : .unknown
         if isHeard, let shortages = agent.hello?.shortages, let first = shortages.first {
             host.mark(
@@ -196,7 +196,7 @@ extension GraphBuilder {
         let hasHalted: Bool = agent.region == move?.target && cluster.openRecovery(of: application)?.halt != nil
         graph.add(host, hasHalted ? .recovery : .precaution)
         guard !isHeard, let fault = alerting.hostWatch.refused[agent.id] else { return }
-        var certificate: Node = Node(.certificate, agent.id, in: agent.region)
+        var certificate = Node(.certificate, agent.id, in: agent.region)
         certificate.mark(
             .failed,
             "the certificate of agent \(agent.id) \(fault.summary)",
@@ -206,7 +206,7 @@ extension GraphBuilder {
     }
 
     private mutating func addAgent(_ agent: AgentView, _ liveness: SystemMap.State) {
-        var node: Node = Node(
+        var node = Node(
             .agent,
             agent.id,
             in: agent.region,
@@ -250,7 +250,7 @@ extension GraphBuilder {
             + graph.ids(of: .controller).filter { graph[$0]?.state == .failed || graph[$0]?.state == .unknown }
         let grantors: [NodeID] =
             !alerting.context.isMajorityOnline || lost.count > snapshot.controllerSet.everyone.count / 2 ? lost : []
-        var node: Node = Node(
+        var node = Node(
             .fence,
             agent.id,
             in: agent.region,

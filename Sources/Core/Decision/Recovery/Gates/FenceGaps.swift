@@ -17,7 +17,7 @@ extension Recovery {
     /// off.
     func fenceGaps(of state: ApplicationState) -> [FenceGap] {
         guard state.plan.fencing != .none else { return [] }
-        var finder: GapFinder = GapFinder()
+        var finder = GapFinder()
         let reported = monitoring.agents.allWithGaps.map { agent in
             (
                 agent,

@@ -24,7 +24,7 @@ struct ControllersPage {
             }
             return Page(section: "Controllers and etcd", "\(each: sections)\(channels)")
         }
-        let faults: NodeList = NodeList(view.maps, view) {
+        let faults = NodeList(view.maps, view) {
             [.controller, .etcdMember, .store].contains($0.kind) && $0.state.isFaulty
         }
         let main: HTML = """
@@ -82,7 +82,7 @@ struct ControllersPage {
     }
 
     private var channels: HTML {
-        let list: NodeList = NodeList(view.maps, view) { $0.kind == .channel }
+        let list = NodeList(view.maps, view) { $0.kind == .channel }
         // Failed deliveries are known for all applications, also for those without a map in the status.
         let isPartial: Bool = view.maps.count != view.polled.status?.applications.count
         let failures: [String] = isPartial ? view.polled.status?.channelTrouble ?? [] : []

@@ -21,7 +21,7 @@ struct DNSPage {
     var page: Page {
         guard let first = applications.first else { return Page(section: "No plan is applied yet", "") }
         let sections: [HTML] = maps.map { map in
-            let groups: NodeList = NodeList([map], view) { $0.kind == .dns }
+            let groups = NodeList([map], view) { $0.kind == .dns }
             let place: String =
                 plan == nil ? view.places.place(of: .dns, map.application) : view.places.place(of: map.application)
             return """

@@ -47,7 +47,7 @@ struct ObjectivesPage {
                 #"<section id="lag">\#(heading)<p>No samples. They need a check that measures the lag, and a healthy active region.</p></section>"#
         }
         let end: Timestamp = max(view.times.now.floored(to: LagInterval.length), latest.start)
-        let curve: Curve = Curve(
+        let curve = Curve(
             points: samples.map { Curve.Point(at: $0.start, value: $0.worst, isDoubtful: $0.wasUnknown) },
             limit: history.objectives.rpo,
             step: LagInterval.length,
