@@ -230,7 +230,7 @@ class ServerPair(Generic[H]):
     def use_version(self, version: int) -> None:
         """One from conda-forge, in the place where Debian would have it."""
         if not (NEWER / str(version) / "bin" / "postgres").exists():
-            raise Unavailable(f"there is no PostgreSQL {version}: put micromamba into PATH, and run deploy/install habits")
+            raise Unavailable(f"there is no PostgreSQL {version}: put micromamba into PATH, and run deploy/install variants")
         self.version, place = version, Path(f"/usr/lib/postgresql/{version}")
         place.mkdir(exist_ok=True)
         run("mount", "--bind", NEWER / str(version), place)

@@ -1,1 +1,1 @@
-"""deploy/habits --troubles: whether the page and `holdfast status` lead out of an incident."""
+"""deploy/incidents: whether the page and `holdfast status` lead out of an incident."""

@@ -1,1 +1,1 @@
-"""deploy/habits: the same lifecycle in many environment variants."""
+"""deploy/variants: the same lifecycle in many environment variants."""

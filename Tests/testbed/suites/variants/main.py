@@ -1,4 +1,4 @@
-"""Draws sets of variants, runs each through the lifecycle, and shrinks those that break a rule; deploy/habits starts this."""
+"""Draws sets of variants, runs each through the lifecycle, and shrinks those that break a rule; deploy/variants starts this."""
 
 import argparse
 import ast
@@ -23,7 +23,7 @@ from testbed.support.programs import NEEDS_PROGRAMS
 HERE = Path(__file__).parent
 INCIDENTS = HERE.parent / "incidents"
 #: What failed runs leave.
-KEPT = BUILD / "habits"
+KEPT = BUILD / "variants"
 #: Debian's own, which has Debian's modules.
 PYTHON = "/usr/bin/python3"
 #: In seconds: a run that takes longer hangs.
@@ -44,15 +44,15 @@ class Outcome:
 
 
 class Runner:
-    def __init__(self, binaries: str, shrinks: bool, are_incidents: bool) -> None:
-        self.binaries, self.shrinks = binaries, shrinks and not are_incidents
-        #: The program of one run, and the option that asks for it.
-        self.program, self.option = (INCIDENTS / "runner.py", "--troubles") if are_incidents else (HERE / "lifecycle.py", "--only")
+    def __init__(self, binaries: str, program: Path, command: str, shrinks: bool) -> None:
+        self.binaries, self.shrinks = binaries, shrinks
+        #: The program of one run, and the command that repeats a run.
+        self.program, self.command = program, command
         self.processes: set[subprocess.Popen[str]] = set()
         self.is_over = False
 
     def execute(self, name: str, variants: list[str]) -> Outcome:
-        directory, began = Path(tempfile.mkdtemp(prefix="holdfast-habits-")), time.monotonic()
+        directory, began = Path(tempfile.mkdtemp(prefix="holdfast-variants-")), time.monotonic()
         process = subprocess.Popen([*BOUND, PYTHON, "-B", self.program, self.binaries, directory, *variants], text=True,
                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.processes.add(process)
@@ -89,21 +89,29 @@ class Runner:
             lines += [f"rule {outcome.rule}: {RULES[outcome.rule]}"] if outcome.rule else []
             fewest = self.shrink(name, outcome) if self.shrinks else variants
             lines += [*outcome.reason.splitlines(), f"its diary: {KEPT / name / 'diary'}"]
-            lines += [f"again: deploy/habits {self.option} {' '.join(fewest)}"]
+            lines += [f"again: {self.command} {' '.join(fewest)}"]
         if not self.is_over:
             print("\n    ".join(lines), flush=True)
         return outcome
 
-    def run(self, runs: dict[str, list[str]], at_once: int) -> list[Outcome]:
+    def run(self, runs: dict[str, list[str]], at_once: int) -> int:
+        """Returns the exit status."""
+        if not self.binaries:
+            return NEEDS_PROGRAMS
+        for number in signal.SIGTERM, signal.SIGHUP, signal.SIGINT:
+            signal.signal(number, lambda number, _: sys.exit(128 + number))
         with ThreadPoolExecutor(at_once) as pool:
             try:
-                return [one.result() for one in as_completed([pool.submit(self.judge, *run) for run in runs.items()])]
+                outcomes = [one.result() for one in as_completed([pool.submit(self.judge, *run) for run in runs.items()])]
             except BaseException:
                 self.is_over = True
                 pool.shutdown(wait=False, cancel_futures=True)
                 for process in list(self.processes):
                     process.kill()
                 raise
+        failed, skipped = sum(bool(one.reason) for one in outcomes), sum(bool(one.lacks) for one in outcomes)
+        print(f"runs: {len(outcomes) - failed - skipped} passed, {failed} failed, {skipped} skipped")
+        return 1 if failed else 0
 
 
 def positive(text: str) -> int:
@@ -114,7 +122,7 @@ def positive(text: str) -> int:
 
 def variant_name(text: str) -> str:
     if (name := Path(text).stem) not in known():
-        raise argparse.ArgumentTypeError(f"there is no variant {text}; deploy/habits --list has all")
+        raise argparse.ArgumentTypeError(f"there is no variant {text}; deploy/variants --list has all")
     return name
 
 
@@ -130,12 +138,17 @@ def incident_name(text: str) -> str:
     return text
 
 
+def run_incidents(names: list[str], binaries: str, at_once: int) -> int:
+    runner = Runner(binaries, INCIDENTS / "runner.py", "deploy/incidents", shrinks=False)
+    return runner.run({name: [name] for name in names or incidents()}, at_once)
+
+
 def arguments() -> argparse.Namespace:
-    options = argparse.ArgumentParser(prog="deploy/habits")
+    options = argparse.ArgumentParser(prog="deploy/variants")
     which = options.add_mutually_exclusive_group()
     which.add_argument("--list", action="store_true")
     which.add_argument("--only", nargs="*", type=variant_name, metavar="NAME")
-    which.add_argument("--troubles", nargs="*", type=incident_name, metavar="NAME")
+    which.add_argument("--troubles", dest="incidents", nargs="*", type=incident_name, metavar="NAME")
     which.add_argument("--seed", type=positive, metavar="N")
     options.add_argument("--runs", type=positive, default=1, metavar="N")
     options.add_argument("--at-once", type=positive, default=1, metavar="N")
@@ -149,21 +162,15 @@ def main() -> int:
     if chosen.list:
         print("\n".join(f"{one.name}\n    {one.who}" for one in known().values()))
         return 0
-    if not chosen.binaries:
-        return NEEDS_PROGRAMS
-    for number in signal.SIGTERM, signal.SIGHUP, signal.SIGINT:
-        signal.signal(number, lambda number, _: sys.exit(128 + number))
+    if chosen.incidents is not None:
+        return run_incidents(chosen.incidents, chosen.binaries, chosen.at_once)
     first = chosen.seed or 1 + secrets.randbelow(1_000_000)
-    if chosen.troubles is not None:
-        runs = {name: [name] for name in chosen.troubles or incidents()}
-    elif chosen.only is not None:
+    if chosen.only is not None:
         runs = {f"only-{number}": sorted(set(chosen.only)) for number in range(first, first + chosen.runs)}
     else:
         runs = {f"seed-{seed}": draw(seed) for seed in range(first, first + chosen.runs)}
-    outcomes = Runner(chosen.binaries, not chosen.no_shrink, chosen.troubles is not None).run(runs, chosen.at_once)
-    failed, skipped = sum(bool(one.reason) for one in outcomes), sum(bool(one.lacks) for one in outcomes)
-    print(f"runs: {len(outcomes) - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    return 1 if failed else 0
+    runner = Runner(chosen.binaries, HERE / "lifecycle.py", "deploy/variants --only", shrinks=not chosen.no_shrink)
+    return runner.run(runs, chosen.at_once)
 
 
 if __name__ == "__main__":
