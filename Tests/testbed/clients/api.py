@@ -27,11 +27,11 @@ class Reply:
 
 
 class API:
-    def __init__(self, world: Any, *options: str, of: Any = None) -> None:
+    def __init__(self, testbed: Any, *options: str, of: Any = None) -> None:
         """With `of` it knows that one controller only."""
-        log = world.directory / f"api-{os.urandom(2).hex()}.log"
-        command = world.cluster.tool.command("api", "--listen", "127.0.0.1:0", *options, of=of)
-        self.program = Program(command, log, world.directory, is_read=True)
+        log = testbed.directory / f"api-{os.urandom(2).hex()}.log"
+        command = testbed.cluster.tool.command("api", "--listen", "127.0.0.1:0", *options, of=of)
+        self.program = Program(command, log, testbed.directory, is_read=True)
         assert self.program.process.stdout is not None
         self.address = self.program.process.stdout.readline().strip()
         if not self.address:
@@ -39,8 +39,8 @@ class API:
         self.port = int(self.address.split(":")[2].split("/")[0])
 
 
-def add_token(world: Any, name: str, role: str) -> str:
-    return str(world.operate("token", "add", name, "--may", role, "--for", "1d").must_be(DONE).text.strip())
+def add_token(testbed: Any, name: str, role: str) -> str:
+    return str(testbed.operate("token", "add", name, "--may", role, "--for", "1d").must_be(DONE).text.strip())
 
 
 @dataclass

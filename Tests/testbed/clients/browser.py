@@ -23,11 +23,11 @@ STANDARDS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 
 
 class Browser:
-    def __init__(self, world: Any, has_scripts: bool = True, has_own_share: bool = False) -> None:
+    def __init__(self, testbed: Any, has_scripts: bool = True, has_own_share: bool = False) -> None:
         """With `has_own_share` it is a session that Linux serves before all other programs, as if it had a desk of its own."""
         options = webdriver.ChromeOptions()
         options.binary_location = "/usr/bin/chromium"
-        profile = world.directory / f"browser-{os.urandom(2).hex()}"
+        profile = testbed.directory / f"browser-{os.urandom(2).hex()}"
         # Its sandbox does not work for root.
         for flag in "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-proxy-server", "--hide-scrollbars":
             options.add_argument(flag)
@@ -36,7 +36,7 @@ class Browser:
         options.ignore_local_proxy_environment_variables()
         if not has_scripts:
             options.add_experimental_option("prefs", {"profile.managed_default_content_settings.javascript": 2})
-        self.world = world
+        self.testbed = testbed
         service = webdriver.ChromeService("/usr/bin/chromedriver", popen_kw={"start_new_session": has_own_share})
         self.driver = webdriver.Chrome(options, service)
         if has_own_share and (share := Path(f"/proc/{service.process.pid}/autogroup")).exists():
@@ -69,7 +69,7 @@ class Browser:
             except WebDriverException:
                 return None
         try:
-            return self.world.wait_for(what, ask)
+            return self.testbed.wait_for(what, ask)
         except Exception:
             print(f"the page says:\n{self.text()}")
             raise

@@ -9,10 +9,10 @@ SIGNED_IN = "a browser has signed in"
 
 
 class Console:
-    def __init__(self, world: Any, *options: str) -> None:
-        log = world.directory / f"console-{os.urandom(2).hex()}.log"
-        command = world.cluster.tool.command("console", "--no-open", *options)
-        self.program = Program(command, log, world.directory, is_read=True)
+    def __init__(self, testbed: Any, *options: str) -> None:
+        log = testbed.directory / f"console-{os.urandom(2).hex()}.log"
+        command = testbed.cluster.tool.command("console", "--no-open", *options)
+        self.program = Program(command, log, testbed.directory, is_read=True)
         #: What it has printed before the address: over SSH, how to forward its port.
         self.before: list[str] = []
         while not (line := self.line()).startswith("http://"):

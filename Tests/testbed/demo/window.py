@@ -17,10 +17,10 @@ NETWORK, MOUNTS = (f"/proc/{os.getpid()}/fd/{number}" for number in (8, 9))
 
 
 class Window:
-    def __init__(self, world: Any) -> None:
+    def __init__(self, testbed: Any) -> None:
         with in_network(NETWORK):
             self.outside = socket.create_server(("127.0.0.1", 0))
-        self.console = Console(world, "--port", str(self.outside.getsockname()[1]))
+        self.console = Console(testbed, "--port", str(self.outside.getsockname()[1]))
         beside(self.pass_on)
 
     def open(self) -> None:

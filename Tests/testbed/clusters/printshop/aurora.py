@@ -21,13 +21,13 @@ from testbed.support.answer import expect
 SCRIPT: str = '#!/bin/sh\necho "$*" >>"$0.runs"\n'
 
 
-def begin(world: World, example: str) -> Shop:
+def begin(testbed: World, example: str) -> Shop:
     """Until the west is ready to take over. Each region has only the rights that `plan iam` prints, and AWS throttles."""
-    aws, cluster = print_on_demand.start_aws(world, SCRIPT), world.cluster
+    aws, cluster = print_on_demand.start_aws(testbed, SCRIPT), testbed.cluster
     zone = aws.request("ZONE", NAME, "public", f"{NAME}. A 2 {EAST.address}")
-    threading.Thread(target=aws_account.serve_zone, args=[aws, zone, world.directory], daemon=True).start()
-    postgres = Postgres(world, question=WRITES)
-    shop = Shop(aws, postgres, world.directory)
+    threading.Thread(target=aws_account.serve_zone, args=[aws, zone, testbed.directory], daemon=True).start()
+    postgres = Postgres(testbed, question=WRITES)
+    shop = Shop(aws, postgres, testbed.directory)
     control(shop, "CREATE", json.dumps([
         {"region": region.name, "programs": str(BIN), "data": str(postgres.data(region)), "dsn": postgres.place(region),
          "peer_dsn": f"host={region.address} port={PORT} user=postgres", "off": str(postgres.off(region))} for region in SERVING]))
@@ -37,13 +37,13 @@ def begin(world: World, example: str) -> Shop:
         cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": dsn_file, "fence_timeout": "1s"}
     cluster.guarded_ports, cluster.servers = [ORDER_PORT], {}
     cluster.make_files({})
-    by_hand(world, EAST, "fence", "install", APPLICATION, agent=1)
-    world.start_programs()
-    print_on_demand.allow_what_the_plan_needs(world, aws, cluster.plan_file(text := plan(example, shop)))
-    world.apply_plan(text)
-    world.watch_until_ready()
+    by_hand(testbed, EAST, "fence", "install", APPLICATION, agent=1)
+    testbed.start_programs()
+    print_on_demand.allow_what_the_plan_needs(testbed, aws, cluster.plan_file(text := plan(example, shop)))
+    testbed.apply_plan(text)
+    testbed.watch_until_ready()
     aws.request("FAULT", "throttled", "1000000")
-    threading.Thread(target=print_on_demand.approve_all, args=[world], daemon=True).start()
+    threading.Thread(target=print_on_demand.approve_all, args=[testbed], daemon=True).start()
     return shop
 
 
@@ -77,25 +77,25 @@ def agent_file(example: str, region: Region, shop: Shop, dsn_file: str) -> str:
     return text
 
 
-def expect_served(world: World, shop: Shop, region: Region, since: float) -> None:
-    world.wait_for(f"the name to lead to {region.name}", lambda: world.names.changed_to(region, since))
-    world.wait_for_orders(region)
+def expect_served(testbed: World, shop: Shop, region: Region, since: float) -> None:
+    testbed.wait_for(f"the name to lead to {region.name}", lambda: testbed.names.changed_to(region, since))
+    testbed.wait_for_orders(region)
     expect(f"scale-up {region.name}" in shop.scripts, f"the application is scaled up there: {shop.scripts}")
 
 
-def a_lost_region_fails_over_with_one_writer(world: World, shop: Shop, outcome: str = "succeeded") -> None:
+def a_lost_region_fails_over_with_one_writer(testbed: World, shop: Shop, outcome: str = "succeeded") -> None:
     east = shop.postgres.start_customer("customer-east", EAST, EAST, first=10**9)
     west = shop.postgres.start_customer("customer-west", WEST, WEST, first=2 * 10**9)
-    world.wait_for("orders to be taken in the east", lambda: orders(east))
+    testbed.wait_for("orders to be taken in the east", lambda: orders(east))
     shop.aws.request("FAULT", "lost FailoverGlobalCluster", "1")
     shop.aws.request("FAULT", f"region {EAST.name}", "1000000")
     cut = time.time()
     network.cut_off(EAST)
-    ended = world.record("execution.ended", since=cut)
+    ended = testbed.record("execution.ended", since=cut)
     expect(ended["outcome"] == outcome, f"the runbook ends as {outcome}: {ended}")
-    expect_served(world, shop, WEST, cut)
-    world.wait_for("the new primary to take orders", lambda: orders(west))
-    committed, _ = world.recorded("failover.epochCommitted", cut)
+    expect_served(testbed, shop, WEST, cut)
+    testbed.wait_for("the new primary to take orders", lambda: orders(west))
+    committed, _ = testbed.recorded("failover.epochCommitted", cut)
     expect(shop.postgres.ask(EAST, "SHOW transaction_read_only") == "off", "Aurora has not fenced the old primary")
     expect(all(one.asked < committed for one in orders(east)), "Holdfast's fence has")
-    world.cluster.units.kill("customer-east", "customer-west")
+    testbed.cluster.units.kill("customer-east", "customer-west")

@@ -67,10 +67,10 @@ class BackedUpPostgres(Postgres):
 class ColdRegion(threading.Thread):
     """Runs a real server while the west has an RDS instance, and the shop while it is deployed there."""
 
-    def __init__(self, world: World, aws: AWS, postgres: BackedUpPostgres) -> None:
+    def __init__(self, testbed: World, aws: AWS, postgres: BackedUpPostgres) -> None:
         super().__init__(daemon=True)
-        self.aws, self.postgres, self.units = aws, postgres, world.cluster.units
-        self.shop, self.deployment = Shop(aws, postgres, world.directory), world.directory / "deployment"
+        self.aws, self.postgres, self.units = aws, postgres, testbed.cluster.units
+        self.shop, self.deployment = Shop(aws, postgres, testbed.directory), testbed.directory / "deployment"
 
     def instances(self) -> dict[str, dict[str, Any]]:
         return {one["DBInstanceIdentifier"]: one for one in self.aws.call(f"rds@{WEST.name}", "describe_db_instances")["DBInstances"]}
@@ -103,31 +103,32 @@ class ColdRegion(threading.Thread):
             self.units.start(SHOP)
 
 
-def begin(world: World) -> ColdRegion:
+def begin(testbed: World) -> ColdRegion:
     """Everything, until the east serves. Each region has only the printed IAM policy, and AWS throttles."""
-    aws, cluster = print_on_demand.start_aws(world, NPM), world.cluster
-    distributions = aws_account.fill(aws, world.directory, [EAST])
+    aws, cluster = print_on_demand.start_aws(testbed, NPM), testbed.cluster
+    distributions = aws_account.fill(aws, testbed.directory, [EAST])
     prepare_network(aws)
-    postgres = BackedUpPostgres(world, question=print_on_demand.WRITES)
+    postgres = BackedUpPostgres(testbed, question=print_on_demand.WRITES)
     for region in SERVING:
         dsn_file = postgres.databases(region)["main"]["dsn_file"]
         cluster.assets[region.name] = f"{aws.endpoint}/origin/{BUCKETS[region.name]}"
-        cluster.equipment[region.name] = agents_file(f"{EXAMPLE}/{region.name}.yaml", aws, dsn_file, world.directory, distributions)
+        cluster.equipment[region.name] = agents_file(f"{EXAMPLE}/{region.name}.yaml", aws, dsn_file,
+                                                     testbed.directory, distributions)
         cluster.fences |= {agent: {"kind": "postgres", "dsn_file": dsn_file, "fence_timeout": "1s"} for agent in region.agents}
     cluster.servers = {}
     cluster.make_files({})
-    by_hand(world, EAST, "fence", "install", APPLICATION)
-    world.start_programs()
+    by_hand(testbed, EAST, "fence", "install", APPLICATION)
+    testbed.start_programs()
     cluster.units.kill(SHOP)
     for region in SERVING:
-        by_hand(world, region, "service", "manifest", "assets")
-    text = world.with_long_leases(print_on_demand.plan(f"{EXAMPLE}.yaml", aws, distributions))
-    print_on_demand.allow_what_the_plan_needs(world, aws, cluster.plan_file(text))
-    world.apply_plan(text)
-    world.watch(EAST)
+        by_hand(testbed, region, "service", "manifest", "assets")
+    text = testbed.with_long_leases(print_on_demand.plan(f"{EXAMPLE}.yaml", aws, distributions))
+    print_on_demand.allow_what_the_plan_needs(testbed, aws, cluster.plan_file(text))
+    testbed.apply_plan(text)
+    testbed.watch(EAST)
     aws.request("FAULT", "throttled", "1000000")
-    threading.Thread(target=print_on_demand.approve_all, args=[world], daemon=True).start()
-    west = ColdRegion(world, aws, postgres)
+    threading.Thread(target=print_on_demand.approve_all, args=[testbed], daemon=True).start()
+    west = ColdRegion(testbed, aws, postgres)
     west.start()
     return west
 

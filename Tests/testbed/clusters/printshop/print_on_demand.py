@@ -44,40 +44,40 @@ class Shop:
         return (self.directory / "npm.runs").read_text().splitlines()
 
 
-def begin(world: World) -> Shop:
+def begin(testbed: World) -> Shop:
     """Everything, until all is well in the east. From then on AWS throttles, and answers late."""
-    aws, cluster = start_aws(world, NPM), world.cluster
-    distributions = aws_account.fill(aws, world.directory, SERVING)
-    postgres = Postgres(world, question=WRITES)
+    aws, cluster = start_aws(testbed, NPM), testbed.cluster
+    distributions = aws_account.fill(aws, testbed.directory, SERVING)
+    postgres = Postgres(testbed, question=WRITES)
     RDS(aws, postgres).start()
     for region in SERVING:
         cluster.assets[region.name] = f"{aws.endpoint}/origin/{BUCKETS[region.name]}"
         dsn_file = postgres.databases(region)["main"]["dsn_file"]
-        cluster.equipment[region.name] = agents_file(f"print-on-demand/{region.name}.yaml", aws, dsn_file, world.directory, distributions)
+        cluster.equipment[region.name] = agents_file(f"print-on-demand/{region.name}.yaml", aws, dsn_file, testbed.directory, distributions)
         # The first agent guards the shop's port, and the second the database.
         cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": dsn_file, "fence_timeout": "1s"}
     cluster.guarded_ports, cluster.servers = [ORDER_PORT], {}
     cluster.make_files({})
-    by_hand(world, EAST, "fence", "install", APPLICATION, agent=1)
-    world.start_programs()
+    by_hand(testbed, EAST, "fence", "install", APPLICATION, agent=1)
+    testbed.start_programs()
     for region in SERVING:
-        by_hand(world, region, "service", "manifest", "assets")
-    allow_what_the_plan_needs(world, aws, cluster.plan_file(text := warm_plan(aws, distributions)))
-    world.apply_plan(text)
-    world.watch_until_ready()
+        by_hand(testbed, region, "service", "manifest", "assets")
+    allow_what_the_plan_needs(testbed, aws, cluster.plan_file(text := warm_plan(aws, distributions)))
+    testbed.apply_plan(text)
+    testbed.watch_until_ready()
     for fault in "throttled", "late":
         aws.request("FAULT", fault, "1000000")
-    threading.Thread(target=approve_all, args=[world], daemon=True).start()
-    return Shop(aws, postgres, world.directory)
+    threading.Thread(target=approve_all, args=[testbed], daemon=True).start()
+    return Shop(aws, postgres, testbed.directory)
 
 
-def start_aws(world: World, npm: str) -> AWS:
+def start_aws(testbed: World, npm: str) -> AWS:
     """The network, an empty account, and the application's scripts."""
-    world.build()
-    aws = AWS(world.directory)
-    (world.directory / "npm").write_text(npm)
-    (world.directory / "npm").chmod(0o755)
-    world.cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
+    testbed.build()
+    aws = AWS(testbed.directory)
+    (testbed.directory / "npm").write_text(npm)
+    (testbed.directory / "npm").chmod(0o755)
+    testbed.cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
     return aws
 
 
@@ -139,45 +139,45 @@ def agents_file(example: str, aws: AWS, dsn_file: str, directory: Path, distribu
     return str(changed(text, "    rds:\n", f'    rds:\n      endpoint: "{aws.endpoint}"\n'))
 
 
-def allow_what_the_plan_needs(world: World, aws: AWS, file: Path) -> None:
+def allow_what_the_plan_needs(testbed: World, aws: AWS, file: Path) -> None:
     """From now on each region has the rights that `holdfast plan iam` prints for it, and no others."""
-    options = [option for region in SERVING for option in ("--agent", str(world.directory / f"{region.agents[0]}.yaml"))]
-    printed = json.loads(world.cluster.tool.run("plan", "iam", str(file), *options, "--output", "json"))
+    options = [option for region in SERVING for option in ("--agent", str(testbed.directory / f"{region.agents[0]}.yaml"))]
+    printed = json.loads(testbed.cluster.tool.run("plan", "iam", str(file), *options, "--output", "json"))
     for region, one in zip((WITNESS, *SERVING), printed, strict=True):
         aws.request("POLICY", region.address, json.dumps(one["policy"]))
 
 
 # What operators do, and what must come of it
 
-def approve_all(world: World) -> None:
+def approve_all(testbed: World) -> None:
     """An operator who agrees to what scenarios ask."""
     while True:
-        for one in world.journal.all("question.asked", lambda fields: "scenario" in fields["subject"]):
-            if not world.journal.all("question.answered", lambda fields, one=one: fields["question"] == one["id"]):
-                world.order("approve", one["id"])
+        for one in testbed.journal.all("question.asked", lambda fields: "scenario" in fields["subject"]):
+            if not testbed.journal.all("question.answered", lambda fields, one=one: fields["question"] == one["id"]):
+                testbed.order("approve", one["id"])
         time.sleep(0.2)
 
 
-def by_hand(world: World, region: Region, *words: str, agent: int = 0) -> str:
+def by_hand(testbed: World, region: Region, *words: str, agent: int = 0) -> str:
     """What an administrator does on the host of an agent there."""
-    environment = [f"{name}={value}" for name, value in world.cluster.environment.items()]
-    command = [str(world.cluster.binaries / "holdfast-agent"), *words, "--config", str(world.directory / f"{region.agents[agent]}.yaml")]
+    environment = [f"{name}={value}" for name, value in testbed.cluster.environment.items()]
+    command = [str(testbed.cluster.binaries / "holdfast-agent"), *words, "--config", str(testbed.directory / f"{region.agents[agent]}.yaml")]
     return str(inside(region, "timeout", str(DEADLINE), "env", *environment, *command))
 
 
-def expect_runbook(world: World, scenario: str, since: float, is_disturbed: bool = True) -> None:
+def expect_runbook(testbed: World, scenario: str, since: float, is_disturbed: bool = True) -> None:
     """The scenario runs once, and succeeds, though the agent dies that has got its first step."""
     # The steps before the fence of a planned move are an execution of their own.
-    started = world.record("execution.started", 2 * DEADLINE, since, lambda one: one["scenario"] == scenario and "preparing" not in one)
+    started = testbed.record("execution.started", 2 * DEADLINE, since, lambda one: one["scenario"] == scenario and "preparing" not in one)
     if is_disturbed:
-        step = world.record("execution.stepStarted", matches=lambda fields: fields["execution"] == started["id"] and "agent" in fields)
-        world.cluster.units.kill(step["agent"])
-        world.cluster.start_agent(step["agent"])
-    ended = world.record("execution.ended", 2 * DEADLINE, since, lambda fields: fields["execution"] == started["id"])
+        step = testbed.record("execution.stepStarted", matches=lambda fields: fields["execution"] == started["id"] and "agent" in fields)
+        testbed.cluster.units.kill(step["agent"])
+        testbed.cluster.start_agent(step["agent"])
+    ended = testbed.record("execution.ended", 2 * DEADLINE, since, lambda fields: fields["execution"] == started["id"])
     expect(ended["outcome"] == "succeeded", f"{scenario} succeeds: {ended}")
 
 
-def expect_served(world: World, shop: Shop, region: Region) -> None:
+def expect_served(testbed: World, shop: Shop, region: Region) -> None:
     """The application was deployed there, and uses the database there, which is an instance of its own. Customers get there."""
     aws = shop.aws
     instance = aws.call(f"rds@{region.name}", "describe_db_instances", DBInstanceIdentifier=INSTANCES[region.name])["DBInstances"][0]
@@ -187,8 +187,8 @@ def expect_served(world: World, shop: Shop, region: Region) -> None:
     expect(host == instance["Endpoint"]["Address"], f"the parameter has its address, not {host}")
     wanted = {f"{region.name} run deploy:prod", f"{region.name} run restart:prod", f"run test:smoke -- --url http://{region.address}"}
     expect(wanted <= set(shop.scripts), f"the application's scripts have run: {shop.scripts}")
-    world.wait_for_orders(region)
-    expect(world.token().endswith(f"region={region.name}"), f"the name leads to {region.name}")
+    testbed.wait_for_orders(region)
+    expect(testbed.token().endswith(f"region={region.name}"), f"the name leads to {region.name}")
 
 
 def expect_nothing_refused(shop: Shop) -> None:
@@ -209,5 +209,5 @@ def distribution(aws: AWS) -> str:
     raise Failure(f"{STATIC} leads to no distribution")
 
 
-def command(world: World, *words: str) -> None:
-    world.order(*words).must_be(DONE)
+def command(testbed: World, *words: str) -> None:
+    testbed.order(*words).must_be(DONE)

@@ -68,7 +68,7 @@ class FailOpenTrial(Trial):
         failover = "failover gitea --accept-loss 10m"
         with self.every_write_taken():
             self.cluster.partition()
-            self.outlast_lease()
+            self.wait_out_lease()
             wait_for("the failover is denied", lambda: "--source-stopped" in self.desk.type(f"holdfast {failover} --reason trial").text)
         self.home.power_off()
         began = time.monotonic()
@@ -76,14 +76,14 @@ class FailOpenTrial(Trial):
         self.arrive(self.loads[0], self.away, began)
         self.home.boot()
         self.home.type("systemctl start --no-block postgresql@15-main gitea").must_be(DONE)
-        self.outlast_lease()
+        self.wait_out_lease()
 
     def break_processes(self) -> None:
         for units in (AGENT,), (CONTROLLER, ETCD):
             self.kill(*units)
-            self.outlast_lease()
+            self.wait_out_lease()
         self.everywhere(f"systemctl start {AGENT}")
-        self.outlast_lease()
+        self.wait_out_lease()
         self.start()
 
     def break_files(self) -> None:
@@ -128,7 +128,7 @@ class FailOpenTrial(Trial):
     def restart(self) -> None:
         self.kill(*UNITS)
         self.start()
-        self.outlast_lease()
+        self.wait_out_lease()
 
     def order(self, command: str) -> None:
         wait_for(f"holdfast {command} succeeds", lambda: self.desk.type(f"holdfast {command} --reason trial").code == DONE)
@@ -136,7 +136,7 @@ class FailOpenTrial(Trial):
     def fails_open(self) -> bool:
         return "elements = { tcp }" in self.home.run("nft", "list", "set", "inet", "holdfast_gitea", "lease")
 
-    def outlast_lease(self) -> None:
+    def wait_out_lease(self) -> None:
         end = time.monotonic() + BEYOND_LEASE
         wait_for("a write is sent after the end of any lease", lambda: self.loads[0].sent_to(self.home, end))
 

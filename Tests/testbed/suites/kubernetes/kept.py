@@ -30,7 +30,7 @@ def ask(words: list[str]) -> int:
         return 0 if link.recv(1) == b"0" else 1
 
 
-def serve(world: object, seconds: int) -> None:
+def serve(testbed: object, seconds: int) -> None:
     end = time.monotonic() + seconds
     SOCKET.unlink(missing_ok=True)
     with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as server:
@@ -47,17 +47,17 @@ def serve(world: object, seconds: int) -> None:
                 if verb == "down":
                     end = 0
                 with open(descriptor, "w", buffering=1) as output:
-                    passed = verb == "down" or (again(world, words, output) if verb == "again" else execute(words, output))
+                    passed = verb == "down" or (again(testbed, words, output) if verb == "again" else execute(words, output))
                 link.send(b"0" if passed else b"1")
     SOCKET.unlink(missing_ok=True)
 
 
-def again(world: object, words: list[str], output: TextIO) -> bool:
+def again(testbed: object, words: list[str], output: TextIO) -> bool:
     for module in [name for name in sys.modules if name.startswith("testbed.suites.kubernetes")]:
         del sys.modules[module]
     importlib.invalidate_caches()
     with redirect_stdout(output):
-        return attempt(Path(words[0]), world, words[1:])
+        return attempt(Path(words[0]), testbed, words[1:])
 
 
 def execute(words: list[str], output: TextIO) -> bool:

@@ -16,13 +16,13 @@ def main(binaries: str, work: Path, name: str, keep: int) -> int:
     use_tools(binaries, work)
     passed = False
     try:
-        world = ThreeClusters(Path(binaries), work)
-        passed = attempt(SCENARIOS[name], world)
+        testbed = ThreeClusters(Path(binaries), work)
+        passed = attempt(SCENARIOS[name], testbed)
     finally:
         if not passed:
             save_logs(name, work, LOGS)
     if keep:
-        kept.serve(world, keep)
+        kept.serve(testbed, keep)
     return 0 if passed else 1
 
 

@@ -21,13 +21,13 @@ SECONDS = 65
 SCHEDULED, ORDERED = "scheduled", "ordered"
 
 
-def run(world: World) -> None:
-    postgres = begin(world, with_drills(with_planned_moves(with_promotion(looked_at(PLAN)))))
+def run(testbed: World) -> None:
+    postgres = begin(testbed, with_drills(with_planned_moves(with_promotion(looked_at(PLAN)))))
     taken = postgres.start_customer("customer", WITNESS, EAST, WEST)
-    world.wait_for("orders to be taken", lambda: len(orders(taken)) > 100)
-    world.prove(nothing_moves_until_operators_agree)
-    world.prove(it_moves_there_and_back_and_loses_no_write, postgres, taken)
-    world.prove(a_failure_of_the_standby_cuts_it_short, taken)
+    testbed.wait_for("orders to be taken", lambda: len(orders(taken)) > 100)
+    testbed.prove(nothing_moves_until_operators_agree)
+    testbed.prove(it_moves_there_and_back_and_loses_no_write, postgres, taken)
+    testbed.prove(a_failure_of_the_standby_cuts_it_short, taken)
 
 
 def with_drills(plan: str) -> str:
@@ -46,21 +46,21 @@ def hours(first: int, last: int) -> str:
     return "-".join(f"{now + timedelta(hours=hour):%H:%M}" for hour in (first, last))
 
 
-def nothing_moves_until_operators_agree(world: World) -> None:
-    world.wait_for("the drill to be due", lambda: "waits: no one has agreed yet" in world.operate("drill", "list").text)
-    world.expect_unmoved(EAST, 0)
+def nothing_moves_until_operators_agree(testbed: World) -> None:
+    testbed.wait_for("the drill to be due", lambda: "waits: no one has agreed yet" in testbed.operate("drill", "list").text)
+    testbed.expect_unmoved(EAST, 0)
 
 
-def it_moves_there_and_back_and_loses_no_write(world: World, postgres: Postgres, taken: Path) -> None:
+def it_moves_there_and_back_and_loses_no_write(testbed: World, postgres: Postgres, taken: Path) -> None:
     agreed = time.time()
-    world.order("approve", world.ask("status")["questions"][0]["id"]).must_be(DONE)
-    world.expect_move(WEST, agreed)
+    testbed.order("approve", testbed.ask("status")["questions"][0]["id"]).must_be(DONE)
+    testbed.expect_move(WEST, agreed)
     away = time.time()
-    expect(drill(world, SCHEDULED).get("away") == WEST.name, "operators see where it is")
-    world.wait_for("orders to be taken there", lambda: orders(taken)[-1].asked > away)
-    world.expect_move(EAST, away)
-    expect(drill(world, SCHEDULED)["last"]["outcome"] == "succeeded", "the drill has succeeded")
-    alarms = world.journal.all("notification.delivered", lambda one: not one["title"].startswith("Drill: "))
+    expect(drill(testbed, SCHEDULED).get("away") == WEST.name, "operators see where it is")
+    testbed.wait_for("orders to be taken there", lambda: orders(taken)[-1].asked > away)
+    testbed.expect_move(EAST, away)
+    expect(drill(testbed, SCHEDULED)["last"]["outcome"] == "succeeded", "the drill has succeeded")
+    alarms = testbed.journal.all("notification.delivered", lambda one: not one["title"].startswith("Drill: "))
     expect(not alarms, f"no message looks like an emergency: {alarms}")
     noted = orders(taken)
     lost = {one.number for one in noted} - postgres.kept(EAST)
@@ -69,23 +69,23 @@ def it_moves_there_and_back_and_loses_no_write(world: World, postgres: Postgres,
     print(f"none of {len(noted)} orders is lost; the longest breaks were {breaks[0]:.2f} s and {breaks[1]:.2f} s")
 
 
-def a_failure_of_the_standby_cuts_it_short(world: World, taken: Path) -> None:
-    world.wait_for("all to be well for a drill", lambda: not drill(world, ORDERED)["obstacles"])
+def a_failure_of_the_standby_cuts_it_short(testbed: World, taken: Path) -> None:
+    testbed.wait_for("all to be well for a drill", lambda: not drill(testbed, ORDERED)["obstacles"])
     began = time.time()
-    world.order("drill", "run", APPLICATION, ORDERED).must_be(DONE)
-    world.expect_move(WEST, began)
-    world.wait_for("home to be ready", lambda: world.dry_run("failback").code == DONE)
+    testbed.order("drill", "run", APPLICATION, ORDERED).must_be(DONE)
+    testbed.expect_move(WEST, began)
+    testbed.wait_for("home to be ready", lambda: testbed.dry_run("failback").code == DONE)
     killed = time.time()
-    world.cluster.kill_region(WEST)
-    world.expect_move(EAST, killed)
-    committed, moved = world.recorded("failover.epochCommitted", killed)
+    testbed.cluster.kill_region(WEST)
+    testbed.expect_move(EAST, killed)
+    committed, moved = testbed.recorded("failover.epochCommitted", killed)
     expect("scenario" in moved["cause"], f"the plan's own scenario brings it home: {moved}")
-    ended = drill(world, ORDERED)
+    ended = drill(testbed, ORDERED)
     expect(ended["last"]["outcome"] == "aborted" and "away" not in ended, f"the drill is cut short: {ended}")
-    first = world.wait_for("orders to be taken at home", lambda: next((one for one in orders(taken) if one.asked > committed), None))
+    first = testbed.wait_for("orders to be taken at home", lambda: next((one for one in orders(taken) if one.asked > committed), None))
     print(f"orders are taken at home {first.taken - killed:.2f} s after the standby is lost")
 
 
-def drill(world: World, name: str) -> dict[str, Any]:
+def drill(testbed: World, name: str) -> dict[str, Any]:
     """What `holdfast drill list` shows of it."""
-    return next(one for one in world.ask("drill", "list") if one["drill"] == name)
+    return next(one for one in testbed.ask("drill", "list") if one["drill"] == name)

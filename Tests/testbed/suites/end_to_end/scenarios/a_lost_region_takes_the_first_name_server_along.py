@@ -13,20 +13,20 @@ from testbed.hosts.regions import EAST, NAME, PRIMARY, SERVING, WEST
 from testbed.services.updates import update
 
 
-def run(world: World) -> None:
-    world.build()
+def run(testbed: World) -> None:
+    testbed.build()
     plan = PLAN
     for region in SERVING:
-        update(world.directory, f"update add {region.name}.{NAME} 300 A {region.address}")
+        update(testbed.directory, f"update add {region.name}.{NAME} 300 A {region.address}")
         plan = changed(plan, f'web: "http://{region.address}"', f'web: "http://{region.name}.{NAME}"')
-    world.start_cluster()
-    world.apply_plan(plan)
-    world.watch_until_ready()
+    testbed.start_cluster()
+    testbed.apply_plan(plan)
+    testbed.watch_until_ready()
 
     lost = time.time()
     network.cut_off(EAST)
-    (world.directory / "resolv.conf").write_text(f"nameserver {EAST.address}\nnameserver {PRIMARY}\n")
+    (testbed.directory / "resolv.conf").write_text(f"nameserver {EAST.address}\nnameserver {PRIMARY}\n")
     network.inside(WEST, "getent", "ahosts", f"{WEST.name}.{NAME}")
     print(f"a look-up takes {time.time() - lost:.1f} s")
-    world.expect_move(WEST, lost)
+    testbed.expect_move(WEST, lost)
     print(f"customers are served after {time.time() - lost:.1f} s")

@@ -19,40 +19,40 @@ SECONDS = 65
 RPO = 20
 
 
-def run(world: World) -> None:
-    begin(world, with_promotion(looked_at(world.with_long_leases(PLAN), RPO)))
-    expect(summary(world, EAST, "db").startswith("primary, takes writes, "), "the primary takes a write")
-    expect(summary(world, WEST, "db").startswith("standby, "), "the standby takes none, and is not unfit for that")
-    world.wait_for("the standby to stream", lambda: "streaming" in summary(world, WEST, "lag"))
+def run(testbed: World) -> None:
+    begin(testbed, with_promotion(looked_at(testbed.with_long_leases(PLAN), RPO)))
+    expect(summary(testbed, EAST, "db").startswith("primary, takes writes, "), "the primary takes a write")
+    expect(summary(testbed, WEST, "db").startswith("standby, "), "the standby takes none, and is not unfit for that")
+    testbed.wait_for("the standby to stream", lambda: "streaming" in summary(testbed, WEST, "lag"))
 
     # The standby cannot hear its source, and everything else goes on.
     network.obstruct(EAST, f"input iifname eth0 tcp dport {PORT}")
-    world.wait_for("the lag to be too great", lambda: "dataLoss" in world.dry_run().text)
-    expect(summary(world, WEST, "lag").startswith("warning: "), "the check warns, and does not fail")
+    testbed.wait_for("the lag to be too great", lambda: "dataLoss" in testbed.dry_run().text)
+    expect(summary(testbed, WEST, "lag").startswith("warning: "), "the check warns, and does not fail")
 
     # From outside the region looks down, but it serves all the same.
     began = time.time()
     network.obstruct(EAST, f"input iifname eth0 tcp dport {PAGE_PORT}")
-    held = world.record("failover.held", since=began)
+    held = testbed.record("failover.held", since=began)
     reasons = {denial["gate"]: denial["reason"] for denial in held["denials"]}
     expect(list(reasons) == ["dataLoss"], f"the loss holds it, and nothing else: {held}")
     expect(re.search(r" [1-9][\d.]* (bytes|[kMG]B) behind", reasons["dataLoss"]), f"the source reports where its WAL ends: {reasons}")
-    world.record("notification.delivered", since=began, matches=lambda one: "failover held" in one["title"])
-    expect([one["gate"] for one in world.application()["heldBy"]] == ["dataLoss"], "`status` shows it")
-    world.expect_unmoved(EAST, began)
-    world.expect_serving(EAST, began)
+    testbed.record("notification.delivered", since=began, matches=lambda one: "failover held" in one["title"])
+    expect([one["gate"] for one in testbed.application()["heldBy"]] == ["dataLoss"], "`status` shows it")
+    testbed.expect_unmoved(EAST, began)
+    testbed.expect_serving(EAST, began)
 
     move = ("failover", APPLICATION, "--to", WEST.name, "--no-follow")
-    world.order(*move).must_be(REFUSED, "would lose")
-    world.order(*move, "--accept-loss", "21s").must_be(REFUSED, "would lose")
-    world.order(*move, "--accept-loss", "30m", reason="they are printed by hand").must_be(DONE)
-    world.expect_move(WEST, began)
-    cause = world.record("failover.epochCommitted", since=began)["cause"]["failover"]
+    testbed.order(*move).must_be(REFUSED, "would lose")
+    testbed.order(*move, "--accept-loss", "21s").must_be(REFUSED, "would lose")
+    testbed.order(*move, "--accept-loss", "30m", reason="they are printed by hand").must_be(DONE)
+    testbed.expect_move(WEST, began)
+    cause = testbed.record("failover.epochCommitted", since=began)["cause"]["failover"]
     expect((cause["by"], cause["reason"]) == (OPERATOR, "they are printed by hand"), f"who moved it, and why: {cause}")
     expect(cause["acceptedLoss"], f"by which override: {cause}")
 
 
-def summary(world: World, region: Region, check: str) -> str:
+def summary(testbed: World, region: Region, check: str) -> str:
     """What the region's first agent said last of one check."""
-    agent = next(one for one in world.ask("agents") if one["agent"] == region.agents[0])
+    agent = next(one for one in testbed.ask("agents") if one["agent"] == region.agents[0])
     return next((one["latest"]["summary"] for one in agent["checks"] if one["check"] == check), "")

@@ -13,25 +13,25 @@ from testbed.hosts.regions import EAST, SERVING
 SECONDS = 400
 
 
-def run(world: World) -> None:
-    shop = begin(world)
+def run(testbed: World) -> None:
+    shop = begin(testbed)
     agents = [agent for region in SERVING for agent in region.agents]
-    threading.Thread(target=retry_steps_in_doubt, args=[world], daemon=True).start()
+    threading.Thread(target=retry_steps_in_doubt, args=[testbed], daemon=True).start()
     count = 0
     for story in STORIES:
         # In a lost region, agents stay dead.
         mortal = EAST.agents if story is us_east_1_is_left_without_route_53 else agents
-        with Deaths(world.cluster, mortal, "/hooks", 8, lambda: len(world.journal.records)) as deaths:
-            world.prove(story, shop)
+        with Deaths(testbed.cluster, mortal, "/hooks", 8, lambda: len(testbed.journal.records)) as deaths:
+            testbed.prove(story, shop)
         count += deaths.count
-    world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
+    testbed.wait_for("a controller to lead", lambda: set(testbed.verdicts().values()) - {None})
     print(f"agents died {count} times")
 
 
-def retry_steps_in_doubt(world: World) -> None:
+def retry_steps_in_doubt(testbed: World) -> None:
     """Holdfast never repeats an interrupted hook; the operator knows that this plan's hooks are safe to repeat."""
     while True:
-        status = world.cluster.tool.try_once("status").text
+        status = testbed.cluster.tool.try_once("status").text
         if "is in doubt" in status and (retry := re.search(r"holdfast (executions retry \S+ \S+)", status)):
-            world.order(*retry[1].split())
+            testbed.order(*retry[1].split())
         time.sleep(1)

@@ -11,28 +11,28 @@ from testbed.support.answer import expect
 SECONDS = 150
 
 
-def run(world):
-    shop = aurora.begin(world, "payments")
-    world.prove(the_drill_moves_there_and_back_and_loses_nothing, shop)
-    world.prove(aurora.a_lost_region_fails_over_with_one_writer, shop)
+def run(testbed):
+    shop = aurora.begin(testbed, "payments")
+    testbed.prove(the_drill_moves_there_and_back_and_loses_nothing, shop)
+    testbed.prove(aurora.a_lost_region_fails_over_with_one_writer, shop)
     calls = aurora.control(shop, "CALLS")
     expect(calls == "switchover to us-west-2, switchover to us-east-1, failover to us-west-2", f"one request a move: {calls}")
     expect_nothing_refused(shop)
 
 
-def the_drill_moves_there_and_back_and_loses_nothing(world, shop):
+def the_drill_moves_there_and_back_and_loses_nothing(testbed, shop):
     file = shop.postgres.start_customer("customer", EAST, EAST, WEST)
-    world.wait_for("orders to be taken", lambda: orders(file))
+    testbed.wait_for("orders to be taken", lambda: orders(file))
     shop.aws.request("FAULT", "lost SwitchoverGlobalCluster", "1")
     since = time.time()
-    command(world, "drill", "run", APPLICATION, "quarterly", "--no-follow")
+    command(testbed, "drill", "run", APPLICATION, "quarterly", "--no-follow")
     for region in WEST, EAST:
-        ended = world.record("execution.ended", since=since)
+        ended = testbed.record("execution.ended", since=since)
         expect(ended["outcome"] == "succeeded", f"the move to {region.name} succeeds: {ended}")
         expect(f"verify-ledger {region.name}" in shop.scripts, "the ledger is verified there")
-        world.wait_for(f"the name to lead to {region.name}", lambda region=region, since=since: world.names.changed_to(region, since))
+        testbed.wait_for(f"the name to lead to {region.name}", lambda region=region, since=since: testbed.names.changed_to(region, since))
         since = time.time()
-    world.wait_until_movable()
-    world.cluster.units.kill("customer")
+    testbed.wait_until_movable()
+    testbed.cluster.units.kill("customer")
     lost = {one.number for one in orders(file)} - shop.postgres.kept(EAST)
     expect(not lost, f"no confirmed write is lost: {sorted(lost)[:5]}")

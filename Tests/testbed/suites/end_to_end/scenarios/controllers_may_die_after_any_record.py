@@ -13,22 +13,22 @@ SECONDS = 400
 DATABASE = "coordination.sqlite"
 
 
-def run(world: World) -> None:
-    shop = begin(world)
+def run(testbed: World) -> None:
+    shop = begin(testbed)
     count = 0
     for story in STORIES:
         if story in WITH_COMMANDS:
-            world.prove(story, shop)
+            testbed.prove(story, shop)
             continue
-        with Deaths(world.cluster, [CONTROLLER], DATABASE, 3, lambda: records(world)) as deaths:
-            world.prove(story, shop)
+        with Deaths(testbed.cluster, [CONTROLLER], DATABASE, 3, lambda: records(testbed)) as deaths:
+            testbed.prove(story, shop)
         count += deaths.count
-    world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
+    testbed.wait_for("a controller to lead", lambda: set(testbed.verdicts().values()) - {None})
     print(f"the controller died {count} times")
 
 
-def records(world: World) -> int:
+def records(testbed: World) -> int:
     """Without those that each beginning adds."""
-    with closing(sqlite3.connect(world.cluster.data_directory() / DATABASE)) as database:
+    with closing(sqlite3.connect(testbed.cluster.data_directory() / DATABASE)) as database:
         query = "SELECT count(*) FROM journal WHERE instr(bytes, CAST('leaderElected' AS BLOB)) = 0"
         return int(database.execute(query).fetchone()[0])

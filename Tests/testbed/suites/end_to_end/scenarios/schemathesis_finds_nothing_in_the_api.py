@@ -17,23 +17,23 @@ from testbed.support.answer import DONE, expect
 SECONDS = 240
 
 
-def run(world: World) -> None:
-    world.begin(with_drill(PLAN))
-    api, token = API(world), add_token(world, "fuzzer", "act")
-    description = world.directory / "openapi.json"
+def run(testbed: World) -> None:
+    testbed.begin(with_drill(PLAN))
+    api, token = API(testbed), add_token(testbed, "fuzzer", "act")
+    description = testbed.directory / "openapi.json"
     description.write_bytes(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"{api.address}/openapi.json").read())
     programs.run(BUILD / "python/bin/openapi-spec-validator", description)
     # So that there are incidents, executions and moves to be described.
     killed = time.time()
-    world.cluster.kill_region(EAST)
-    world.expect_move(WEST, killed)
+    testbed.cluster.kill_region(EAST)
+    testbed.expect_move(WEST, killed)
     # A stream has no end.
     done = subprocess.run(
         [BUILD / "schemathesis/bin/st", "run", description, "--url", api.address.removesuffix("/v1"), "--checks", "all", "--seed", "1",
          "--header", f"Authorization: Bearer {token}", "--max-examples", "20", "--exclude-path", "/v1/events", "--no-color",
          "--suppress-health-check", "all", "--generation-database", "none"],
-        cwd=world.directory, env=os.environ | {"no_proxy": "*"}, capture_output=True, text=True, check=False)
+        cwd=testbed.directory, env=os.environ | {"no_proxy": "*"}, capture_output=True, text=True, check=False)
     expect(done.returncode == 0, f"schemathesis finds nothing:\n{done.stdout[-30000:]}{done.stderr}")
     print(next(line.strip() for line in done.stdout.splitlines() if "generated" in line))
     Caller(api.port, token).ask("/status").must_be(200)
-    world.operate("status").must_be(DONE)
+    testbed.operate("status").must_be(DONE)

@@ -31,17 +31,17 @@ regions:
 """
 
 
-def run(world: World) -> None:
-    world.begin(with_drill(PLAN))
+def run(testbed: World) -> None:
+    testbed.begin(with_drill(PLAN))
     began = time.time()
-    world.order("switchover", APPLICATION, "--no-follow").must_be(DONE)
-    world.expect_move(WEST, began)
-    world.order("plan", "apply", world.cluster.plan_file(changed(with_drill(PLAN), "rto: 5m", "rto: 4m")), reason=HOSTILE).must_be(DONE)
-    world.wait_until_well(WEST)
-    (world.directory / "labels.yaml").write_text(OTHER)
-    world.order("plan", "apply", world.directory / "labels.yaml").must_be(DONE)
-    world.operate("actions", "add", HOSTILE, "--owner", "jane", "--due", "14d").must_be(DONE)
-    console, browser = Console(world), Browser(world)
+    testbed.order("switchover", APPLICATION, "--no-follow").must_be(DONE)
+    testbed.expect_move(WEST, began)
+    testbed.order("plan", "apply", testbed.cluster.plan_file(changed(with_drill(PLAN), "rto: 5m", "rto: 4m")), reason=HOSTILE).must_be(DONE)
+    testbed.wait_until_well(WEST)
+    (testbed.directory / "labels.yaml").write_text(OTHER)
+    testbed.order("plan", "apply", testbed.directory / "labels.yaml").must_be(DONE)
+    testbed.operate("actions", "add", HOSTILE, "--owner", "jane", "--due", "14d").must_be(DONE)
+    console, browser = Console(testbed), Browser(testbed)
     browser.open(console.address)
     browser.read("2 applications", "h1")
     browser.expect_usable()
@@ -51,12 +51,12 @@ def run(world: World) -> None:
         the_infrastructure_has_its_pages, commands_are_copied_and_times_are_local, a_slow_dry_run_arrives_by_itself,
         a_viewer_can_press_nothing,
     ):
-        world.prove(story, browser)
+        testbed.prove(story, browser)
     browser.end()
-    world.prove(the_printed_line_forwards_it_over_ssh)
+    testbed.prove(the_printed_line_forwards_it_over_ssh)
 
 
-def readiness_has_the_problem_first(world: World, browser: Browser) -> None:
+def readiness_has_the_problem_first(testbed: World, browser: Browser) -> None:
     browser.show(PHONE)
     browser.press("More")
     browser.read("Would a failover succeed now?")
@@ -67,7 +67,7 @@ def readiness_has_the_problem_first(world: World, browser: Browser) -> None:
     browser.expect_usable()
 
 
-def objectives_have_their_curve(world: World, browser: Browser) -> None:
+def objectives_have_their_curve(testbed: World, browser: Browser) -> None:
     browser.show(DESK)
     browser.press_by_keyboard("Objectives")
     browser.read("What a failover would cost now", "h1")
@@ -79,7 +79,7 @@ def objectives_have_their_curve(world: World, browser: Browser) -> None:
     browser.expect_usable()
 
 
-def a_drill_is_run_from_the_calendar(world: World, browser: Browser) -> None:
+def a_drill_is_run_from_the_calendar(testbed: World, browser: Browser) -> None:
     browser.press("Drills")
     browser.read("weekly-greeting", "#calendar")
     browser.press("Run now")
@@ -90,7 +90,7 @@ def a_drill_is_run_from_the_calendar(world: World, browser: Browser) -> None:
     browser.expect_usable()
 
 
-def two_versions_are_compared(world: World, browser: Browser) -> None:
+def two_versions_are_compared(testbed: World, browser: Browser) -> None:
     browser.press("Plans")
     browser.read("never", ".list")
     browser.expect_usable()
@@ -109,7 +109,7 @@ def two_versions_are_compared(world: World, browser: Browser) -> None:
     browser.read("version 2 of the plan of printapp is reviewed")
 
 
-def an_action_is_done_and_the_journal_has_it(world: World, browser: Browser) -> None:
+def an_action_is_done_and_the_journal_has_it(testbed: World, browser: Browser) -> None:
     browser.press("Actions")
     browser.read(HOSTILE)
     browser.expect_usable()
@@ -125,27 +125,27 @@ def an_action_is_done_and_the_journal_has_it(world: World, browser: Browser) -> 
     browser.expect_usable()
 
 
-def a_region_opens_to_what_is_not_well(world: World, browser: Browser) -> None:
+def a_region_opens_to_what_is_not_well(testbed: World, browser: Browser) -> None:
     browser.press("Agents")
     browser.read("agents are healthy", "h1")
     agent = WITNESS.agents[0]
-    world.cluster.units.kill(agent)
+    testbed.cluster.units.kill(agent)
     browser.press("1 silent")
     browser.read(f"Silent in {WITNESS.name}", "#chosen")
     expect(browser.text("#chosen .rows b").split() == [agent], "only the silent one is listed")
     browser.expect_usable()
-    world.cluster.start_agent(agent)
+    testbed.cluster.start_agent(agent)
     browser.read("None.", "#chosen")
 
 
-def the_infrastructure_has_its_pages(world: World, browser: Browser) -> None:
+def the_infrastructure_has_its_pages(testbed: World, browser: Browser) -> None:
     for link, words in ("Backups", "No backups are reported"), ("DNS", f"points to {WEST.name}"), ("Controllers", "controllers online"):
         browser.press(link)
         browser.read(words, "main")
     browser.expect_usable()
 
 
-def commands_are_copied_and_times_are_local(world: World, browser: Browser) -> None:
+def commands_are_copied_and_times_are_local(testbed: World, browser: Browser) -> None:
     browser.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "Asia/Tokyo"})
     browser.driver.set_permissions("clipboard-read", "granted")
     browser.driver.refresh()
@@ -156,21 +156,21 @@ def commands_are_copied_and_times_are_local(world: World, browser: Browser) -> N
     expect(f"{(int(utc[11:13]) + 9) % 24:02}{utc[13:16]}" in local, f"{utc} is also shown in Tokyo's time: {local}")
 
 
-def a_slow_dry_run_arrives_by_itself(world: World, browser: Browser) -> None:
+def a_slow_dry_run_arrives_by_itself(testbed: World, browser: Browser) -> None:
     overview = browser.driver.current_url.removesuffix("controllers")
-    for seat in world.cluster.seats:
-        world.cluster.units.pause(seat.id)
+    for seat in testbed.cluster.seats:
+        testbed.cluster.units.pause(seat.id)
     browser.open(f"{overview}confirm?order=failback+{APPLICATION}")
     browser.read(f"holdfast failback {APPLICATION} --reason WHY --dry-run")
-    for seat in world.cluster.seats:
-        world.cluster.units.resume(seat.id)
+    for seat in testbed.cluster.seats:
+        testbed.cluster.units.resume(seat.id)
     browser.read("Dry run: it is", "#dry-run")
 
 
-def a_viewer_can_press_nothing(world: World, browser: Browser) -> None:
-    world.cluster.authority.issue("operator", "bob", may="look")
-    files = world.cluster.authority.files("bob")
-    console = Console(world, "--cert", files["certificate"], "--key", files["key"])
+def a_viewer_can_press_nothing(testbed: World, browser: Browser) -> None:
+    testbed.cluster.authority.issue("operator", "bob", may="look")
+    files = testbed.cluster.authority.files("bob")
+    console = Console(testbed, "--cert", files["certificate"], "--key", files["key"])
     browser.open(console.address)
     browser.press(APPLICATION)
     browser.press("Freeze")
@@ -178,12 +178,12 @@ def a_viewer_can_press_nothing(world: World, browser: Browser) -> None:
     expect(not browser.script("return document.querySelector('form button:enabled')"), "the button is off")
     browser.script("document.querySelector('[name=written]').value = 'all the same'; document.forms[0].submit()")
     browser.read("the certificate of bob may only look")
-    expect("freeze" not in world.application(), "the controller has refused it")
+    expect("freeze" not in testbed.application(), "the controller has refused it")
 
 
-def the_printed_line_forwards_it_over_ssh(world: World) -> None:
+def the_printed_line_forwards_it_over_ssh(testbed: World) -> None:
     """From a laptop in the witness's network. In this test cluster alone, root has another home."""
-    home = world.directory / "home"
+    home = testbed.directory / "home"
     (home / ".ssh").mkdir(parents=True, mode=0o700)
     users = Path("/etc/passwd").read_text().splitlines()
     (home / "passwd").write_text("".join(f"root:x:0:0::{home}:/bin/sh\n" if one.startswith("root:") else f"{one}\n" for one in users))
@@ -194,7 +194,7 @@ def the_printed_line_forwards_it_over_ssh(world: World) -> None:
     programs.run("dropbearkey", "-t", "ed25519", "-f", home / "host.key")
     Program(["dropbear", "-F", "-E", "-s", "-r", home / "host.key", "-p", f"{PRIMARY}:2222", "-P", home / "pid"], home / "dropbear.log", home)
     libraries = f"LD_LIBRARY_PATH={os.environ.get('LD_LIBRARY_PATH', '')}"
-    line = shlex.join(["env", libraries, *world.cluster.tool.command("console")])
+    line = shlex.join(["env", libraries, *testbed.cluster.tool.command("console")])
     session = Program(["ssh", "-p", "2222", PRIMARY, line], home / "session.log", home, WITNESS.network, is_read=True)
     printed = [session.process.stdout.readline().strip() for _ in range(3)]
     expect(printed[1].startswith("ssh -N -L"), f"it says how to forward its port: {printed} {session.last_words()}")
@@ -210,4 +210,4 @@ def the_printed_line_forwards_it_over_ssh(world: World) -> None:
         except ConnectionRefusedError:
             return ""
 
-    expect("Sign in" in world.wait_for("the laptop to reach the console", page), "the laptop gets the console's page")
+    expect("Sign in" in testbed.wait_for("the laptop to reach the console", page), "the laptop gets the console's page")

@@ -23,35 +23,35 @@ SECONDS = 90
 HOSTILE = '<script>document.title="run"</script><img src=x onerror="document.title=1"> javascript:alert(1)'
 
 
-def run(world: World) -> None:
-    repaired = world.directory / "repaired"
-    deploy = hooks.Hook(world.directory, "deploy", f"""until [ -e {world.directory}/go-on ]; do sleep 0.2; done
+def run(testbed: World) -> None:
+    repaired = testbed.directory / "repaired"
+    deploy = hooks.Hook(testbed.directory, "deploy", f"""until [ -e {testbed.directory}/go-on ]; do sleep 0.2; done
         [ -e {repaired} ] && exit
         [ $HOLDFAST_ATTEMPT = 1 ] || printf '%s\\033[2J\\n' '{HOSTILE}'
         echo 'the registry does not answer'; exit 1""")
     steps = f"{PROMOTE_STEP}{HOOK_STEP.format(hook='deploy')}        needs: promote\n"
     plan = with_planned_moves(with_steps_before_dns(looked_at(PLAN), steps, "deploy"))
-    world.build()
-    Postgres(world)
-    world.start_cluster(hooks.of_serving_regions(deploy=deploy))
-    world.apply_plan(changed(plan, "mode: automatic", "mode: approval"))
-    world.watch_until_ready()
-    console, browser = Console(world), Browser(world)
-    world.prove(the_address_lets_one_browser_in, console, browser)
-    world.prove(a_node_of_the_map_leads_to_its_details, browser)
-    killed = world.prove(a_phone_has_the_cause_and_the_decision_in_sight, browser)
-    world.prove(other_sites_get_nowhere, console, browser)
-    world.prove(one_press_says_yes, browser, killed)
-    world.prove(the_map_shows_the_failover_in_progress, console, browser)
-    world.prove(a_failed_step_is_read_and_retried_by_keyboard, browser, repaired, killed)
-    world.prove(the_incident_gets_a_note_and_a_report, browser)
-    world.prove(the_failback_needs_no_script, browser)
-    world.prove(what_is_too_much_is_closed, console, browser)
-    world.prove(a_page_without_its_console_says_so, console, browser)
+    testbed.build()
+    Postgres(testbed)
+    testbed.start_cluster(hooks.of_serving_regions(deploy=deploy))
+    testbed.apply_plan(changed(plan, "mode: automatic", "mode: approval"))
+    testbed.watch_until_ready()
+    console, browser = Console(testbed), Browser(testbed)
+    testbed.prove(the_address_lets_one_browser_in, console, browser)
+    testbed.prove(a_node_of_the_map_leads_to_its_details, browser)
+    killed = testbed.prove(a_phone_has_the_cause_and_the_decision_in_sight, browser)
+    testbed.prove(other_sites_get_nowhere, console, browser)
+    testbed.prove(one_press_says_yes, browser, killed)
+    testbed.prove(the_map_shows_the_failover_in_progress, console, browser)
+    testbed.prove(a_failed_step_is_read_and_retried_by_keyboard, browser, repaired, killed)
+    testbed.prove(the_incident_gets_a_note_and_a_report, browser)
+    testbed.prove(the_failback_needs_no_script, browser)
+    testbed.prove(what_is_too_much_is_closed, console, browser)
+    testbed.prove(a_page_without_its_console_says_so, console, browser)
     browser.end()
 
 
-def the_address_lets_one_browser_in(world: World, console: Console, browser: Browser) -> None:
+def the_address_lets_one_browser_in(testbed: World, console: Console, browser: Browser) -> None:
     browser.open(console.overview)
     browser.read("Sign in")
     browser.expect_usable()
@@ -68,7 +68,7 @@ def wait_for_node(browser: Browser, node: str, words: str) -> None:
     browser.wait_for(f"the map to say '{words}' of {node}", lambda: words in browser.script(code, node))
 
 
-def a_node_of_the_map_leads_to_its_details(world: World, browser: Browser) -> None:
+def a_node_of_the_map_leads_to_its_details(testbed: World, browser: Browser) -> None:
     wait_for_node(browser, f"database/{EAST.name}", "(primary): healthy")
     wait_for_node(browser, f"replication/{WEST.name}", "(lag ")
     browser.driver.find_element("id", f"desktop:database/{WEST.name}/main").click()
@@ -79,10 +79,10 @@ def a_node_of_the_map_leads_to_its_details(world: World, browser: Browser) -> No
     browser.read("Customers can use printapp")
 
 
-def a_phone_has_the_cause_and_the_decision_in_sight(world: World, browser: Browser) -> float:
+def a_phone_has_the_cause_and_the_decision_in_sight(testbed: World, browser: Browser) -> float:
     browser.show(PHONE)
     killed = time.time()
-    world.cluster.kill_region(EAST)
+    testbed.cluster.kill_region(EAST)
     browser.control("Yes")
     print(f"the question was on the page {time.time() - killed:.1f} s after the region had died")
     answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} is down",
@@ -97,7 +97,7 @@ def a_phone_has_the_cause_and_the_decision_in_sight(world: World, browser: Brows
     return killed
 
 
-def other_sites_get_nowhere(world: World, console: Console, browser: Browser) -> None:
+def other_sites_get_nowhere(testbed: World, console: Console, browser: Browser) -> None:
     """One on another port of the same host, which even knows the console's path and the form with its token."""
     form = browser.script("return document.querySelector('#decision form').outerHTML").replace('action="/', f'action="{base(console)}/')
     form = form.replace(' disabled=""', "")
@@ -125,7 +125,7 @@ def other_sites_get_nowhere(world: World, console: Console, browser: Browser) ->
           .catch(() => {}).then(() => arguments[0]())""")
     browser.press("Yes")
     browser.read("nothing was done")
-    expect(len(world.ask("status")["questions"]) == 1, "the question is still open")
+    expect(len(testbed.ask("status")["questions"]) == 1, "the question is still open")
     expect(cookies and not any(cookies), f"it has got no cookie: {cookies}")
     browser.open(console.overview)
     browser.driver.execute("getLog", {"type": "browser"})
@@ -135,25 +135,25 @@ def base(console: Console) -> str:
     return f"http://127.0.0.1:{console.port}"
 
 
-def one_press_says_yes(world: World, browser: Browser, killed: float) -> None:
+def one_press_says_yes(testbed: World, browser: Browser, killed: float) -> None:
     browser.show(PHONE)
     browser.press("Yes")
     browser.read("is approved")
-    answer = world.record("question.answered", since=killed)
+    answer = testbed.record("question.answered", since=killed)
     expect((answer["isApproved"], answer["by"]) == (True, OPERATOR), f"who said yes: {answer}")
 
 
-def the_map_shows_the_failover_in_progress(world: World, console: Console, browser: Browser) -> None:
+def the_map_shows_the_failover_in_progress(testbed: World, console: Console, browser: Browser) -> None:
     browser.show((DESK[0], 740))
     browser.open(console.overview)
     wait_for_node(browser, f"database/{WEST.name}", "(primary)")
     wait_for_node(browser, f"region/{EAST.name}", "root cause")
     expect(browser.is_in_sight(".desktop .move"), "the page opens with the arrow of the move")
     browser.picture("console-map")
-    (world.directory / "go-on").touch()
+    (testbed.directory / "go-on").touch()
 
 
-def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser, repaired, killed: float) -> None:
+def a_failed_step_is_read_and_retried_by_keyboard(testbed: World, browser: Browser, repaired, killed: float) -> None:
     browser.control("Retry deploy")
     wait_for_node(browser, "dns/", f"points to {EAST.name}")
     for words in "the step runs again", "the rest runs without what deploy does", "does not go back":
@@ -174,12 +174,12 @@ def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser
         browser.read("Waits for")
     repaired.touch()
     browser.press_by_keyboard("Retry deploy")
-    world.expect_move(WEST, killed)
+    testbed.expect_move(WEST, killed)
     browser.read("Customers can use printapp", "h1")
     wait_for_node(browser, "dns/", f"points to {WEST.name}")
 
 
-def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> None:
+def the_incident_gets_a_note_and_a_report(testbed: World, browser: Browser) -> None:
     browser.keys("g", "i")
     browser.read("incident", "h1")
     browser.expect_usable()
@@ -189,28 +189,28 @@ def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> Non
     browser.write(note)
     browser.press("Add the note")
     browser.read(note, "#timeline")
-    expect(any(note in entry["text"] for entry in world.ask("incidents", "show", "INC-1")["timeline"]), "it is in the journal")
+    expect(any(note in entry["text"] for entry in testbed.ask("incidents", "show", "INC-1")["timeline"]), "it is in the journal")
     browser.expect_usable()
     browser.press("Report")
     browser.read(HOSTILE, ".report")
     browser.expect_usable()
 
 
-def the_failback_needs_no_script(world: World, browser: Browser) -> None:
+def the_failback_needs_no_script(testbed: World, browser: Browser) -> None:
     browser.keys("g", "a")
     browser.press("Fail back to it")
     browser.read("Dry run: it is denied")
     expect(not browser.script("return document.querySelector('form button:enabled')"), "a denied move cannot be pressed")
     browser.write("half a reason")
     browser.expect_usable()
-    world.cluster.start_region(EAST)
+    testbed.cluster.start_region(EAST)
     browser.read("holdfast-agent database rejoin main", "#dry-run")
-    inside(EAST, world.cluster.binaries / "holdfast-agent", "database", "rejoin", "main", "--config",
-           world.directory / f"{EAST.agents[0]}.yaml")
-    world.wait_until_movable()
+    inside(EAST, testbed.cluster.binaries / "holdfast-agent", "database", "rejoin", "main", "--config",
+           testbed.directory / f"{EAST.agents[0]}.yaml")
+    testbed.wait_until_movable()
     browser.read("Dry run: it is allowed")
     expect(browser.script("return document.querySelector('label input').value") == "half a reason", "what was typed stays")
-    console, plain = Console(world), Browser(world, has_scripts=False)
+    console, plain = Console(testbed), Browser(testbed, has_scripts=False)
     plain.open(console.address)
     plain.write(console.address, "code")
     plain.press("Sign in")
@@ -218,8 +218,8 @@ def the_failback_needs_no_script(world: World, browser: Browser) -> None:
     plain.write("home again")
     began = time.time()
     plain.press(f"Fail back printapp to {EAST.name}")
-    world.expect_move(EAST, began)
-    cause = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
+    testbed.expect_move(EAST, began)
+    cause = testbed.record("failover.proposalOpened", since=began)["cause"]["failback"]
     expect(cause["reason"] == "home again", f"the reason is in the journal: {cause}")
     plain.read("Customers can use printapp", "h1")
     plain.end()
@@ -227,7 +227,7 @@ def the_failback_needs_no_script(world: World, browser: Browser) -> None:
                      lambda: not browser.script("return document.querySelector('form button:enabled')"))
 
 
-def what_is_too_much_is_closed(world: World, console: Console, browser: Browser) -> None:
+def what_is_too_much_is_closed(testbed: World, console: Console, browser: Browser) -> None:
     def answer(request: bytes) -> bytes:
         with socket.create_connection(("127.0.0.1", console.port), 60) as connection:
             try:
@@ -248,7 +248,7 @@ def what_is_too_much_is_closed(world: World, console: Console, browser: Browser)
     browser.wait_for("the console to answer again", lambda: b" 401 " in answer(head + b"\r\n"))
 
 
-def a_page_without_its_console_says_so(world: World, console: Console, browser: Browser) -> None:
+def a_page_without_its_console_says_so(testbed: World, console: Console, browser: Browser) -> None:
     browser.open(f"{console.overview}incidents/INC-1")
     browser.control("Add the note")
     expect(console.program.stop() == 0, "the console ends with 0")

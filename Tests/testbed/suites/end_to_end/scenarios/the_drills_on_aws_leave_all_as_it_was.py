@@ -12,29 +12,29 @@ from testbed.support.answer import expect
 SECONDS = 120
 
 
-def run(world: World) -> None:
-    shop = print_on_demand.begin(world)
+def run(testbed: World) -> None:
+    shop = print_on_demand.begin(testbed)
     for story in a_rollback_can_be_drilled_again_and_again, the_simulation_moves_there_and_back_and_loses_nothing:
-        world.prove(story, shop)
+        testbed.prove(story, shop)
     expect({version(shop, name, region) for name in ("printapp-api", "printapp-api-test") for region in SERVING} == {"3"},
            "every function has the version that it had")
     print_on_demand.expect_nothing_refused(shop)
 
 
-def a_rollback_can_be_drilled_again_and_again(world: World, shop: Shop) -> None:
+def a_rollback_can_be_drilled_again_and_again(testbed: World, shop: Shop) -> None:
     # More often than there are older versions.
     for _ in range(3):
-        command(world, "drill", "run", APPLICATION, "monthly-rollback")
+        command(testbed, "drill", "run", APPLICATION, "monthly-rollback")
 
 
-def the_simulation_moves_there_and_back_and_loses_nothing(world: World, shop: Shop) -> None:
+def the_simulation_moves_there_and_back_and_loses_nothing(testbed: World, shop: Shop) -> None:
     file = shop.postgres.start_customer("customer", EAST, EAST, WEST)
-    world.wait_for("orders to be taken", lambda: orders(file))
+    testbed.wait_for("orders to be taken", lambda: orders(file))
     since = time.time()
-    command(world, "drill", "run", APPLICATION, "half-yearly-simulation", "--no-follow")
-    expect_runbook(world, "simulation", since, is_disturbed=False)
-    expect_runbook(world, "switchover", since, is_disturbed=False)
-    expect_served(world, shop, EAST)
-    world.wait_until_movable()
+    command(testbed, "drill", "run", APPLICATION, "half-yearly-simulation", "--no-follow")
+    expect_runbook(testbed, "simulation", since, is_disturbed=False)
+    expect_runbook(testbed, "switchover", since, is_disturbed=False)
+    expect_served(testbed, shop, EAST)
+    testbed.wait_until_movable()
     lost = {one.number for one in orders(file)} - shop.postgres.kept(EAST)
     expect(not lost, f"no confirmed write is lost: {sorted(lost)[:5]}")

@@ -10,8 +10,8 @@ from testbed.clusters.printshop.world import World
 SECONDS = 780
 
 
-def run(world: World) -> None:
-    shop = print_on_demand.begin(world)
+def run(testbed: World) -> None:
+    shop = print_on_demand.begin(testbed)
     for story in STORIES:
-        world.prove(story, shop)
+        testbed.prove(story, shop)
     print_on_demand.expect_nothing_refused(shop)

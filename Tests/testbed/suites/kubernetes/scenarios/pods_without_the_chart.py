@@ -23,9 +23,9 @@ def sidecar():
 
 
 class Pods:
-    def __init__(self, world):
-        self.world, self.directory = world, Path(tempfile.mkdtemp(dir=world.directory))
-        self.pki, self.controllers = self.directory / "pki", [f"{world.witness.address}:7420"]
+    def __init__(self, testbed):
+        self.testbed, self.directory = testbed, Path(tempfile.mkdtemp(dir=testbed.directory))
+        self.pki, self.controllers = self.directory / "pki", [f"{testbed.witness.address}:7420"]
         programs.run("faketime", "-f", "-300d", "holdfast", "pki", "init", "--cluster", "acme", "--dir", self.pki)
         programs.run("holdfast", "pki", "enable-renewal", "--dir", self.pki)
         for name, text in {**self.issue("operator", "ada"), "config.yaml": json.dumps({"controllers": self.controllers})}.items():
@@ -63,7 +63,7 @@ class Pods:
         file.write_text(json.dumps({
             "version": 1, "application": application, "detection": {"lease": {"ttl": "15s"}},
             "regions": {one.name: {"role": role, "endpoints": {"api": f"{one.address}:6443"}}
-                        for one, role in zip(self.world.clusters, ("active", "standby", "witness"))},
+                        for one, role in zip(self.testbed.clusters, ("active", "standby", "witness"))},
             "checks": {"api": {"uses": "tcp", "with": {"address": "{{region.endpoints.api}}"},
                                "critical": True, "from": ["local", "vantage"]}},
             "scenarios": {"region-failure": {"when": {"region": "active", "verdict": ["failed", "unreachable"]},
@@ -93,8 +93,8 @@ def is_active(cluster):
 
 
 def restricted_pods_get_ready_without_a_plan(pods):
-    witness = pods.world.witness
-    for cluster in pods.world.clusters:
+    witness = pods.testbed.witness
+    for cluster in pods.testbed.clusters:
         cluster.add_namespace(NAMESPACE)
         settings = {"controllers": pods.controllers, "fences": {"web": {"kind": "stateless"}}}
         pods.start_restricted(cluster, "agent", settings, pods.issue("agent", cluster.name, cluster.name, age=200))
@@ -103,7 +103,7 @@ def restricted_pods_get_ready_without_a_plan(pods):
     pods.start_restricted(witness, "controller", {"region": "witness"}, {**issuer, **pods.issue("controller", "c1", age=200)})
     witness.apply(NAMESPACE, manifest("Service", "controller", spec={
         "type": "LoadBalancer", "selector": {"name": "controller"}, "ports": [{"port": 7420}], "publishNotReadyAddresses": True}))
-    for cluster, role in [(witness, "controller"), *((one, "agent") for one in pods.world.clusters)]:
+    for cluster, role in [(witness, "controller"), *((one, "agent") for one in pods.testbed.clusters)]:
         wait_for(f"the {role} in {cluster.name}", lambda cluster=cluster, role=role: status(cluster, role).get("ready"))
         findings = shell(cluster, role, f"holdfast-{role} --check")
         assert findings.startswith("ok") and "error" not in findings and "root" not in findings, findings
@@ -111,12 +111,12 @@ def restricted_pods_get_ready_without_a_plan(pods):
 
 def old_certificates_are_renewed_beside_read_only_secrets(pods):
     for role in ("controller", "agent"):
-        wait_for(f"the {role}'s renewal", lambda role=role: "certificates reloaded" in log(pods.world.witness, role))
-        assert "certificate renewed" in log(pods.world.witness, role)
+        wait_for(f"the {role}'s renewal", lambda role=role: "certificates reloaded" in log(pods.testbed.witness, role))
+        assert "certificate renewed" in log(pods.testbed.witness, role)
 
 
 def a_changed_secret_is_loaded_without_a_signal(pods):
-    witness = pods.world.witness
+    witness = pods.testbed.witness
     for role, names in {"controller": ["c1"], "agent": ["witness", "witness"]}.items():
         before = log(witness, role).count("certificates reloaded")
         witness.patch("Secret", role, NAMESPACE, {"stringData": pods.issue(role, *names, "--renew")})
@@ -128,39 +128,39 @@ def a_changed_secret_is_loaded_without_a_signal(pods):
 def the_sidecar_closes_the_port_before_the_store_starts(pods):
     settings = json.dumps({"controllers": pods.controllers, "fences": {"shop": {"ports": [6379]}}})
     store = {"name": "store", "image": f"{REGISTRY}/busybox:1", "command": ["sh", "-c", STORE]}
-    for cluster in (pods.world.east, pods.world.west):
+    for cluster in (pods.testbed.east, pods.testbed.west):
         files = {**pods.issue("agent", cluster.name, f"{cluster.name}-store"), "store.yaml": settings}
         pods.start(cluster, "store", {**sidecar(), "containers": [store]}, files)
         wait_for("a closed port", lambda one=cluster: status(one, "store").get("ready") and "closed" in log(one, "store"))
         wait_for("the sidecar", lambda one=cluster: shell(one, "store", "wget -qO- http://127.0.0.1:7422/ready") == "ok")
     pods.apply("shop")
-    wait_for("the active region's port", lambda: is_open(pods.world.east))
-    assert not is_open(pods.world.west)
+    wait_for("the active region's port", lambda: is_open(pods.testbed.east))
+    assert not is_open(pods.testbed.west)
 
 
 def agents_stop_as_pid_1_and_get_ready_in_either_region(pods):
     pods.apply("web")
-    for cluster in (pods.world.east, pods.world.west):
+    for cluster in (pods.testbed.east, pods.testbed.west):
         shell(cluster, "agent", "(sleep 1; kill 1) >/dev/null 2>&1 & true")
         wait_for("the restart", lambda one=cluster: (now := status(one, "agent"))["restartCount"] and now["ready"])
         assert status(cluster, "agent")["lastState"]["terminated"]["exitCode"] == 0
-        assert is_active(cluster) == (cluster is pods.world.east)
+        assert is_active(cluster) == (cluster is pods.testbed.east)
 
 
 def both_applications_leave_a_cluster_that_is_cut_off(pods):
-    east, west = pods.world.east, pods.world.west
+    east, west = pods.testbed.east, pods.testbed.west
     for application in ("shop", "web"):
         line = f"holdfast ready {application} --config {pods.directory}/config.yaml >/dev/null && echo ready || true"
-        wait_for(f"{application} to be ready", lambda line=line: pods.world.shell(line))
+        wait_for(f"{application} to be ready", lambda line=line: pods.testbed.shell(line))
     east.cut()
     wait_for("the failovers", lambda: is_open(west) and is_active(west))
     assert not is_open(east) and not is_active(east)
     assert status(east, "agent")["ready"]
 
 
-def run(world):
-    world.load_holdfast()
-    prove(Pods(world), [
+def run(testbed):
+    testbed.load_holdfast()
+    prove(Pods(testbed), [
         restricted_pods_get_ready_without_a_plan,
         old_certificates_are_renewed_beside_read_only_secrets,
         a_changed_secret_is_loaded_without_a_signal,

@@ -47,7 +47,7 @@ def a_pod_uses_its_service_account(site):
     assert "it had 3" in logs(site, "agent")[0] and not logs(site, "app"), logs(site, "agent")
 
 
-def run(world):
-    world.east.load(images.holdfast(world.images, world.binaries, "agent"))
-    prove(Site(world.east, f"steps-{secrets.token_hex(3)}", world.directory),
+def run(testbed):
+    testbed.east.load(images.holdfast(testbed.images, testbed.binaries, "agent"))
+    prove(Site(testbed.east, f"steps-{secrets.token_hex(3)}", testbed.directory),
           [a_standalone_run_replaces_a_crashing_release, a_hung_api_server_could_not_be_asked, a_pod_uses_its_service_account])

@@ -26,14 +26,14 @@ def error(action, *arguments):
     raise Failure(f"{action.__name__}{arguments} has not failed")
 
 
-def pods_reach_services_and_other_clusters_by_name(world):
+def pods_reach_services_and_other_clusters_by_name(testbed):
     for name, answer in {"web.shop.svc": "west", "shop.example.com": "east"}.items():
         line = f"kubectl --context west -n shop exec service/shop-west-rw -- wget -qO- http://{name}/healthz"
-        assert world.shell(line).strip() == answer
+        assert testbed.shell(line).strip() == answer
 
 
-def the_webhook_refuses_invalid_changes_and_fails_closed(world):
-    east, west = world.shop.databases.values()
+def the_webhook_refuses_invalid_changes_and_fails_closed(testbed):
+    east, west = testbed.shop.databases.values()
     for change in [("elsewhere",), (west.name, "e30="), (east.name, tokens.of(east.instance.data))]:
         refusal = error(set_primary, west, *change)
         assert isinstance(refusal, Refused) and refusal.status == 422, refusal
@@ -41,16 +41,16 @@ def the_webhook_refuses_invalid_changes_and_fails_closed(world):
         assert "failed calling webhook" in str(error(set_primary, west, west.name))
 
 
-def a_hung_control_plane_refuses_no_write(world):
-    with world.shop.load() as load, world.east.hung("kube-apiserver", "kubelet"):
-        error(world.shell, "timeout 3 kubectl --context east get nodes")
+def a_hung_control_plane_refuses_no_write(testbed):
+    with testbed.shop.load() as load, testbed.east.hung("kube-apiserver", "kubelet"):
+        error(testbed.shell, "timeout 3 kubectl --context east get nodes")
         load.wait_for_write("east")
     assert not load.refused("east")
 
 
-def a_replaced_database_pod_refuses_writes_and_loses_none(world):
-    with world.shop.load() as load:
-        world.east.kubectl("-n", "shop", "delete", "pod", "shop-east-1")
+def a_replaced_database_pod_refuses_writes_and_loses_none(testbed):
+    with testbed.shop.load() as load:
+        testbed.east.kubectl("-n", "shop", "delete", "pod", "shop-east-1")
         load.wait_for_write("east")
     assert load.refused("east") and not load.lost("east")
 
@@ -71,10 +71,10 @@ def switch_over(old, new, stale):
     wait_for("the promotion", lambda: new.resource()["status"]["phase"] == HEALTHY)
 
 
-def only_the_exact_token_promotes(world):
-    east, west = world.shop.databases.values()
+def only_the_exact_token_promotes(testbed):
+    east, west = testbed.shop.databases.values()
     stale = tokens.of(east.instance.data)
-    with world.shop.load() as load:
+    with testbed.shop.load() as load:
         for old, new in [(east, west), (west, east)]:
             switch_over(old, new, stale)
             load.wait_for_write(new.cluster.name)
@@ -82,22 +82,22 @@ def only_the_exact_token_promotes(world):
     assert not load.lost("east")
 
 
-def a_promotion_during_a_partition_makes_two_writers(world):
-    with world.shop.load() as load:
-        world.east.cut()
-        set_primary(world.shop.databases["west"], "shop-west")
+def a_promotion_during_a_partition_makes_two_writers(testbed):
+    with testbed.shop.load() as load:
+        testbed.east.cut()
+        set_primary(testbed.shop.databases["west"], "shop-west")
         load.wait_for_write("west")
         load.wait_for_write("east")
-        error(world.shell, "timeout 3 kubectl --context east get nodes")
-        world.east.heal()
-    wait_for("east", lambda: world.shell("kubectl --context east get nodes || true"))
+        error(testbed.shell, "timeout 3 kubectl --context east get nodes")
+        testbed.east.heal()
+    wait_for("east", lambda: testbed.shell("kubectl --context east get nodes || true"))
     error(load.expect_writers, "east", "west")
     assert load.lost("west")
 
 
-def run(world):
-    world.install_shop()
-    prove(world, [
+def run(testbed):
+    testbed.install_shop()
+    prove(testbed, [
         pods_reach_services_and_other_clusters_by_name,
         the_webhook_refuses_invalid_changes_and_fails_closed,
         a_hung_control_plane_refuses_no_write,

@@ -17,24 +17,24 @@ LEASE = 15 + 2
 CONTROLLER = "holdfast-controller-0"
 
 
-def type_in(world, *lines):
-    return "".join(world.shell(guide.runnable(line)) for line in lines)
+def type_in(testbed, *lines):
+    return "".join(testbed.shell(guide.runnable(line)) for line in lines)
 
 
-def error(world, line):
+def error(testbed, line):
     """Empty if the command succeeds."""
     try:
-        type_in(world, line)
+        type_in(testbed, line)
     except Failure as failure:
         return str(failure).partition(" failed: ")[2] or str(failure)
     return ""
 
 
-def eventually(world, line):
+def eventually(testbed, line):
     try:
-        wait_for(line, lambda: not error(world, line), pause=2)
+        wait_for(line, lambda: not error(testbed, line), pause=2)
     except Failure as failure:
-        raise Failure(f"{failure}:\n{world.shell(f'({line}) 2>&1 || true')}") from None
+        raise Failure(f"{failure}:\n{testbed.shell(f'({line}) 2>&1 || true')}") from None
 
 
 def pods(cluster):
@@ -60,8 +60,8 @@ def lose_volume(cluster, pod):
 
 
 @contextmanager
-def uninterrupted(world, active="east"):
-    with world.shop.load() as load:
+def uninterrupted(testbed, active="east"):
+    with testbed.shop.load() as load:
         yield
         time.sleep(LEASE)
         refused = load.refused(active)
@@ -70,140 +70,142 @@ def uninterrupted(world, active="east"):
     print(f"    {len(load.committed(active))} writes, none refused")
 
 
-def expect_served_by(world, cluster):
-    eventually(world, f"curl -fsS -m 5 http://shop.example.com/healthz | grep -x {cluster.name}")
+def expect_served_by(testbed, cluster):
+    eventually(testbed, f"curl -fsS -m 5 http://shop.example.com/healthz | grep -x {cluster.name}")
     assert cluster.get("Deployment", "web", "shop")["status"]["availableReplicas"] == 2
 
 
-def start_over(world):
-    for cluster in world.clusters:
+def start_over(testbed):
+    for cluster in testbed.clusters:
         cluster.kubectl("delete", "namespace", "holdfast", "--ignore-not-found", "--wait=false")
         cluster.kubectl("-n", "holdfast", "delete", "pods", "--all", "--now", "--wait=false")
-    world.shell("rm -rf acme .config/holdfast")
-    world.load_holdfast()
-    world.install_shop()
-    wait_for("the namespaces' removal", lambda: not any(cluster.get("Namespace", "holdfast") for cluster in world.clusters))
+    testbed.shell("rm -rf acme .config/holdfast")
+    testbed.load_holdfast()
+    testbed.install_shop()
+    wait_for("the namespaces' removal", lambda: not any(cluster.get("Namespace", "holdfast") for cluster in testbed.clusters))
 
 
-def ten_commands_guard_the_application(world):
-    start_over(world)
+def ten_commands_guard_the_application(testbed):
+    start_over(testbed)
     # The first command builds images from a base image, which cannot be pulled here.
     _, *harmless, fence, plan, dns = guide.installation()
-    with world.shop.load() as load:
-        type_in(world, *harmless)
-        assert json.loads(world.shell("holdfast check --output json || true"))["next"] == fence
+    with testbed.shop.load() as load:
+        type_in(testbed, *harmless)
+        assert json.loads(testbed.shell("holdfast check --output json || true"))["next"] == fence
         assert not load.refused("east")
-        type_in(world, fence)
-        wait_for("the standby's agents to find the fence", lambda: "[bad-fence]" not in error(world, f"{plan} --dry-run"), pause=2)
-        type_in(world, plan, dns)
-        eventually(world, "holdfast check")
+        type_in(testbed, fence)
+        wait_for("the standby's agents to find the fence",
+                 lambda: "[bad-fence]" not in error(testbed, f"{plan} --dry-run"), pause=2)
+        type_in(testbed, plan, dns)
+        eventually(testbed, "holdfast check")
         load.wait_for_write("east")
     print(f"    installing the fence refused {len(load.refused('east'))} writes")
 
 
-def a_hung_api_server_refuses_no_write(world):
-    with uninterrupted(world), world.east.hung("kube-apiserver", "kubelet"):
+def a_hung_api_server_refuses_no_write(testbed):
+    with uninterrupted(testbed), testbed.east.hung("kube-apiserver", "kubelet"):
         time.sleep(2 * LEASE)
-    eventually(world, "holdfast ready")
+    eventually(testbed, "holdfast ready")
 
 
-def replaced_pods_refuse_no_write(world):
-    with uninterrupted(world):
-        for pod in sorted(pods(world.east), reverse=True):
-            replace(world.east, pod)
-    eventually(world, "holdfast ready")
+def replaced_pods_refuse_no_write(testbed):
+    with uninterrupted(testbed):
+        for pod in sorted(pods(testbed.east), reverse=True):
+            replace(testbed.east, pod)
+    eventually(testbed, "holdfast ready")
 
 
-def lost_volumes_refuse_no_write(world):
+def lost_volumes_refuse_no_write(testbed):
     # This journal is so short that a running controller would fetch all of it from etcd.
     stop, *importing = guide.commands(guide.REFERENCE, "Lost volumes")
-    with uninterrupted(world):
+    with uninterrupted(testbed):
         # The agent first: if it restarts while a controller is down, failovers wait for five minutes.
-        lose_volume(world.east, "holdfast-east-0")
-        type_in(world, stop)
-        lose_volume(world.witness, CONTROLLER)
-        type_in(world, *importing, "rm journal.backup")
-    eventually(world, "holdfast ready")
+        lose_volume(testbed.east, "holdfast-east-0")
+        type_in(testbed, stop)
+        lose_volume(testbed.witness, CONTROLLER)
+        type_in(testbed, *importing, "rm journal.backup")
+    eventually(testbed, "holdfast ready")
 
 
-def a_new_certificate_is_loaded_without_a_restart(world):
+def a_new_certificate_is_loaded_without_a_restart(testbed):
     def expiry():
-        metrics = world.shell("kubectl --context east -n holdfast exec holdfast-east-1 -- wget -qO- http://127.0.0.1:7422/metrics")
+        metrics = testbed.shell(
+            "kubectl --context east -n holdfast exec holdfast-east-1 -- wget -qO- http://127.0.0.1:7422/metrics")
         return float(re.search(r"(?m)^\w*certificate_expiry.* (\S+)$", metrics)[1])
 
-    before, containers = expiry(), pods(world.east)["holdfast-east-1"]["status"]["containerStatuses"]
-    with uninterrupted(world):
+    before, containers = expiry(), pods(testbed.east)["holdfast-east-1"]["status"]["containerStatuses"]
+    with uninterrupted(testbed):
         # As if they were old. The etcd member gets its replacement in the upgrade.
         for holder, folder in [("agent east holdfast-east-1", "pki"), ("controller c2", "pki"), ("controller c2", "pki/etcd")]:
-            world.shell(f"holdfast pki issue {holder} --renew --days 100 --dir acme/{folder}")
-        type_in(world, *guide.commands(guide.REFERENCE, "Secrets, Roles"))
+            testbed.shell(f"holdfast pki issue {holder} --renew --days 100 --dir acme/{folder}")
+        type_in(testbed, *guide.commands(guide.REFERENCE, "Secrets, Roles"))
         wait_for("the new certificate", lambda: expiry() > before, pause=3)
-    assert pods(world.east)["holdfast-east-1"]["status"]["containerStatuses"][0]["state"] == containers[0]["state"]
+    assert pods(testbed.east)["holdfast-east-1"]["status"]["containerStatuses"][0]["state"] == containers[0]["state"]
 
 
-def a_helm_upgrade_refuses_no_write(world):
+def a_helm_upgrade_refuses_no_write(testbed):
     def tags():
-        return {pod["spec"]["containers"][0]["image"][-1] for cluster in world.clusters for pod in pods(cluster).values()}
+        return {pod["spec"]["containers"][0]["image"][-1] for cluster in testbed.clusters for pod in pods(cluster).values()}
 
     new = "2" if tags() == {"1"} else "1"
-    world.shell(f"""sed -i 's/tag: "."/tag: "{new}"/' acme/kubernetes/*/values.yaml""")
-    with uninterrupted(world):
-        type_in(world, *guide.commands(guide.REFERENCE, "Upgrade"), "rm before-upgrade.backup")
+    testbed.shell(f"""sed -i 's/tag: "."/tag: "{new}"/' acme/kubernetes/*/values.yaml""")
+    with uninterrupted(testbed):
+        type_in(testbed, *guide.commands(guide.REFERENCE, "Upgrade"), "rm before-upgrade.backup")
         assert tags() == {new}
-    eventually(world, "holdfast ready")
+    eventually(testbed, "holdfast ready")
 
 
-def uninstalling_out_of_order_is_refused(world):
+def uninstalling_out_of_order_is_refused(testbed):
     _, unfence, releases = guide.commands(guide.REFERENCE, "Uninstall")
-    with uninterrupted(world):
-        assert "run holdfast pause first" in error(world, unfence)
-        assert "remove-the-fence-before-uninstalling" in error(world, releases)
+    with uninterrupted(testbed):
+        assert "run holdfast pause first" in error(testbed, unfence)
+        assert "remove-the-fence-before-uninstalling" in error(testbed, releases)
         helm = "helm --kube-context east -n holdfast"
-        world.shell(f"{helm} rollback agents {json.loads(world.shell(f'{helm} history agents -o json'))[-1]['revision']}")
+        testbed.shell(f"{helm} rollback agents {json.loads(testbed.shell(f'{helm} history agents -o json'))[-1]['revision']}")
 
 
-def planned_moves_lose_nothing(world):
-    with world.shop.load() as load:
-        for line, target in zip(guide.commands(guide.TUTORIAL, "Try it"), [world.west, world.east], strict=True):
-            type_in(world, line)
+def planned_moves_lose_nothing(testbed):
+    with testbed.shop.load() as load:
+        for line, target in zip(guide.commands(guide.TUTORIAL, "Try it"), [testbed.west, testbed.east], strict=True):
+            type_in(testbed, line)
             load.wait_for_write(target.name)
-            expect_served_by(world, target)
-            eventually(world, "holdfast ready")
+            expect_served_by(testbed, target)
+            eventually(testbed, "holdfast ready")
     load.expect_writers("east", "west", "east")
     assert not load.lost("east")
     first = load.committed("west")[0].at
     print(f"    the switchover stopped writes for {first - max(one.at for one in load.committed('east') if one.at < first):.1f} s")
 
 
-def a_partition_moves_the_application_without_two_writers(world):
-    world.west.patch("Deployment", "web", "shop", {"spec": {"replicas": 1}})
-    with world.shop.load() as load:
-        world.east.cut()
+def a_partition_moves_the_application_without_two_writers(testbed):
+    testbed.west.patch("Deployment", "web", "shop", {"spec": {"replicas": 1}})
+    with testbed.shop.load() as load:
+        testbed.east.cut()
         cut = time.time()
         try:
             load.wait_for_write("west")
-            expect_served_by(world, world.west)
+            expect_served_by(testbed, testbed.west)
         finally:
-            world.east.heal()
-        eventually(world, "kubectl --context east get nodes")
-        replace(world.east, "holdfast-east-0")
+            testbed.east.heal()
+        eventually(testbed, "kubectl --context east get nodes")
+        replace(testbed.east, "holdfast-east-0")
         time.sleep(LEASE)
     load.expect_writers("east", "west")
     last, first = load.committed("east")[-1].at - cut, load.committed("west")[0].at - cut
     print(f"    east's last commit came {last:.1f} s after the cut, west's first {first:.1f} s")
 
 
-def uninstalling_refuses_no_write_and_keeps_the_old_primary_fenced(world):
+def uninstalling_refuses_no_write_and_keeps_the_old_primary_fenced(testbed):
     pause, unfence, releases = guide.commands(guide.REFERENCE, "Uninstall")
-    with uninterrupted(world, "west"):
-        type_in(world, pause)
-        assert "the fence is closed" in error(world, unfence)
-        type_in(world, unfence.replace("east", "west"), "helm --kube-context east -n holdfast uninstall agents --no-hooks", releases)
-        assert world.shop.databases["west"].sql("SELECT to_regnamespace('holdfast') IS NULL") == "t"
+    with uninterrupted(testbed, "west"):
+        type_in(testbed, pause)
+        assert "the fence is closed" in error(testbed, unfence)
+        type_in(testbed, unfence.replace("east", "west"), "helm --kube-context east -n holdfast uninstall agents --no-hooks", releases)
+        assert testbed.shop.databases["west"].sql("SELECT to_regnamespace('holdfast') IS NULL") == "t"
 
 
-def run(world):
-    prove(world, [
+def run(testbed):
+    prove(testbed, [
         ten_commands_guard_the_application,
         a_hung_api_server_refuses_no_write,
         replaced_pods_refuse_no_write,

@@ -22,24 +22,24 @@ SECONDS = 70
 WESTERN = 1_000_000
 
 
-def run(world: World) -> None:
-    postgres = begin(world, with_planned_moves(with_promotion(looked_at(PLAN))))
+def run(testbed: World) -> None:
+    postgres = begin(testbed, with_planned_moves(with_promotion(looked_at(PLAN))))
     # Each reaches the server of its own region, even while the network between them is cut.
     east = postgres.start_customer("customer-east", EAST, EAST)
     west = postgres.start_customer("customer-west", WEST, WEST, first=WESTERN)
-    world.wait_for("orders to be taken in the east", lambda: len(orders(east)) > 100)
+    testbed.wait_for("orders to be taken in the east", lambda: len(orders(east)) > 100)
     expect(not orders(west), "the standby takes none")
-    world.prove(a_partition_leaves_no_two_primaries, east, west)
-    world.prove(an_old_primary_rejoins_and_keeps_its_writes, postgres, west)
-    world.prove(it_takes_over_again_by_a_planned_move, postgres, east, west)
+    testbed.prove(a_partition_leaves_no_two_primaries, east, west)
+    testbed.prove(an_old_primary_rejoins_and_keeps_its_writes, postgres, west)
+    testbed.prove(it_takes_over_again_by_a_planned_move, postgres, east, west)
 
 
-def a_partition_leaves_no_two_primaries(world: World, east: Path, west: Path) -> None:
+def a_partition_leaves_no_two_primaries(testbed: World, east: Path, west: Path) -> None:
     cut = time.time()
     network.cut_off(EAST)
-    first = world.wait_for("orders to be taken in the west", lambda: orders(west))[0]
-    world.expect_move(WEST, cut)
-    committed, _ = world.recorded("failover.epochCommitted", cut)
+    first = testbed.wait_for("orders to be taken in the west", lambda: orders(west))[0]
+    testbed.expect_move(WEST, cut)
+    committed, _ = testbed.recorded("failover.epochCommitted", cut)
     late = [one for one in orders(east) if one.asked > committed]
     expect(not late, f"the east takes nothing that was asked for after the epoch had moved: {late[:3]}")
     expect(first.taken > committed, "nor does the west take anything before")
@@ -47,21 +47,21 @@ def a_partition_leaves_no_two_primaries(world: World, east: Path, west: Path) ->
 
     joined = time.time()
     network.join(EAST)
-    world.wait_for("its region to be healthy", lambda: world.verdicts().get(EAST.name) == "healthy")
+    testbed.wait_for("its region to be healthy", lambda: testbed.verdicts().get(EAST.name) == "healthy")
     expect(orders(east)[-1] == last, "the old primary takes nothing when it is back")
-    world.expect_fenced(EAST, joined)
-    denied = world.wait_for("its agents to have seen the database", lambda: refusal(world, "follows no other server"))
+    testbed.expect_fenced(EAST, joined)
+    denied = testbed.wait_for("its agents to have seen the database", lambda: refusal(testbed, "follows no other server"))
     expect("rejoin" in denied and "dataLoss" in denied, f"a move back is refused, and the refusal says what to do: {denied}")
     print(f"last asked for in the east {last.asked - cut:.2f} s after the cut, first taken in the west {first.taken - cut:.2f} s")
 
 
-def an_old_primary_rejoins_and_keeps_its_writes(world: World, postgres: Postgres, west: Path) -> None:
-    parted = world.wait_for("operators to see where both parted", lambda: world.ask("objectives")[0]["divergences"])[0]
+def an_old_primary_rejoins_and_keeps_its_writes(testbed: World, postgres: Postgres, west: Path) -> None:
+    parted = testbed.wait_for("operators to see where both parted", lambda: testbed.ask("objectives")[0]["divergences"])[0]
     expect(parted["region"] == EAST.name and parted["loneBytes"] > 0, f"the east has more than the west: {parted}")
     alone = postgres.kept(EAST) - postgres.kept(WEST)
     expect(alone, "the old primary has writes that the new one lacks")
 
-    agent, config = world.cluster.binaries / "holdfast-agent", world.directory / f"{EAST.agents[0]}.yaml"
+    agent, config = testbed.cluster.binaries / "holdfast-agent", testbed.directory / f"{EAST.agents[0]}.yaml"
     refusal, printed = postgres.rejoin(EAST, agent, config)
     count = f"{len(alone)} transaction{'s exist' if len(alone) > 1 else ' exists'} only here"
     expect(count in refusal, f"nothing is replaced before an operator has read how much it is: {refusal}")
@@ -71,24 +71,24 @@ def an_old_primary_rejoins_and_keeps_its_writes(world: World, postgres: Postgres
     rows = Path(f"{output(printed, 'kept')}.sql").read_text()
     expect(all(f"'{number}'" in rows for number in alone), f"these writes are in a file: {rows[:2000]}")
     taken = {one.number for one in orders(west)}
-    world.wait_for("the east to have what the west has taken", lambda: taken <= postgres.kept(EAST))
+    testbed.wait_for("the east to have what the west has taken", lambda: taken <= postgres.kept(EAST))
     expect(not alone & postgres.kept(EAST), "these writes are gone from it")
 
 
-def it_takes_over_again_by_a_planned_move(world: World, postgres: Postgres, east: Path, west: Path) -> None:
-    world.wait_for("home to be ready", lambda: world.dry_run("failback").code == DONE)
+def it_takes_over_again_by_a_planned_move(testbed: World, postgres: Postgres, east: Path, west: Path) -> None:
+    testbed.wait_for("home to be ready", lambda: testbed.dry_run("failback").code == DONE)
     moved = time.time()
-    world.order("failback", APPLICATION, reason="back home").must_be(DONE)
-    world.expect_move(EAST, moved)
-    rejoined = world.step(world.record("execution.ended", since=moved)["execution"], "rejoin")["outputs"]
+    testbed.order("failback", APPLICATION, reason="back home").must_be(DONE)
+    testbed.expect_move(EAST, moved)
+    rejoined = testbed.step(testbed.record("execution.ended", since=moved)["execution"], "rejoin")["outputs"]
     expect(rejoined["timeline"] == "3", f"the west follows the east: {rejoined}")
     expect({one.number for one in orders(west)} <= postgres.kept(EAST), "the east has every write that the west has taken")
-    taken = world.wait_for("orders to be taken in the east", lambda: {one.number for one in orders(east) if one.asked > moved})
-    world.wait_for("the west to have what the east takes", lambda: taken <= postgres.kept(WEST))
+    taken = testbed.wait_for("orders to be taken in the east", lambda: {one.number for one in orders(east) if one.asked > moved})
+    testbed.wait_for("the west to have what the east takes", lambda: taken <= postgres.kept(WEST))
 
 
-def refusal(world: World, words: str) -> str | None:
-    answer = world.dry_run("failback")
+def refusal(testbed: World, words: str) -> str | None:
+    answer = testbed.dry_run("failback")
     return answer.text if answer.code == REFUSED and words in answer.text else None
 
 

@@ -13,31 +13,31 @@ from testbed.support.answer import DONE, expect
 SECONDS = 30
 
 
-def run(world: World) -> None:
-    postgres = begin(world, with_promotion(looked_at(PLAN)))
+def run(testbed: World) -> None:
+    postgres = begin(testbed, with_promotion(looked_at(PLAN)))
     east = postgres.start_customer("customer-east", EAST, EAST)
     west = postgres.start_customer("customer-west", WEST, WEST)
-    world.wait_for("orders to be taken in the east", lambda: len(orders(east)) > 100)
+    testbed.wait_for("orders to be taken in the east", lambda: len(orders(east)) > 100)
 
     killed = time.time()
-    world.cluster.units.kill(*EAST.agents)
-    world.wait_until_fenced(EAST)
+    testbed.cluster.units.kill(*EAST.agents)
+    testbed.wait_until_fenced(EAST)
     last = orders(east)[-1]
     postgres.crash(EAST)
     expect(postgres.ask(EAST, "SHOW transaction_read_only").strip() == "off", "the server itself would take a write again")
 
     # Others see the region up: that is no failure, but a case for operators.
-    verdict = world.record("failover.verdictTaken", since=killed)
+    verdict = testbed.record("failover.verdictTaken", since=killed)
     expect((verdict["region"], verdict["verdict"]) == (EAST.name, "isolated"), f"it is judged as isolated: {verdict}")
-    world.record("notification.delivered", since=killed, matches=lambda one: "is isolated" in one["title"])
-    judgement = world.ask("explain", EAST.name)["judgements"][0]
+    testbed.record("notification.delivered", since=killed, matches=lambda one: "is isolated" in one["title"])
+    judgement = testbed.ask("explain", EAST.name)["judgements"][0]
     expect("votes up" in " ".join(judgement["evidence"]), f"`explain` says who sees it up: {judgement}")
-    world.expect_unmoved(EAST, killed)
+    testbed.expect_unmoved(EAST, killed)
 
     ordered = time.time()
-    world.order("failover", APPLICATION, "--no-follow", reason="the agents stay down").must_be(DONE)
-    world.expect_move(WEST, ordered)
-    first = world.wait_for("orders to be taken in the west", lambda: orders(west))[0]
+    testbed.order("failover", APPLICATION, "--no-follow", reason="the agents stay down").must_be(DONE)
+    testbed.expect_move(WEST, ordered)
+    first = testbed.wait_for("orders to be taken in the west", lambda: orders(west))[0]
     expect(orders(east)[-1] == last and last.asked < first.taken, "the east takes none all the time")
-    expect(not world.fence_is_open(EAST), "its port is still closed")
+    expect(not testbed.fence_is_open(EAST), "its port is still closed")
     print(f"the last write is taken {last.taken - killed:.2f} s after the agents are killed")

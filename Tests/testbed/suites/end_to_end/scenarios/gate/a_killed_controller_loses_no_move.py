@@ -18,14 +18,14 @@ SECONDS = 45
 NAMES = ("copy", "count", "warm")
 
 
-def run(world: World) -> None:
-    parts = [Part(world.directory, name) for name in NAMES]
-    quick = {name: hooks.Hook(world.directory, f"{name}-west", "true") for name in NAMES}
+def run(testbed: World) -> None:
+    parts = [Part(testbed.directory, name) for name in NAMES]
+    quick = {name: hooks.Hook(testbed.directory, f"{name}-west", "true") for name in NAMES}
     slow = {part.hook.name: part.hook for part in parts}
     found = hooks.of_region(WEST, **quick) | hooks.of_region(EAST, **slow)
-    world.begin(with_hooks_before_dns(PLAN, *NAMES), found)
-    world.prove(a_move_that_was_requested_happens)
-    world.prove(a_failover_goes_on_where_it_was, *parts)
+    testbed.begin(with_hooks_before_dns(PLAN, *NAMES), found)
+    testbed.prove(a_move_that_was_requested_happens)
+    testbed.prove(a_failover_goes_on_where_it_was, *parts)
 
 
 class Part:
@@ -37,54 +37,54 @@ class Part:
         self.hook = hooks.Hook(directory, name, script)
 
 
-def a_move_that_was_requested_happens(world: World) -> None:
+def a_move_that_was_requested_happens(testbed: World) -> None:
     ordered = time.time()
-    world.order("switchover", APPLICATION, "--to", WEST.name, "--no-follow").must_be(DONE)
-    restart(world)
-    world.expect_move(WEST, ordered)
-    expect(not world.journal.all("failover.proposalClosed"), "the move was not given up")
-    world.wait_until_movable()
+    testbed.order("switchover", APPLICATION, "--to", WEST.name, "--no-follow").must_be(DONE)
+    restart(testbed)
+    testbed.expect_move(WEST, ordered)
+    expect(not testbed.journal.all("failover.proposalClosed"), "the move was not given up")
+    testbed.wait_until_movable()
 
 
-def a_failover_goes_on_where_it_was(world: World, copy: Part, count: Part, warm: Part) -> None:
-    units = world.cluster.units
+def a_failover_goes_on_where_it_was(testbed: World, copy: Part, count: Part, warm: Part) -> None:
+    units = testbed.cluster.units
     killed = time.time()
     units.kill("named-secondary", *(unit.name for unit in units.of(WEST)))
 
     # The lease of the dead region is waited for.
-    world.record("failover.proposalOpened", since=killed)
-    restart(world)
+    testbed.record("failover.proposalOpened", since=killed)
+    restart(testbed)
     # The step still runs when the next controller asks.
-    world.wait_for("the first step", lambda: copy.hook.runs)
-    restart(world)
+    testbed.wait_for("the first step", lambda: copy.hook.runs)
+    restart(testbed)
     heard = len(EAST.agents) + len(WITNESS.agents)
-    world.wait_for("the agents to be back", lambda: world.connected() == heard)
+    testbed.wait_for("the agents to be back", lambda: testbed.connected() == heard)
     copy.may_end.touch()
     # The step has ended when the next controller asks.
-    world.wait_for("the second step", lambda: count.hook.runs)
+    testbed.wait_for("the second step", lambda: count.hook.runs)
     expect(copy.has_ended.exists(), "the second step begins when the first has ended")
-    world.cluster.kill_controller()
+    testbed.cluster.kill_controller()
     count.may_end.touch()
-    world.wait_for("the second step to end without a controller", count.has_ended.exists)
-    world.cluster.start_controller()
+    testbed.wait_for("the second step to end without a controller", count.has_ended.exists)
+    testbed.cluster.start_controller()
     # Right between two steps, as far as that can be hit.
     warm.may_end.touch()
-    world.wait_for("the third step", lambda: warm.hook.runs)
-    restart(world)
+    testbed.wait_for("the third step", lambda: warm.hook.runs)
+    restart(testbed)
 
-    world.expect_move(EAST, killed)
+    testbed.expect_move(EAST, killed)
     runs = {part.hook.name: part.hook.runs for part in (copy, count, warm)}
     expect(set(runs.values()) == {1}, f"every hook ran once: {runs}")
-    execution = world.record("execution.ended", since=killed)["execution"]
-    restart(world)
-    printed = [line["text"].strip() for line in world.execution(execution)["output"]]
+    execution = testbed.record("execution.ended", since=killed)["execution"]
+    restart(testbed)
+    printed = [line["text"].strip() for line in testbed.execution(execution)["output"]]
     expect(printed == [f"{name} {what}" for name in NAMES for what in ("begins", "ends")], f"all lines are there: {printed}")
-    steps = {one["id"]: one["state"] for one in world.execution(execution)["steps"]}
+    steps = {one["id"]: one["state"] for one in testbed.execution(execution)["steps"]}
     expect(set(steps.values()) == {"succeeded"}, f"no step is left out: {steps}")
-    dns = world.step(execution, "dns")
+    dns = testbed.step(execution, "dns")
     expect(SECONDARY in dns["reason"], f"the step names the name server that is silent: {dns}")
 
 
-def restart(world: World) -> None:
-    world.cluster.kill_controller()
-    world.cluster.start_controller()
+def restart(testbed: World) -> None:
+    testbed.cluster.kill_controller()
+    testbed.cluster.start_controller()

@@ -14,41 +14,41 @@ SECONDS = 35
 AWAY = LONG_LEASE + 2
 
 
-def run(world: World) -> None:
-    world.begin(world.with_long_leases(PLAN))
-    world.prove(only_threads_that_renew_outrank_their_unit)
-    world.prove(a_guardian_goes_on_with_the_lease_of_the_one_before)
-    world.prove(the_only_controller_may_be_away_for_longer_than_a_lease)
+def run(testbed: World) -> None:
+    testbed.begin(testbed.with_long_leases(PLAN))
+    testbed.prove(only_threads_that_renew_outrank_their_unit)
+    testbed.prove(a_guardian_goes_on_with_the_lease_of_the_one_before)
+    testbed.prove(the_only_controller_may_be_away_for_longer_than_a_lease)
 
 
-def only_threads_that_renew_outrank_their_unit(world: World) -> None:
+def only_threads_that_renew_outrank_their_unit(testbed: World) -> None:
     for name, raised in (CONTROLLER, []), (EAST.agents[0], ["hf-fence", "hf-lease"]):
-        process = world.cluster.program(name).process.pid
+        process = testbed.cluster.program(name).process.pid
         threads = [line.split(maxsplit=1) for line in programs.run("ps", "-L", "-o", "nice=,comm=", "-p", process).splitlines()]
         others = sorted((thread, int(nice)) for nice, thread in threads if int(nice) != os.getpriority(os.PRIO_PROCESS, process))
         expect(len(threads) > 1 and others == [(thread, -20) for thread in raised], f"those of {name} have {threads}")
 
 
-def a_guardian_goes_on_with_the_lease_of_the_one_before(world: World) -> None:
+def a_guardian_goes_on_with_the_lease_of_the_one_before(testbed: World) -> None:
     guardian, stopped = EAST.agents[0], time.time()
-    stop(world, guardian)
-    expect(world.fence_is_open(EAST), "the fence stays open when its guardian has stopped")
-    world.cluster.start_agent(guardian)
-    world.wait_until_connected()
-    world.expect_calm(EAST, stopped)
+    stop(testbed, guardian)
+    expect(testbed.fence_is_open(EAST), "the fence stays open when its guardian has stopped")
+    testbed.cluster.start_agent(guardian)
+    testbed.wait_until_connected()
+    testbed.expect_calm(EAST, stopped)
 
 
-def the_only_controller_may_be_away_for_longer_than_a_lease(world: World) -> None:
+def the_only_controller_may_be_away_for_longer_than_a_lease(testbed: World) -> None:
     stopped = time.time()
-    stop(world, CONTROLLER)
-    world.go_on(AWAY)
-    expect(world.fence_is_open(EAST), "the fence stays open while the controller is away")
-    world.cluster.start_controller()
-    world.wait_until_movable()
-    world.expect_serving(EAST, stopped)
-    world.expect_calm(EAST, stopped)
+    stop(testbed, CONTROLLER)
+    testbed.go_on(AWAY)
+    expect(testbed.fence_is_open(EAST), "the fence stays open while the controller is away")
+    testbed.cluster.start_controller()
+    testbed.wait_until_movable()
+    testbed.expect_serving(EAST, stopped)
+    testbed.expect_calm(EAST, stopped)
 
 
-def stop(world: World, name: str) -> None:
-    code = world.cluster.units.stop(name)
+def stop(testbed: World, name: str) -> None:
+    code = testbed.cluster.units.stop(name)
     expect(code == 0, f"{name} stops with 0, not {code}")
