@@ -14,7 +14,7 @@ from testbed.support.programs import NEEDS_PROGRAMS, Failure
 
 
 def compare(shown: list[Shown], programs: Programs) -> list[str]:
-    """What programs do not take of these words."""
+    """The commands that the programs reject, each with the error."""
 
     def faults(one: Shown) -> list[str]:
         found = []
@@ -27,7 +27,7 @@ def compare(shown: list[Shown], programs: Programs) -> list[str]:
                              "write ```text above it")
         return found
 
-    # What stands on several pages is asked once.
+    # A command that is on several pages is checked once.
     different = {(one.line, one.is_mention): one for one in reversed(shown)}.values()
     with ThreadPoolExecutor(2) as pool:
         return [fault for found in pool.map(faults, different) for fault in found] + programs.slow_answers()
@@ -36,11 +36,12 @@ def compare(shown: list[Shown], programs: Programs) -> list[str]:
 def main() -> int:
     options = argparse.ArgumentParser(prog="deploy/commands")
     options.add_argument("--binaries", type=Path, help=argparse.SUPPRESS)
-    options.add_argument("--run", nargs="?", const="", metavar="TEXT", help="run them, or those in which the text stands")
+    options.add_argument("--run", nargs="?", const="", metavar="TEXT", help="run them, or those that contain the text")
+    options.add_argument("--except", dest="excluded", metavar="TEXT", help="leave out those that contain the text")
     chosen = options.parse_args()
     if not chosen.binaries:
         return NEEDS_PROGRAMS
-    shown = [one for one in commands() if (chosen.run or "") in one.line]
+    shown = [one for one in commands() if (chosen.run or "") in one.line and not (chosen.excluded and chosen.excluded in one.line)]
     with tempfile.TemporaryDirectory(prefix="holdfast-commands-") as directory:
         try:
             if chosen.run is None:

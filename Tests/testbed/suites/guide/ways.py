@@ -21,7 +21,7 @@ NAMES = {
     # What is measured does not matter here, so it needs no release build.
     r"^deploy/bench (?!--binaries)": "deploy/bench --binaries $binaries ",
     r"--minutes 60\b": "--minutes 2",
-    r"--runs 20\b": "--runs 1",
+    r"--runs \d+": "--runs 1",
     r"--applications 200\b": "--applications 10",
     r"--agents 10+\b": "--agents 50",
 }
@@ -36,6 +36,7 @@ WAYS = {
     "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
     "deploy/bench restore": "deploy/lab down; {} --size 50 --runs 1",
+    "deploy/bench soak": "deploy/lab down; {} --seconds 60",
     "deploy/demo": QUITS,
     "deploy/demo --once": "{}",
     "deploy/lab": "lab; {}",
@@ -85,7 +86,7 @@ NOT_RUN = {
     "deploy/confirm-aws": "it needs an AWS account; deploy/end-to-end --aws-tools runs it against a stand-in",
     "holdfast plan iam shop.yaml --agent .holdfast": "deploy/end-to-end --aws-tools does it, with a standalone plan",
     "holdfast plan rbac": "deploy/kubernetes api applies its output to a real API server",
-    "deploy/package": "deploy/package.d/test --from-clone runs it",
+    "deploy/package": "deploy/prove runs it",
     "deploy/package.d/test": "deploy/prove runs it",
     "deploy/end-to-end": "deploy/prove runs all scenarios",
     "deploy/variants": "deploy/prove runs thirty sets of variants",

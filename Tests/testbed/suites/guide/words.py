@@ -1,4 +1,4 @@
-"""Whether programs take the words of a command: each is asked where it finds no configuration, no network and nothing to build."""
+"""Checks that programs accept a command's arguments. Each runs with no configuration, no network and nothing to build."""
 
 import compileall
 import re
@@ -30,20 +30,20 @@ REPLACED = ("install", "build")
 
 
 class Programs:
-    """Asks the programs; `directory` becomes what a clone is at first."""
+    """Runs the programs; `directory` is set up like a fresh clone."""
 
     def __init__(self, binaries: Path, directory: Path) -> None:
         self.binaries, self.directory = binaries, directory
-        for folder in DEPLOY, TESTBED:
+        for folder in DEPLOY, TESTBED, ROOT / "Tests/prove":
             shutil.copytree(folder, directory / folder.relative_to(ROOT))
-        # The scripts do not keep what Python makes of these files.
+        # The scripts do not cache the bytecode of these files.
         compileall.compile_dir(directory / TESTBED.relative_to(ROOT), quiet=1)
         for script in REPLACED:
             (directory / "deploy" / script).write_text(f"#!/bin/sh\nexit {BEGINS_WORK}\n")
         (directory / "operator.yaml").write_text(OPERATOR)
 
     def run(self, call: list[str]) -> tuple[int, str]:
-        """How it ends, and what it says."""
+        """Returns the exit status and the output."""
         # As users do, from a terminal.
         command = ["script", "--quiet", "--return", "--command", shlex.join(call), "/dev/null"] if call[0] not in OWN else call
         path = f"{self.binaries}:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -54,11 +54,11 @@ class Programs:
         return done.returncode, done.stdout.strip()
 
     def refusal(self, words: list[str], is_mention: bool) -> str | None:
-        """Why the program does not take these words; a mention is completed with what it lacks."""
+        """Why the program rejects these arguments. An inline mention is completed with its missing arguments."""
         call = ["." if word == "DIRECTORY" else word for word in words]
         for _ in range(MOST_MISSING):
             code, answer = self.run(call)
-            # What comes after the arguments were read begins with a small letter.
+            # Errors raised after argument parsing begin with a lowercase letter.
             if code != USAGE or re.search("^error: ", answer, re.MULTILINE):
                 return None
             missing = MISSING.search(answer)
@@ -68,7 +68,7 @@ class Programs:
         return answer if not is_mention or UNKNOWN.search(answer) else None
 
     def slow_answers(self) -> list[str]:
-        """The programs of deploy that do not say at once how they are used, or that an argument is wrong."""
+        """The deploy scripts that do not promptly print their usage or reject an invalid argument."""
         programs = [f"deploy/{file.name}" for file in sorted(DEPLOY.iterdir())
                     if file.is_file() and file.stat().st_mode & 0o100 and file.name not in REPLACED]
         expected = {"--help": 0, "--no-such-option": USAGE}

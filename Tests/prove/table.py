@@ -1,0 +1,85 @@
+"""Reads deploy/prove.d/parts.toml, which documents the keys."""
+
+import fnmatch
+import re
+import tomllib
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+
+from prove.repository import ROOT, UsageError
+
+TABLE: Path = ROOT / "deploy/prove.d/parts.toml"
+#: A longer part costs too much to repeat after a failure.
+MAX_MINUTES: int = 40
+
+
+@dataclass
+class Paths:
+    """Files and folders, as shell patterns. A leading ! excludes."""
+
+    patterns: list[str]
+
+    @cached_property
+    def expression(self) -> re.Pattern[str]:
+        def any_of(patterns: list[str]) -> str:
+            return "|".join(fnmatch.translate(one + suffix) for one in patterns for suffix in ("", "/*")) or "(?!)"
+
+        excluded = any_of([one[1:] for one in self.patterns if one.startswith("!")])
+        return re.compile(f"(?!{excluded})(?:{any_of([one for one in self.patterns if not one.startswith('!')])})")
+
+    def among(self, files: list[str]) -> list[str]:
+        return list(filter(self.expression.match, files))
+
+
+@dataclass
+class Part:
+    name: str
+    minutes: int
+    run: list[str]
+    covers: Paths
+    install: list[str] = field(default_factory=list)
+    slots: int = 1
+    compiles: bool = False
+
+    @property
+    def needs_binaries(self) -> bool:
+        return any("$binaries" in command for command in self.run)
+
+
+@dataclass
+class Table:
+    parts: dict[str, Part]
+    #: What the release binaries are built from.
+    binary_inputs: Paths
+
+
+def read() -> Table:
+    try:
+        document = tomllib.loads(TABLE.read_text())
+    except (OSError, tomllib.TOMLDecodeError) as error:
+        raise UsageError(f"{TABLE}: {error}") from error
+
+    def expand(patterns: list[str]) -> list[str]:
+        return [path for one in patterns for path in (expand(document["paths"][one[1:]]) if one.startswith("@") else [one])]
+
+    parts: dict[str, Part] = {}
+    taken: set[Path] = set()
+    for name, keys in document["parts"].items():
+        folder, matching = keys.pop("scenarios", None), keys.pop("matching", "")
+        try:
+            part = parts[name] = Part(name, covers=Paths(expand(keys.pop("covers"))), **keys)
+        except (KeyError, TypeError) as error:
+            raise UsageError(f"{TABLE}: part {name} has a missing or unknown name: {error}") from error
+        if not isinstance(part.run, list) or not part.run:
+            raise UsageError(f"{TABLE}: part {name}: run must be a list of commands")
+        if part.minutes not in range(1, MAX_MINUTES + 1):
+            raise UsageError(f"{TABLE}: part {name}: minutes must be 1 to {MAX_MINUTES}; split a longer part")
+        if folder:
+            scenarios = sorted({one for one in (ROOT / folder).rglob("*.py") if re.search(matching, one.stem)} - taken)
+            if not scenarios:
+                raise UsageError(f"{TABLE}: part {name} selects no scenario of {folder}: correct matching, or remove the part")
+            taken.update(scenarios)
+            part.run = [" ".join([command, *(one.stem for one in scenarios)]) for command in part.run]
+            part.covers.patterns += [str(one.relative_to(ROOT)) for one in scenarios]
+    return Table(parts, Paths(expand(["@binaries"])))
