@@ -1,7 +1,7 @@
-"""Speaks as a bucket of S3 does, from memory, as far as restores and manifests need: bucket.py PORT KEYS LOST MILLISECONDS.
+"""An in-memory S3 stub, sufficient for restores and manifests: bucket.py PORT KEYS LOST MILLISECONDS.
 
-It has so many keys. LOST of them, evenly spread, were deleted or overwritten ten minutes ago, in turn. Each answer comes after so many
-milliseconds. GET /left returns how many are still lost. It checks no signatures, so that it is no bottleneck.
+The bucket has KEYS keys. LOST of them, evenly spread, were alternately deleted or overwritten ten minutes ago. Each response is
+delayed by MILLISECONDS. GET /left returns how many are still lost. Signatures are not checked, so that the stub is no bottleneck.
 """
 import asyncio
 import re
@@ -32,7 +32,7 @@ class Bucket:
         self.then, self.since, self.now = moment(86_400), moment(600), moment(0)
 
     def versions(self, index: int) -> Iterator[tuple[str, str]]:
-        """Those of one key, the newest first: id and XML."""
+        """The ID and XML of each version of a key, newest first."""
         is_newest = True
         if index in self.copied:
             yield self.version(index, "c", self.now, "a", True)

@@ -1,6 +1,6 @@
-"""Many agents of a region that report to one controller that all is up, in one process (agents.c).
+"""Simulates a region's agents in one process (agents.c). They report to one controller that every check is up.
 
-They are only for measuring controllers: they guard nothing, and probe nothing.
+They only generate load for controller benchmarks, and neither guard nor probe anything.
 """
 
 import json
@@ -38,11 +38,11 @@ def figures(program: Program) -> dict[str, float]:
 
 
 class Crowd:
-    """The agents of one region, which do what this controller has assigned to them."""
+    """The simulated agents of one region, which follow this controller's assignments."""
 
     def __init__(self, lab: Any, region: Region, controller: str) -> None:
         self.lab, self.region, self.processes = lab, region, 1
-        # They share one address, and looking for a free port takes long when half of the usual ones are taken.
+        # They share one address, and finding a free port is slow once half of the default range is in use.
         inside(region, "sysctl", "-qw", "net.ipv4.ip_local_port_range=1024 65535")
         self.assigned = self.assignment(controller)
 
@@ -64,14 +64,14 @@ class Crowd:
                        is_read=True, environment=PLAIN_TLS)
 
     def report(self) -> dict[str, Any]:
-        """All is up."""
+        """Reports every check as up."""
         checks = [{"application": one["application"], "check": one["check"], "subject": one["subject"], "status": "STATUS_UP",
                    "latest": {"outcome": "OUTCOME_PASSED", "summary": "HTTP 200", "took": "0.012s", "figures": {"connect_ms": 1.5}},
                    "age": "0.250s", "hasBeenUp": True} for one in self.assigned.get("checks", [])]
         return self.about | {"checks": checks}
 
     def repetition(self) -> dict[str, Any]:
-        """The same is said again."""
+        """Repeats the previous report."""
         return self.about | {"sameAs": "WHOLE", "ages": [250] * len(self.assigned.get("checks", []))}
 
     @property

@@ -1,4 +1,4 @@
-"""What one report and one connection of an agent cost a controller, beside the least server that answers lines over TLS."""
+"""The controller's cost per agent report and connection, compared with a minimal line-based TLS server."""
 
 import sys
 import time
@@ -16,7 +16,7 @@ SETTLING = 5
 
 
 def under_load(crowd: Crowd, server: Program, address: str, agents: int, seconds: int) -> dict[str, float]:
-    """What that server uses while so many agents come back, and then report every second."""
+    """The baseline server's resource usage while the agents reconnect, and then report every second."""
     empty = Usage(server)
     newcomers = crowd.report_to(address, agents, SETTLING)
     figures(newcomers)

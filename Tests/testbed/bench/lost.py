@@ -1,4 +1,4 @@
-"""How soon a region counts as lost when its power fails, with that many agents in all regions. Three in ten are in that region."""
+"""Time to detect a region's power loss, by total number of agents. That region has 30% of them."""
 
 import sys
 import time

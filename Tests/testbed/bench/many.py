@@ -1,4 +1,4 @@
-"""How a region's failure goes with many applications active there: how long until each runs elsewhere, and in which order they went."""
+"""Failover of a region with many active applications: the recovery time of each, and their order."""
 
 import argparse
 import random
@@ -59,7 +59,7 @@ Facts = dict[str, Any]
 
 
 def add_command(commands: Any) -> None:
-    command = commands.add_parser("many", help="the region of many applications dies, compared with that of one")
+    command = commands.add_parser("many", help="regional failover of many applications, compared with a single one")
     command.add_argument("--applications", type=positive, default=200)
     command.add_argument("--at-once", type=positive, default=AT_ONCE,
                          help="most_simultaneous_failovers; any number above --applications lifts the limit")
@@ -132,7 +132,7 @@ def opened_at(lab: Any, name: str) -> float:
 
 
 def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
-    """Until all are well, with checks of that period; returns their priorities."""
+    """Waits until all are healthy, with checks at that interval; returns their priorities."""
     # Not in the order of their names.
     order = random.Random(1).sample(range(applications), applications)
     priorities = {f"app-{number:03}": priority for number, priority in enumerate(order)}

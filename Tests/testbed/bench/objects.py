@@ -1,4 +1,4 @@
-"""Lost objects of a bucket come back: by Holdfast, by boto3 with threads, and by a shell loop, each from the same server."""
+"""Restores a bucket's lost objects with Holdfast, threaded boto3 and a shell loop, against the same server."""
 
 import argparse
 import os
@@ -38,11 +38,11 @@ done
 
 
 def add_command(commands: Any) -> None:
-    one = commands.add_parser("s3", help="objects of a bucket were deleted or overwritten")
-    one.add_argument("--objects", type=int, nargs="+", default=[1000, 10_000], metavar="N", help="so many were")
+    one = commands.add_parser("s3", help="restore of deleted or overwritten objects in a bucket")
+    one.add_argument("--objects", type=int, nargs="+", default=[1000, 10_000], metavar="N", help="number of lost objects")
     one.add_argument("--listed", type=int, default=1_000_000, metavar="N",
-                     help="memory is measured with so many objects in the bucket")
-    one.add_argument("--answers-after", type=int, default=20, metavar="MS", help="what the bucket takes for each request")
+                     help="number of objects in the bucket when memory is measured")
+    one.add_argument("--answers-after", type=int, default=20, metavar="MS", help="latency of each request to the bucket")
     one.set_defaults(measure=measure)
 
 
@@ -60,7 +60,7 @@ def bucket(keys: int, lost: int, milliseconds: int) -> Iterator[str]:
 
 
 def run(command: list[Any], keys: int, lost: int, milliseconds: int, left: int = 0) -> dict[str, float]:
-    """What a program takes that restores them: seconds, seconds of a processor, and MB at most."""
+    """Measures a restore program: wall-clock seconds, CPU seconds, and peak memory in MB."""
     with bucket(keys, lost, milliseconds) as place:
         words = [str(word).replace("PLACE", place) for word in command]
         begin = time.monotonic()

@@ -33,18 +33,18 @@ GUARDIAN = EAST.agents[0]
 
 
 def add_command(commands: Any) -> None:
-    one = commands.add_parser("overload", help="the host of a database is short of processor time and memory")
+    one = commands.add_parser("overload", help="a database host under CPU and memory pressure")
     add_options(one)
     one.set_defaults(measure=measure)
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--seconds", type=between(1, 86_400), default=600, metavar="N", help="how long the pressure lasts")
-    parser.add_argument("--load", type=between(0, 1000), default=100, metavar="N", help="so many busy loops")
+    parser.add_argument("--load", type=between(0, 1000), default=100, metavar="N", help="number of busy loops")
     parser.add_argument("--memory", type=between(2 * pressure.SPARE_MB, 4096, or_zero=True), default=512, metavar="MB",
                         help="the memory of the host, most of which another process takes; 0 for no limit and no pressure")
     parser.add_argument("--blocklist", type=between(0, 1_000_000), default=100_000, metavar="N",
-                        help="so many addresses in another table")
+                        help="number of addresses in an unrelated nftables table")
 
 
 def between(least: int, most: int, or_zero: bool = False) -> Callable[[str], int]:
@@ -57,7 +57,7 @@ def between(least: int, most: int, or_zero: bool = False) -> Callable[[str], int
 
 
 def measure(chosen: argparse.Namespace) -> tuple[dict[str, Any], Callable[[dict[str, Any]], None]]:
-    """The cgroup and the files are made here, since they can be removed only when all in the namespaces has ended."""
+    """Creates the cgroup and the files here, since they can be removed only after every process in the namespaces has exited."""
     if len(os.sched_getaffinity(0)) < 2:
         raise Failure("overload needs two processors: one for the database host, and one for the rest of the cluster")
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
@@ -104,7 +104,7 @@ def run(lab: World, host: pressure.Host, chosen: argparse.Namespace) -> dict[str
         raise Failure(f"{GUARDIAN} has ended under the load:\n{agent.last_words()}")
     faults = pressure.major_faults(agent) - faults
     host.relieve()
-    # A client notes only its confirmed writes, so those that failed at the end show with the next one.
+    # A client logs only acknowledged writes, so trailing failures show only with the next success.
     lab.wait_for("writes to be confirmed after the load", lambda: all(orders(file)[-1].asked > ended for file in files))
     lab.expect_safe()
     counted_now = closings_counted()
@@ -116,7 +116,7 @@ def run(lab: World, host: pressure.Host, chosen: argparse.Namespace) -> dict[str
 
 
 def begin(lab: World, host: pressure.Host) -> list[Path]:
-    """The cluster, until all clients write; returns the files in which they note that."""
+    """Starts the cluster and waits until all clients write; returns their log files."""
     times = TIMES["default"]
     times.prepare(lab)
     lab.build()

@@ -93,7 +93,7 @@ class Host:
     # Its programs
 
     def take_in(self, process: int) -> None:
-        """Moves a running process of one thread here, with all that it has started."""
+        """Moves a running single-threaded process and its descendants to this host."""
         with suppress(ProcessLookupError):
             os.sched_setaffinity(process, [self.processor])
             if self.cgroup:
@@ -158,7 +158,7 @@ class Host:
 def take_memory(directory: str, held_mb: int, read_mb: int, seconds: int) -> None:
     """The file is sparse, so it fills the page cache and spares the disk. Its pages are mapped, so they compete with programs' code."""
     end = time.monotonic() + seconds
-    # If the kernel has to kill a process, it is to be this one.
+    # Make this process the OOM killer's first choice.
     Path("/proc/self/oom_score_adj").write_text("1000")
     with tempfile.TemporaryFile(dir=directory) as file:
         file.truncate(read_mb * MB)

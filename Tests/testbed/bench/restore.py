@@ -86,7 +86,7 @@ BY_HAND = {
 
 def add_command(commands: Any) -> None:
     one = commands.add_parser("restore", help="a database is restored from a dump and from pgBackRest")
-    one.add_argument("--size", type=positive, default=5000, metavar="MB", help="of the database")
+    one.add_argument("--size", type=positive, default=5000, metavar="MB", help="database size")
     one.add_argument("--runs", type=positive, default=3)
     one.set_defaults(measure=measure)
 

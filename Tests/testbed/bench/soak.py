@@ -34,10 +34,10 @@ def add_command(commands: Any) -> None:
 def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--times", choices=list(TIMES), default="init")
     parser.add_argument("--seconds", type=overload.between(1, 14_400), default=3600, metavar="N")
-    parser.add_argument("--loss", type=overload.between(0, 50), default=2, metavar="PERCENT", help="in each direction")
-    parser.add_argument("--jitter", type=overload.between(0, 1000), default=30, metavar="MS", help="the most, in each direction")
+    parser.add_argument("--loss", type=overload.between(0, 50), default=2, metavar="PERCENT", help="packet loss in each direction")
+    parser.add_argument("--jitter", type=overload.between(0, 1000), default=30, metavar="MS", help="maximum one-way jitter")
     parser.add_argument("--load", type=overload.between(0, 64), default=4, metavar="N",
-                        help="so many busy loops, at the priority of the cluster's programs")
+                        help="number of busy loops, at the priority of the cluster's programs")
 
 
 def measure(chosen: argparse.Namespace) -> tuple[dict[str, Any], Callable[[dict[str, Any]], None]]:

@@ -27,7 +27,7 @@ STREAMING = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"
 def add_command(commands: Any) -> None:
     one = commands.add_parser("switchover", help="the write pause of a planned PostgreSQL switchover")
     one.add_argument("--runs", type=between(1, 1000), default=10, metavar="N")
-    one.add_argument("--round-trip", type=between(0, 300), default=ROUND_TRIP, metavar="MS", help="between regions")
+    one.add_argument("--round-trip", type=between(0, 300), default=ROUND_TRIP, metavar="MS", help="round-trip time between regions")
     one.add_argument("--against", choices=["patroni", "none"], default="patroni")
     one.set_defaults(measure=measure)
 

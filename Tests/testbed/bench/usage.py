@@ -1,4 +1,4 @@
-"""What a running program has used until now."""
+"""Resource usage of a running process so far."""
 
 import os
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The console with many applications and agents: how soon it is painted, what a reader costs, and whether failovers notice it."""
+"""The console with many applications and agents: time to paint, cost per viewer, and the effect on failovers."""
 
 import http.client
 import os
@@ -38,7 +38,7 @@ def measure(lab: Any, applications: int, agents: int) -> dict[str, Any]:
     # Checks every 5 s, and the shops that answer them, would take one of two processors.
     priorities = many.prepare(lab, applications, every="15s")
     add_agents(lab, agents - len(AGENTS))
-    # On a desk it would not wait for the cluster's programs, which keep both processors busy here.
+    # On a workstation it would not compete with the cluster's programs, which saturate both CPUs here.
     os.nice(-10)
     console = Console(lab)
     os.nice(10)
@@ -88,14 +88,14 @@ def paint(lab: Any, console: Console) -> tuple[dict[str, Any], str]:
         browser.open(console.overview)
         paints.append(browser.wait_for("a paint", lambda: browser.script(PAINTED)))
         answers.append(browser.script(ANSWERED))
-    # It would take the processors from the controller; on a desk it has its own.
+    # It would take CPU time from the controller; on a workstation it has its own CPUs.
     browser.end()
     return {"first_paint_ms": round(statistics.median(paints)), "slowest_paint_ms": round(max(paints)),
             "answered_ms": round(statistics.median(answers))}, cookie
 
 
 def keep_reading(read: Callable[[], int]) -> None:
-    """As a tab does, until the console is ended with all else."""
+    """Behaves like an open tab until the console is stopped at teardown."""
     with suppress(OSError, http.client.HTTPException):
         while True:
             read()

@@ -28,7 +28,7 @@ class Reply:
 
 class API:
     def __init__(self, testbed: Any, *options: str, of: Any = None) -> None:
-        """With `of` it knows that one controller only."""
+        """With `of`, it connects only to that controller."""
         log = testbed.directory / f"api-{os.urandom(2).hex()}.log"
         command = testbed.cluster.tool.command("api", "--listen", "127.0.0.1:0", *options, of=of)
         self.program = Program(command, log, testbed.directory, is_read=True)

@@ -24,7 +24,7 @@ STANDARDS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 
 class Browser:
     def __init__(self, testbed: Any, has_scripts: bool = True, has_own_share: bool = False) -> None:
-        """With `has_own_share` it is a session that Linux serves before all other programs, as if it had a desk of its own."""
+        """With `has_own_share`, its session gets scheduling priority, as if it ran on a separate workstation."""
         options = webdriver.ChromeOptions()
         options.binary_location = "/usr/bin/chromium"
         profile = testbed.directory / f"browser-{os.urandom(2).hex()}"
@@ -55,7 +55,7 @@ class Browser:
         return self.driver.execute_script(code, *arguments)
 
     def text(self, selector: str = "body") -> str:
-        """What can be read there; nothing while the page is being replaced."""
+        """The visible text; empty while the page is being replaced."""
         try:
             return str(self.script("return [...document.querySelectorAll(arguments[0])].filter(one => one.checkVisibility())"
                                    ".map(one => one.innerText).join('\\n')", selector))
@@ -78,12 +78,12 @@ class Browser:
         self.wait_for(f"the page to say '{words}'", lambda: words in self.text(selector))
 
     def control(self, label: str) -> Any:
-        """The link or button that begins so, as soon as it can be pressed."""
+        """The link or button whose label has this prefix, once it is clickable."""
         path = f"//*[self::a or self::button[not(@disabled)]][starts-with(normalize-space(), '{label}')]"
         return self.wait_for(f"'{label}' to press", lambda: self.driver.find_element("xpath", path))
 
     def press(self, label: str) -> None:
-        # In one go: between a check and a press, a busy machine can make the page stale and its buttons dead.
+        # Atomically: on a busy machine, the page can go stale and disable its buttons between a check and a click.
         code = "return !arguments[0].disabled && (arguments[0].click(), true)"
         self.wait_for(f"'{label}' to be pressed", lambda: self.script(code, self.control(label)))
 
@@ -96,7 +96,7 @@ class Browser:
         webdriver.ActionChains(self.driver, duration=0).send_keys(*keys).perform()
 
     def press_by_keyboard(self, label: str) -> None:
-        """Tab until it has the focus, and Enter."""
+        """Presses Tab until the element has the focus, then Enter."""
         wanted = self.control(label)
 
         def go_on() -> bool:
@@ -116,7 +116,7 @@ class Browser:
             self.driver.save_screenshot(str(ROOT / "deploy/pictures" / f"{name}.png"))
 
     def expect_usable(self) -> None:
-        """This screen, narrow and wide, light and dark, and with text twice as large: for everybody, and within the policy."""
+        """Checks accessibility and the content security policy: narrow and wide, light and dark, and at 200% text size."""
         self.script(AXE.read_text())
         for size, theme in (PHONE, "dark"), (PHONE, "light"), (DESK, "dark"), (DESK, "light"):
             self.show(size, theme)

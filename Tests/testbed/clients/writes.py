@@ -27,7 +27,7 @@ class Write:
 
 
 def writes(host: Host) -> list[Write]:
-    """Also of a host without power."""
+    """Also works while the host is powered off."""
     file = host.stored("/srv/orders.log")
     lines = file.read_text().split("\n")[:-1] if file.exists() else []
     return [Write(name, float(asked), float(answered), outcome) for name, asked, answered, outcome in map(str.split, lines)]

@@ -1,4 +1,4 @@
-"""What all test clusters of separate hosts have: three regions of two hosts, a desk, a name server, a pager, and a pair of databases."""
+"""The base of multi-host test clusters: three regions of two hosts, a workstation, DNS, a pager, and a database pair."""
 
 import json
 from collections.abc import Callable, Sequence
@@ -30,7 +30,7 @@ def install_shop(host: Host, settings: dict[str, Any]) -> None:
 
 
 class TestCluster(Generic[H]):
-    """The subclass makes the hosts. The first one of a region that serves has its database; operators work at the desk."""
+    """Subclasses create the hosts. A serving region's first host runs its database; `desk` is the operator's workstation."""
 
     def __init__(self, regions: list[Site[H]], desk: H, name_server: H, pager_address: str, diary: Diary) -> None:
         self.regions, self.outside, self.desk, self.diary = regions, desk.site, desk, diary
@@ -51,6 +51,6 @@ class TestCluster(Generic[H]):
         self.pager.listen()
 
     def start_name_server(self, key_file: str) -> None:
-        """The desk gets the zone's key in that file."""
+        """Writes the zone's key to that file on the workstation."""
         self.desk.write(key_file, self.names.make_key())
         self.names.start()

@@ -1,4 +1,4 @@
-"""A shop in three regions on hosts in namespaces, set up as the guide says. Variants change its attributes, and what is on its hosts."""
+"""A shop in three regions of namespace hosts, set up by the guide. Variants modify its attributes and its hosts."""
 
 import json
 import time
@@ -30,7 +30,7 @@ CHECK_TIMES = {"web": {"every": "500ms", "timeout": "1s"}, "db": {"every": "2s"}
 
 
 def as_yaml(content: Any) -> str:
-    # By way of JSON, so that nothing that stands twice becomes an alias.
+    # Round-trip through JSON, so that repeated values do not become YAML aliases.
     return str(yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False, allow_unicode=True, width=1000))
 
 
@@ -63,7 +63,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         self.said: list[str] = []
         install_programs(binaries, directory)
 
-    # The steps of the set-up; variants have their moments between them
+    # Setup steps; variant hooks run between them
 
     def install_hosts(self) -> None:
         for name, value in {"all/forwarding": 1, "default/accept_dad": 0}.items():
@@ -131,7 +131,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         for host in self.agents:
             self.save_agent_files(host)
         self.controller.do("systemctl enable holdfast-controller && systemctl start holdfast-controller")
-        # Agents that come first ask again only seconds later.
+        # Agents that start first would retry only seconds later.
         self.wait("the controller to answer", lambda: self.holdfast("status").code == 0)
         side_by_side(self.start_agent, self.agents)
 
@@ -140,7 +140,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         if host in self.servers.hosts:
             host.serve("shop", SHOP_COMMAND)
 
-    # What operators do
+    # Operator actions
 
     def save_plan(self) -> None:
         self.desk.write(f"/srv/{PLAN_FILE}", self.editor(self.notation(self.plan)))
@@ -151,7 +151,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
             host.write(f"/etc/holdfast/{name}", self.editor(f"{login}\n"), 0o600)
 
     def reload_agents(self) -> None:
-        """With their files as they are drafted now."""
+        """Uses the current drafts of their files."""
         for host in self.agents:
             self.save_agent_files(host)
             host.do("systemctl reload holdfast-agent")
@@ -166,7 +166,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         host.write("/etc/holdfast/agent.key", self.desk.type(f"cat {issued['key']}", is_noted=False).text)
 
     def make_certificate(self, clock: str = "") -> str:
-        """A key, and a certificate for both databases' hosts that no authority has signed. It lasts 30 days by that clock."""
+        """A key and a self-signed certificate for both database hosts, valid for 30 days by that clock."""
         names = ",".join(f"{'DNS' if host.name else 'IP'}:{host.known}" for host in self.servers.hosts)
         return self.desk.do(f"{clock} openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=shop "
                             f"-addext subjectAltName={names}")
@@ -176,7 +176,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
             host.name = host.label + ending
 
     def add_hook(self, name: str, script: str) -> None:
-        """One that the target runs in every move, between the database and DNS."""
+        """A hook that the target runs in every move, between the database and DNS steps."""
         for host in self.servers.hosts:
             host.write(f"/srv/{name}", script, 0o755)
             self.agent_files[host].setdefault("hooks", {})[name] = {"command": [f"/srv/{name}"]}
@@ -199,7 +199,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
 
     @contextmanager
     def stopping_the_shop(self) -> Iterator[None]:
-        """Writes that are refused meanwhile are not Holdfast's doing."""
+        """Writes refused during the block are not attributed to Holdfast."""
         began = time.monotonic()
         yield
         ended = time.monotonic()
@@ -208,5 +208,5 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
 
     @staticmethod
     def wait(what: str, question: Callable[[], Any]) -> Any:
-        """What the question answers as soon as it answers anything."""
+        """Polls until there is a result, and returns it."""
         return wait_for(what, question, PATIENCE, pause=0.05)

@@ -1,4 +1,4 @@
-"""The test cluster of the guide before it has Holdfast: six hosts with systemd and ssh, and a desk that is the name server too."""
+"""The guide's test cluster before Holdfast is installed: six hosts with systemd and ssh, and a workstation that serves DNS."""
 
 import time
 from pathlib import Path
@@ -17,7 +17,7 @@ INIT_OPTIONS = (f"--active us-east-1={','.join(EAST)} --standby us-west-2={','.j
 
 
 def prepare_copies(image: SystemdHost) -> None:
-    """Each copy is a machine of its own that asks the desk for names, and that root reaches from the others by ssh."""
+    """Each copy is a distinct machine that uses the workstation as its resolver, and accepts root's ssh from the others."""
     image.run("sh", "-ec", """: >/etc/machine-id
         ssh-keygen -q -N '' -t ed25519 -f /root/.ssh/id_ed25519; cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
         echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts""")
@@ -26,7 +26,7 @@ def prepare_copies(image: SystemdHost) -> None:
 
 class SystemdCluster(TestCluster[Machine]):
     def __init__(self, work: Path, base: Path, name: str) -> None:
-        """The hosts are copies of the image in `work`, which lies over the tree `base`."""
+        """The hosts are copies of the image in `work`, an overlay on the tree `base`."""
         directory, lower = work / name, f"{work}/image/upper:{base}"
         directory.mkdir()
         diary = Diary(directory / "typed.log")
@@ -43,9 +43,9 @@ class SystemdCluster(TestCluster[Machine]):
         return next(one for one in self.hosts if one.address == address)
 
     def power_on(self, names: list[str]) -> None:
-        """These names lead to the active region."""
+        """These names resolve to the active region."""
         self.build_network()
-        # From this thread: a host ends with the one that has started it.
+        # Start from this thread: a host exits with the thread that started it.
         for host in self.hosts:
             host.power_on()
         side_by_side(Machine.plug_in, self.hosts)
@@ -55,7 +55,7 @@ class SystemdCluster(TestCluster[Machine]):
         self.start_name_server("/root/dns.key")
 
     def follow_check(self) -> list[str]:
-        """Types what `holdfast check` names, and nothing else, until every step is done. Returns those commands."""
+        """Runs only the commands that `holdfast check` suggests, until every step is done. Returns those commands."""
         began = time.monotonic()
         typed: list[str] = []
         while True:

@@ -9,7 +9,7 @@ PAUSE = 0.2
 
 
 class StatusWatch(threading.Thread):
-    """`holdfast status`, over and over, with a pause between."""
+    """Polls `holdfast status`."""
 
     def __init__(self, cluster):
         super().__init__(daemon=True)

@@ -79,7 +79,7 @@ class Host(ABC):
 
 
 class RegionHost(Host):
-    """Has only its region's network of its own: files and processes are those of this machine."""
+    """Isolates only the network, which is its region's; it shares this machine's files and processes."""
 
     def __init__(self, region: Region) -> None:
         self.region, self.label = region, region.name

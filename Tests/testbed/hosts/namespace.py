@@ -1,4 +1,4 @@
-"""Hosts that boot at once: each has files, processes and a packet filter of its own, and a script in place of systemd."""
+"""Fast-booting hosts: each has its own files, processes and packet filter, and a script in place of systemd."""
 
 import os
 import shlex
@@ -30,7 +30,7 @@ while :; do sleep 3600 & wait; done
 
 
 def install_programs(binaries: Path, directory: Path) -> None:
-    """Once for all hosts: the programs that packages would have put there."""
+    """Installs the programs that packages would provide, once for all hosts."""
     for place in "/usr/bin", "/usr/lib/postgresql", "/usr/lib/locale":
         overlay(place, directory / "shared" / Path(place).name, place)
     programs = {name: binaries / name for name in PROGRAMS}
@@ -111,11 +111,11 @@ class NamespaceHost(SiteHost):
         return self.disks[place] / Path(path).relative_to(place)
 
     def set_variables(self, **variables: str) -> None:
-        """For all that starts from now on."""
+        """Applies to every process that starts later."""
         self.append("/etc/environment", "".join(f"{name}={shlex.quote(value)}\n" for name, value in variables.items()))
 
     def set_clock(self, unit: str, ahead: int) -> None:
-        """From its next start on, that unit sees a wall clock that is so many seconds ahead."""
+        """Sets the unit's wall clock ahead by the given seconds, from its next start."""
         if not self.file("/etc/clock.so").exists():
             run("gcc", "-shared", "-fPIC", "-o", self.file("/etc/clock.so"), HERE / "clock.c")
         self.append(f"/etc/systemd/system/{unit}.service", f"Environment=LD_PRELOAD=/etc/clock.so CLOCK_AHEAD={ahead}\n")
@@ -126,7 +126,7 @@ class NamespaceHost(SiteHost):
         self.file("/etc/clock.new").replace(self.file("/etc/clock.ahead"))
 
     def fill(self, place: str, leaving: float = 0) -> None:
-        """Somebody's log takes all but that share of a disk."""
+        """Fills the disk with an unrelated log file, leaving that fraction free."""
         with self.file(f"{place}/other.log").open("ab") as log:
             usage = shutil.disk_usage(self.file(place))
             os.posix_fallocate(log.fileno(), log.tell(), int(usage.free - usage.total * leaving))
@@ -138,6 +138,6 @@ class NamespaceHost(SiteHost):
                 "sh", "-c", f"set -a; . /etc/environment; set +a; cd /srv\n{command}"]
 
     def serve(self, unit: str, command: str, kind: str = "simple") -> None:
-        """A service of the site's own, now and after every boot."""
+        """Starts a site-specific service, and enables it at boot."""
         self.write(f"/etc/systemd/system/{unit}.service", f"Type={kind}\nExecStart={command}\n")
         self.do(f"systemctl enable {unit} && systemctl start {unit}")

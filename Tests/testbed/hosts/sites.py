@@ -41,7 +41,7 @@ class Site(Generic[H]):
            f"link set {self.label} up")
 
     def cut(self, verdict: str) -> None:
-        """Nothing gets in or out any more; its hosts still reach each other."""
+        """Partitions the site; its hosts still reach each other."""
         rules = f"iifname {self.label} oifname != {self.label} drop; oifname {self.label} iifname != {self.label} {verdict};"
         run("nft", "-f", "-", input=f"""table inet cut {{
             chain through {{ type filter hook forward priority -10; {rules} }}
@@ -58,7 +58,7 @@ def ip(*commands: str, inside: tuple[str, ...] = ()) -> None:
 
 
 def bracketed(host: str) -> str:
-    """As it stands in a URL."""
+    """Formatted for use in a URL."""
     return f"[{host}]" if ":" in host else host
 
 
@@ -91,7 +91,7 @@ class SiteHost(Host):
 
     @property
     def plug(self) -> str:
-        """The router's end of its cable."""
+        """The router's end of its veth pair."""
         return f"{self.label}.{self.boots}"
 
     def connect(self, process: int) -> None:
@@ -103,7 +103,7 @@ class SiteHost(Host):
            f"route add default via {self.site.router}", inside=("nsenter", f"--target={process}", "--net"))
 
     def power_off(self) -> None:
-        """The cable goes first, so that no program can say that it stops."""
+        """Disconnects the network first, so that no program can announce its shutdown."""
         if self.diary:
             self.diary.note(f"{self.label} loses its power")
         ip(f"link delete {self.plug}")

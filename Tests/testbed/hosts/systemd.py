@@ -11,12 +11,12 @@ from testbed.paths import DEPLOY
 from testbed.support.claims import wait_for
 from testbed.support.programs import Failure, Program, children, run
 
-# Variables that name directories of this machine would mislead there.
+# Variables that name this machine's directories would be wrong in the container.
 ENVIRONMENT = ["env", "--unset=TMPDIR", "--unset=PYTHONPATH", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
 
 
 class SystemdHost(Host):
-    """A directory to change into at first, and a host of its own when it has booted. /srv there is the directory around it."""
+    """A chroot at first, and a separate host once booted. Its /srv is the enclosing directory."""
 
     label = "host"
     timeout = 900
@@ -56,7 +56,7 @@ class SystemdHost(Host):
         try:
             return self.run("systemctl", "show", "--value", "--property", fact, unit).strip()
         except Failure:
-            # systemd has not begun to answer.
+            # systemd is not responding yet.
             return ""
 
     def install_units(self) -> None:
@@ -71,7 +71,7 @@ class SystemdHost(Host):
 
 
 def control_groups(name: str) -> list[Path]:
-    """Each systemd needs a branch of its own, in every hierarchy that it manages."""
+    """Each systemd needs its own cgroup subtree in every hierarchy that it manages."""
     own = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
     root = Path("/sys/fs/cgroup")
     trees = {"": root} if (root / "cgroup.procs").exists() else {"": root / "unified", "name=systemd": root / "systemd"}

@@ -1,4 +1,4 @@
-"""Services of AWS (moto) in the witness region's network, with signatures and rights verified."""
+"""AWS services (moto) in the witness region's network, with signatures and permissions enforced."""
 
 import json
 import subprocess
@@ -15,7 +15,7 @@ REGION = "us-east-1"
 
 
 class AWS:
-    """It ends with this process: it reads its input from here until that ends."""
+    """Exits with this process, on EOF of its standard input."""
 
     def __init__(self, directory: Path, is_local: bool = False) -> None:
         """With `is_local`, it listens on the loopback of this process's network instead."""
@@ -23,7 +23,7 @@ class AWS:
         self.endpoint = f"http://{address}:{PORT}"
         # Held from a request until its answer.
         self.turn = threading.Lock()
-        python, script = ROOT / ".build/python/bin/python3", ROOT / "Tests/TestSupport/aws.py"
+        python, script = ROOT / ".build/python/bin/python3", ROOT / "Tests/Support/MockAWS/aws.py"
         command = [*entering, str(python), str(script), str(PORT), address]
         log = (directory / "aws.log").open("w")
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
@@ -37,7 +37,7 @@ class AWS:
         return self.process.stdout.readline() if self.process.stdout else ""
 
     def request(self, *words: str) -> str:
-        """What Tests/TestSupport/aws.py understands."""
+        """Sends a command to Tests/Support/MockAWS/aws.py."""
         with self.turn:
             if self.process.stdin:
                 self.process.stdin.write("\t".join(words) + "\n")
@@ -48,6 +48,6 @@ class AWS:
         return answer
 
     def call(self, service: str, operation: str, **parameters: Any) -> dict[str, Any]:
-        """Does what boto3 does, as a user who may do everything; `SERVICE@REGION` is the one of another region."""
+        """Makes a boto3 call as an administrator; `SERVICE@REGION` selects another region."""
         answer: dict[str, Any] = json.loads(self.request("CALL", service, operation, json.dumps(parameters)))
         return answer

@@ -1,4 +1,4 @@
-"""What the print-on-demand application has on AWS."""
+"""The AWS resources of the print-on-demand application."""
 
 import json
 import threading
@@ -37,7 +37,7 @@ def fill(aws: AWS, directory: Path, deployed: list[Region]) -> list[str]:
 
 
 def deploy(aws: AWS, region: Region) -> None:
-    """The stack, and the functions, whose aliases lead to the third version."""
+    """The stack, and the functions, whose aliases point to version 3."""
     aws.call(f"cloudformation@{region.name}", "create_stack", StackName="printapp", TemplateBody=TEMPLATE)
     if region is EAST:
         aws.call("iam", "create_role", RoleName="function", AssumeRolePolicyDocument="{}")
@@ -54,7 +54,7 @@ def deploy(aws: AWS, region: Region) -> None:
 
 
 def objects(aws: AWS, region: Region, directory: Path) -> None:
-    """Each bucket is copied elsewhere."""
+    """Each bucket is replicated."""
     bucket = BUCKETS[region.name]
     artifacts = bucket.replace("assets", "artifacts")
     aws.request("KEEP", bucket)
@@ -87,7 +87,7 @@ def databases(aws: AWS, replica: Region) -> None:
 
 
 def measure(aws: AWS, region: Region, metric: str, value: float, minutes: int, **dimensions: str) -> None:
-    """The figure of a minute so long ago, stamped with its start: moto counts periods from the first data point."""
+    """The metric of a past minute, timestamped with its start: moto counts periods from the first data point."""
     start = (int(time.time()) // 60 - minutes) * 60
     names = [{"Name": name, "Value": text} for name, text in dimensions.items()]
     data = {"MetricName": metric.split("/")[-1], "Value": value, "Timestamp": start, "Dimensions": names}
@@ -109,7 +109,7 @@ def distribute(aws: AWS, names: list[str]) -> str:
 
 
 def template(directory: Path) -> None:
-    """The infrastructure is as its template in git says."""
+    """The infrastructure matches its template in git."""
     repository = directory / "infrastructure"
     run("git", "init", "--quiet", "--initial-branch", "main", repository)
     (repository / "printapp.yaml").write_text(TEMPLATE)
@@ -118,12 +118,12 @@ def template(directory: Path) -> None:
 
 
 def api(region: Region) -> str:
-    """The name that stands for API Gateway's."""
+    """The stand-in for API Gateway's domain name."""
     return f"api-{region.name}.{NAME}"
 
 
 def serve_zone(aws: AWS, zone: str, directory: Path) -> None:
-    """What Route 53's name servers do: BIND says what the zone has."""
+    """Emulates Route 53's name servers: BIND serves the hosted zone's records."""
     published: list[str] = []
     while True:
         records = json.loads(aws.request("ANSWERS", zone))

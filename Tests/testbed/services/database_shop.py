@@ -1,6 +1,6 @@
-"""The shop on a database's host: a page for checks, writes of customers, and a job that writes all the time, which no cut hides.
+"""The shop on a database host: a health endpoint, customer writes, and a continuous local writer that no partition hides.
 
-Run as a program, with /etc/shop.json. Each line of /srv/orders.log is one try, by the clock that all hosts share.
+Run as a program, with /etc/shop.json. Each line of /srv/orders.log is one attempt, timestamped by the hosts' shared clock.
 """
 
 import json
@@ -32,7 +32,7 @@ class Counter:
     def ask(self, statement: str, *values: str) -> str:
         """`taken`, `refused` where the server has answered, or `closed`."""
         with self.lock:
-            # As pools do: a connection that was not used for a while may be one to a server that has been restarted since.
+            # As in a connection pool: the server may have restarted while the connection was idle.
             is_old = self.connection is not None
             outcome = self.send(statement, values)
             return self.send(statement, values) if outcome == "closed" and is_old else outcome
@@ -80,7 +80,7 @@ class Server(socketserver.ThreadingTCPServer):
     address_family, allow_reuse_address, daemon_threads, request_queue_size = socket.AF_INET6, True, True, 1024
 
     def handle_error(self, *_: object) -> None:
-        """Those who ask may leave at any time."""
+        """Clients may disconnect at any time."""
 
 
 def main() -> None:

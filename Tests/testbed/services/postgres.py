@@ -71,16 +71,16 @@ class Server(ABC):
     as_postgres = "env --chdir=/ runuser -u postgres --"
 
     def __init__(self, host: Host, port: int, programs: str, data: str, etc: str | None = None) -> None:
-        """`etc` has the configuration, if `data` has not."""
+        """`etc` is the configuration directory, if that is not `data`."""
         self.host, self.port, self.programs, self.data, self.etc = host, port, programs, data, etc or data
 
     @abstractmethod
     def create(self, *options: str) -> None:
-        """Makes an empty data directory, with more options of initdb."""
+        """Initializes a data directory, with extra initdb options."""
 
     def clone(self, source: str, *options: str) -> None:
-        """Makes the data directory of a standby from a connection string, with more options of pg_basebackup."""
-        # The data directory may be a link. The checkpoint does not take its time, as that of the guide does.
+        """Clones a standby's data directory from a connection string, with extra pg_basebackup options."""
+        # The data directory may be a symlink. Unlike the guide, use a fast checkpoint.
         self.host.do(f'{self.command("pg_basebackup", "-c", "fast", "-R", *options, "-d", source)} -D "$(realpath {shlex.quote(self.data)})"')
 
     def command(self, program: str, *arguments: object) -> str:
@@ -109,7 +109,7 @@ class Server(ABC):
 
 
 class StandaloneServer(Server):
-    """In directories of the caller, who also runs it. It trusts every client, and does not sync."""
+    """A server in the caller's directories, run by the caller, with trust authentication and no fsync."""
 
     as_postgres = shlex.join(AS_POSTGRES)
 
@@ -153,32 +153,32 @@ class DebianServer(Server):
         self.host.do(f"pg_createcluster {self.version} {self.name} -p {self.port} -d {self.data} -- {shlex.join(options)} >/dev/null")
 
     def clone(self, source: str, *options: str) -> None:
-        """In place of the data that it has; it must be stopped."""
+        """Replaces the existing data; the server must be stopped."""
         self.host.do(f"""set -e; data=$(realpath {self.data}); rm -rf "$(realpath "$data/pg_wal")" "$data"
             install -d -o postgres -g postgres -m 700 "$data" """)
         super().clone(source, *options)
 
     def start(self) -> None:
-        """Now, and after every boot."""
+        """Starts the server, and enables it at boot."""
         units = f"postgresql {self.unit}" if self.host.has_systemd else self.unit
         self.host.do(f"systemctl enable {units} && systemctl start {units}")
 
 
 class RPMServer(Server):
-    """Debian's programs in the places, and under the unit, of the PostgreSQL project's RPM packages."""
+    """Debian's binaries with the paths and the unit of the PostgreSQL project's RPM packages."""
 
     def __init__(self, host: Host) -> None:
         super().__init__(host, PORT, "/usr/pgsql-15/bin", "/var/lib/pgsql/15/data")
 
     def install(self) -> None:
-        """In place of Debian's server. As those packages, it makes no data directory."""
+        """Replaces Debian's server. Like the RPMs, it creates no data directory."""
         self.host.do(f"set -e{AS_RPM}")
 
     def create(self, *options: str) -> None:
         self.host.do(shlex.join([f"{self.programs}/postgresql-15-setup", "initdb", *options]))
 
     def start(self) -> None:
-        """Now, and after every boot."""
+        """Starts the server, and enables it at boot."""
         self.host.do("systemctl enable --now postgresql-15")
 
 
@@ -228,7 +228,7 @@ class ServerPair(Generic[H]):
         return [self.other(host).address, host.site.hosts[1].address]
 
     def use_version(self, version: int) -> None:
-        """One from conda-forge, in the place where Debian would have it."""
+        """Installs a conda-forge build at Debian's path."""
         if not (NEWER / str(version) / "bin" / "postgres").exists():
             raise Unavailable(f"there is no PostgreSQL {version}: put micromamba into PATH, and run deploy/install variants")
         self.version, place = version, Path(f"/usr/lib/postgresql/{version}")
@@ -271,15 +271,15 @@ class ServerPair(Generic[H]):
                                               ["systemctl", "stop", self.unit], ["systemctl", "start", self.unit])
         return database | {"address": host.known, "server": server}
 
-    # What operators do
+    # Operator actions
 
     def set(self, *hosts: H, **settings: object) -> None:
-        """In postgresql.conf; without a host, of both."""
+        """Edits postgresql.conf on the host, or on both by default."""
         for host in hosts or self.hosts:
             self.on(host).set(**settings)
 
     def use_certificate(self, pair: str) -> None:
-        """Both show it, and one follows the other only if it does."""
+        """Both servers present the certificate, and replication requires it."""
         for host in self.hosts:
             host.write("/etc/ssl/server.pem", pair, 0o600)
             host.write("/etc/ssl/servers.crt", pair[pair.index("-----BEGIN CERTIFICATE"):], 0o644)

@@ -10,7 +10,7 @@ Subject = TypeVar("Subject")
 
 
 def wait_for(what: str, question: Callable[[], Any], seconds: float = DEADLINE, pause: float = 0.1) -> Any:
-    """Returns the first answer that is true."""
+    """Polls, and returns the first truthy result."""
     end = time.monotonic() + seconds
     while True:
         asked = time.monotonic()
@@ -18,12 +18,12 @@ def wait_for(what: str, question: Callable[[], Any], seconds: float = DEADLINE, 
             return answer
         if asked > end:
             raise Failure(f"waited {seconds} s in vain for {what}")
-        # A question that is work for the machine is asked a fifth of the time.
+        # Limits an expensive poll to a fifth of the elapsed time.
         time.sleep(min(max(pause, 4 * (time.monotonic() - asked)), 1))
 
 
 def prove(subject: Subject, claims: Iterable[Callable[[Subject], None]], invariant: Callable[[], None] = lambda: None) -> None:
-    """Tries the claims in turn, with a line for each, until one fails. The invariant is checked after each."""
+    """Tests the claims in order, printing a line for each, until one fails. Checks the invariant after each."""
     for claim in claims:
         began = time.monotonic()
         claim(subject)

@@ -54,7 +54,7 @@ class ControlPlane(Client):
         write_kubeconfig(self.kubeconfig, {self: self.token})
 
     def entering(self) -> list[str]:
-        """What runs a command on the cluster's host."""
+        """The prefix that runs a command on the cluster's host."""
         return []
 
     def launch(self, part: str, *options: str | Path) -> None:
@@ -106,7 +106,7 @@ class ControlPlane(Client):
 
     @contextmanager
     def hung(self, *parts: str) -> Iterator[None]:
-        """These parts, such as kube-apiserver and kubelet, stand still meanwhile."""
+        """Suspends these components, such as kube-apiserver and kubelet, during the block."""
         for part in parts:
             self.parts[part].process.send_signal(signal.SIGSTOP)
         try:

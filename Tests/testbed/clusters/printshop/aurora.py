@@ -22,7 +22,7 @@ SCRIPT: str = '#!/bin/sh\necho "$*" >>"$0.runs"\n'
 
 
 def begin(testbed: World, example: str) -> Shop:
-    """Until the west is ready to take over. Each region has only the rights that `plan iam` prints, and AWS throttles."""
+    """Returns once the west is ready to take over. Each region has only the policy from `plan iam`, and AWS throttles."""
     aws, cluster = print_on_demand.start_aws(testbed, SCRIPT), testbed.cluster
     zone = aws.request("ZONE", NAME, "public", f"{NAME}. A 2 {EAST.address}")
     threading.Thread(target=aws_account.serve_zone, args=[aws, zone, testbed.directory], daemon=True).start()

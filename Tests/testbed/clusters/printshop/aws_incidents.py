@@ -103,7 +103,7 @@ def us_east_1_is_left_without_route_53(testbed: World, shop: Shop) -> None:
     expect("body {}" in run("nsenter", f"--net={WEST.network}", *uncached), "the CDN serves from the other bucket")
 
 
-# Each begins where the one before has ended.
+# Each starts from the state that the previous one left.
 STORIES = [
     an_operator_rolls_back_what_no_check_has_seen,
     a_bad_release_is_rolled_back,

@@ -104,7 +104,7 @@ class ColdRegion(threading.Thread):
 
 
 def begin(testbed: World) -> ColdRegion:
-    """Everything, until the east serves. Each region has only the printed IAM policy, and AWS throttles."""
+    """Sets up everything and waits until the east serves. Each region has only the printed IAM policy, and AWS throttles."""
     aws, cluster = print_on_demand.start_aws(testbed, NPM), testbed.cluster
     distributions = aws_account.fill(aws, testbed.directory, [EAST])
     prepare_network(aws)

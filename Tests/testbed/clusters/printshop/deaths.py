@@ -1,4 +1,4 @@
-"""Programs that are killed after each of their writes to disk, and started again: between any two records, as it were."""
+"""Crash injection: kills programs after their disk writes and restarts them, so that they crash between any two records."""
 
 import random
 import threading
@@ -14,17 +14,17 @@ SOURCE = Path(__file__).with_name("dies.c")
 
 
 class Deaths:
-    """While it lasts, each life of a program ends right after one of its first writes to certain files, as the dice fall.
+    """During the block, each process is killed right after a randomly chosen one of its first writes to certain files.
 
-    After the first alone nothing would ever be done: what is to be done is written before. Where nothing has come of a life, the next
-    ones may write once more, because a program that has just begun writes too. After enough deaths it may live.
+    Always killing at the first write would prevent progress, because intent is logged before the action. After a run without
+    progress, later runs get one more write, because startup writes too. After enough crashes the program is left running.
     """
 
-    #: Of which something had come.
+    #: The crash limit. Only runs that made progress count.
     MOST = 12
 
     def __init__(self, cluster: Cluster, names: list[str], files: str, writes: int, progress: Callable[[], int]) -> None:
-        """`files` is part of the paths that count, and `writes` how many a life may have; `progress` returns how far all has come."""
+        """`files` is a substring of the paths that count, `writes` the limit per run; `progress` returns a progress counter."""
         self.units, self.names, self.files, self.progress = cluster.units, names, files, progress
         self.writes = writes
         self.environment = cluster.environment

@@ -32,7 +32,7 @@ case $* in *test:smoke*) for url; do :; done; exec curl -fsS --noproxy '*' --max
 
 @dataclass
 class Shop:
-    """All that scenarios need besides the test cluster."""
+    """The fixtures that scenarios need besides the test cluster."""
 
     aws: AWS
     postgres: Postgres
@@ -45,7 +45,7 @@ class Shop:
 
 
 def begin(testbed: World) -> Shop:
-    """Everything, until all is well in the east. From then on AWS throttles, and answers late."""
+    """Sets up everything and waits until the east is healthy. From then on AWS throttles and delays responses."""
     aws, cluster = start_aws(testbed, NPM), testbed.cluster
     distributions = aws_account.fill(aws, testbed.directory, SERVING)
     postgres = Postgres(testbed, question=WRITES)
@@ -96,7 +96,7 @@ def warm_plan(aws: AWS, distributions: list[str]) -> str:
 
 
 def plan(example: str, aws: AWS, distributions: list[str]) -> str:
-    """With times that programs keep on a busy machine, no one to be notified, and drills that only operators start."""
+    """With timings that hold on a busy machine, no notifications, and only manual drills."""
     text = (EXAMPLES / example).read_text()
     detection = PLAN[PLAN.index("detection:"):PLAN.index("\nchecks:")]
     place = f'endpoint: "{aws.endpoint}", '
@@ -119,7 +119,7 @@ def plan(example: str, aws: AWS, distributions: list[str]) -> str:
         "every: 30s, timeout: 15s": "every: 2s, timeout: 15s", "every: 10s": "every: 1s", "backoff: 30s": "backoff: 2s",
     }.items():
         text = text.replace(old, new)
-    # None is due by itself.
+    # No drill comes due on schedule.
     text = re.sub(r"(?m)^(  [\w-]+: \{scenario: .*)\}$", r"\1, blocked: [2020-01-01..2099-01-01]}", text)
     return text[:text.index("communications:")] + "communications: {post_mortem: 3d, channels: {incidents: {uses: log}}}\n"
 
@@ -147,10 +147,10 @@ def allow_what_the_plan_needs(testbed: World, aws: AWS, file: Path) -> None:
         aws.request("POLICY", region.address, json.dumps(one["policy"]))
 
 
-# What operators do, and what must come of it
+# Operator actions and their expected results
 
 def approve_all(testbed: World) -> None:
-    """An operator who agrees to what scenarios ask."""
+    """An operator who approves every request of a scenario."""
     while True:
         for one in testbed.journal.all("question.asked", lambda fields: "scenario" in fields["subject"]):
             if not testbed.journal.all("question.answered", lambda fields, one=one: fields["question"] == one["id"]):
@@ -166,7 +166,7 @@ def by_hand(testbed: World, region: Region, *words: str, agent: int = 0) -> str:
 
 
 def expect_runbook(testbed: World, scenario: str, since: float, is_disturbed: bool = True) -> None:
-    """The scenario runs once, and succeeds, though the agent dies that has got its first step."""
+    """The scenario runs once and succeeds, although the agent that received its first step is killed."""
     # The steps before the fence of a planned move are an execution of their own.
     started = testbed.record("execution.started", 2 * DEADLINE, since, lambda one: one["scenario"] == scenario and "preparing" not in one)
     if is_disturbed:
@@ -178,7 +178,7 @@ def expect_runbook(testbed: World, scenario: str, since: float, is_disturbed: bo
 
 
 def expect_served(testbed: World, shop: Shop, region: Region) -> None:
-    """The application was deployed there, and uses the database there, which is an instance of its own. Customers get there."""
+    """The application is deployed in that region, uses the standalone database instance there, and receives customer traffic."""
     aws = shop.aws
     instance = aws.call(f"rds@{region.name}", "describe_db_instances", DBInstanceIdentifier=INSTANCES[region.name])["DBInstances"][0]
     expect("ReadReplicaSourceDBInstanceIdentifier" not in instance, f"{INSTANCES[region.name]} is no replica any more")

@@ -84,7 +84,7 @@ class Trial:
         self.fail_over([load], began)
         self.expect_others_undisturbed(load, began)
 
-    # What they are made of
+    # Shared steps
 
     def begin(self) -> float:
         self.pager.messages.clear()
@@ -140,7 +140,7 @@ class Trial:
         return [one for one in confirmed if one.key not in stored]
 
     def rejoin(self, database: str) -> None:
-        """Where the old primary has writes of its own, the refusal ends with the command that keeps them in a file."""
+        """If the old primary has diverged transactions, the error ends with the command that saves them to a file."""
         def is_standby() -> bool:
             answer = self.home.type(f"holdfast-agent database rejoin {database}")
             advice = (answer.text + answer.error).strip().splitlines()[-1].strip()

@@ -130,7 +130,7 @@ class LifecycleTrial(Trial):
         self.arrive(self.loads[0], self.away, began)
         self.expect_commits(self.away)
 
-    # What they are made of
+    # Shared steps
 
     def start(self) -> None:
         self.cluster.start_applications()

@@ -48,6 +48,6 @@ class Load:
         return [one for one in self.sent_to(host, since) if one.is_confirmed]
 
     def writers(self) -> list[Machine]:
-        """The hosts in the order in which they have confirmed writes: each change of the writer is one more."""
+        """The hosts in the order in which they acknowledged writes, with one entry per change of writer."""
         confirmed = sorted((one for one in self.writes.copy() if one.is_confirmed), key=lambda one: one.sent)
         return [one.host for index, one in enumerate(confirmed) if index == 0 or confirmed[index - 1].host is not one.host]

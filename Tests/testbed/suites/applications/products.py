@@ -1,4 +1,4 @@
-"""The applications as their makers ship them: how each is installed, and how a client writes through its own HTTP interface."""
+"""Unmodified upstream applications: how each is installed, and how a client writes through its HTTP interface."""
 
 import http.client
 import json

@@ -123,7 +123,7 @@ class RestoreTrial(Trial):
         expect(not (lost := self.lost(self.loads[0])), f"no write is lost: {[one.key for one in lost]}")
         self.expect_files(self.home)
 
-    # What they are made of
+    # Shared steps
 
     def sql(self, host: Machine, statement: str) -> list[str]:
         return self.cluster.sql(host, self.gitea, statement)

@@ -1,7 +1,7 @@
-"""The commands that README.md and the guide show.
+"""Extracts the commands that README.md and the guide show.
 
-A block of code without a language holds command lines. Everything else in a block has one, such as `text` for what is printed. In sentences
-and tables, code that begins with a program of this project is a command too.
+A code block without a language contains commands; all other blocks have one, such as `text` for output. Inline code in prose and
+tables is a command too if it begins with one of this project's programs.
 """
 
 import re
@@ -21,7 +21,7 @@ NEXT = {"|", "||", "&&", ";"}
 
 @dataclass(frozen=True)
 class Shown:
-    """A command line as it stands on a page."""
+    """A command line as written on a page."""
 
     page: str
     number: int
@@ -34,7 +34,7 @@ class Shown:
 
     @property
     def calls(self) -> list[list[str]]:
-        """The words of each program that the line runs."""
+        """The argv of each program that the line runs."""
         reader = shlex.shlex(self.line.removeprefix("sudo "), posix=True, punctuation_chars=True)
         reader.whitespace_split = True
         calls: list[list[str]] = [[]]
@@ -43,7 +43,7 @@ class Shown:
                 calls.append([])
             else:
                 calls[-1].append(word)
-        # An assignment runs nothing, and where the output goes is no argument.
+        # Assignments run nothing, and redirections are not arguments.
         return [[*takewhile(lambda word: word not in ("<", ">"), call)] for call in calls if call and not re.match(r"\w+=", call[0])]
 
 
@@ -74,6 +74,6 @@ def read(page: Path) -> Iterator[Shown]:
 
 
 def is_own(code: str) -> bool:
-    """A program of this project with arguments, or one of deploy; names of programs and of files are no commands."""
+    """One of this project's programs with arguments, or a deploy script. Bare program and file names are not commands."""
     program, *arguments = code.removeprefix("sudo ").removeprefix("./").split(maxsplit=1)
     return bool(arguments) if program in OWN else program.startswith("deploy/") and not (ROOT / program).suffix and not (ROOT / program).is_dir()

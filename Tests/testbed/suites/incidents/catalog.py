@@ -1,4 +1,4 @@
-"""The incident tests. Each function causes one incident, names what the page and `holdfast status` have to say, and follows them."""
+"""Each function causes one incident, checks the page and `holdfast status`, and follows their instructions."""
 
 import re
 import time

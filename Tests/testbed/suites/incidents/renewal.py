@@ -1,4 +1,4 @@
-"""Certificates that run out with nobody watching, on a cluster that `holdfast init` and its bundles have set up."""
+"""Unattended certificate expiry, on a cluster set up by `holdfast init` and its bundles."""
 
 import ssl
 import time

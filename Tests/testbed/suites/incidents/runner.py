@@ -1,6 +1,8 @@
-"""One incident, and an on-call who has only the page and `holdfast status`. Run as lifecycle.py is: runner.py BINARIES DIRECTORY INCIDENT
+"""One incident, handled by an on-call who has only the page and `holdfast status`.
 
-The on-call reads, repairs what the text names, and types its last line. `catalog.py` says what has to stand there.
+Run like lifecycle.py: runner.py BINARIES DIRECTORY INCIDENT
+
+The on-call repairs what the text names, and runs its last line. `catalog.py` defines the expected text.
 """
 
 import importlib
@@ -33,13 +35,13 @@ class Incident:
     # The set-up
 
     def draft(self) -> None:
-        """Until the files are drafted; an incident test may change them before it calls `begin`."""
+        """Stops once the files are drafted, so that a test can change them before it calls `begin`."""
         self.cluster.install_hosts()
         self.lifecycle.make_servers()
         self.cluster.draft_files()
 
     def begin(self) -> None:
-        """Until all is well."""
+        """Returns once the cluster is healthy."""
         if not self.cluster.plan:
             self.draft()
         self.cluster.start()
@@ -50,7 +52,7 @@ class Incident:
         self.expect_status(CAN, "all is well")
         self.began = time.monotonic()
 
-    # Faults that several incidents have
+    # Shared faults
 
     def lose(self, region: Site[NamespaceHost]) -> None:
         self.began = time.monotonic()
@@ -66,7 +68,7 @@ class Incident:
     def mend_link() -> None:
         run("nft", "delete table inet link")
 
-    # What the on-call does
+    # On-call actions
 
     def expect_page(self, first: str, *words: str) -> None:
         pager = self.cluster.pager
@@ -105,11 +107,11 @@ class Incident:
         self.cluster.diary.note(text)
 
     def type_last_line(self, host: NamespaceHost | None = None, directory: str = ".") -> Answer:
-        """At the desk, or on the host that the line before it names."""
+        """Runs on the workstation, or on the host that the preceding line names."""
         command = self.status.rpartition("\n")[2]
         with by_rule(5):
             answer = (host or self.cluster.desk).type(f"cd {directory} && {command}")
-            # A rejoin first says what only this server has, and ends with the command that keeps it.
+            # A rejoin first reports the diverged transactions, and ends with the command that saves them.
             if answer.code == REFUSED and "rejoin" in command and host:
                 answer = host.type(answer.text.splitlines()[-1])
             return answer.must_be(DONE)

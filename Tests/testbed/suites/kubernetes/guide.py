@@ -9,7 +9,7 @@ REFERENCE: str = "kubernetes.md"
 
 
 def commands(page: str, heading: str) -> list[str]:
-    """Those of all sections whose heading begins with this."""
+    """The commands of all sections whose heading has this prefix."""
     file = DEPLOY / "guide" / page
     lines = file.read_text().splitlines()
     found = [shown.line for shown in read(file) if not shown.is_mention

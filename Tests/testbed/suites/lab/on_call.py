@@ -163,7 +163,7 @@ class OnCall:
         self.follow(self.read_status(f"the database main in {self.standby.name} is the old primary", command=REJOIN))
 
     def wait_until_ready(self) -> None:
-        """Until Holdfast says so, every page is resolved, and a new write has reached the standby."""
+        """Waits until Holdfast reports ready, every page is resolved, and a new write has reached the standby."""
         lab, since = self.lab, time.time()
         self.wait_for_status(("all is well",))
         lab.wait_until_well(self.active)

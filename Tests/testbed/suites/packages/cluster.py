@@ -50,7 +50,7 @@ def make_image(work: Path, base: Path, packages: Path) -> None:
 
 
 def open_shop(cluster: SystemdCluster, is_rpm: bool) -> None:
-    """Before Holdfast: the standby is only what its package makes."""
+    """Before Holdfast: the standby has only its package's defaults."""
     cluster.power_on(["shop"])
     primary: DebianServer | RPMServer
     if is_rpm:
@@ -88,7 +88,7 @@ def wait_until_guarded(cluster: SystemdCluster) -> None:
 
 
 def pauses(host: Machine, since: float) -> list[float]:
-    """How long its shop took no write, each time that it refused one."""
+    """The duration of each of the shop's write outages."""
     found, last, has_refused = [], since, False
     for one in writes(host):
         if one.answered > since and one.is_taken:
@@ -121,7 +121,7 @@ def wait_until_serving(host: Machine) -> None:
     wait_for("DNS", lambda: dns.ask(DESK, "shop.example.com").addresses == [host.address])
 
 
-# Three controllers from the first minute
+# Three controllers from the start
 
 
 def a_primary_is_left_alone_until_an_operator_says_so(cluster: SystemdCluster) -> None:
@@ -254,7 +254,7 @@ def its_bundle_brings_it_back_as_one_of_three(cluster: SystemdCluster) -> None:
 
 
 def a_fence_can_be_opened_by_hand(cluster: SystemdCluster) -> None:
-    """As paged.md has it, when only one controller is left."""
+    """Follows paged.md for the case that only one controller is left."""
     for address in EAST[1], WEST[1]:
         cluster.host(address).power_off()
     wait_for("the fence to close", lambda: not writes(cluster.away)[-1].is_taken)

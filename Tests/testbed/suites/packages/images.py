@@ -61,7 +61,7 @@ ETCD_KEY_FILE=/etc/holdfast/controller.key
 
 
 class Machines:
-    """Hosts that are network namespaces around one router, which has no way out. Names of containers and volumes end in the host."""
+    """Hosts are network namespaces around one isolated router. Container and volume names end in the host's name."""
 
     def __init__(self, work: Path, packages: Path, base: Path) -> None:
         self.work, self.packages, self.base = work, packages, base
@@ -112,7 +112,7 @@ class Machines:
                        "--volume", f"leases-{host}:/run/holdfast", "holdfast-agent")
 
     def remove(self, name: str) -> None:
-        """Its program ends in order, and is not killed."""
+        """Its program shuts down gracefully, and is not killed."""
         run("podman", "stop", name)
         code = run("podman", "inspect", "--format", "{{.State.ExitCode}}", name).strip()
         expect(code in ("0", "143"), f"{name} stops in order, but ended with {code}")
@@ -137,7 +137,7 @@ def builds_the_three_images(machines: Machines) -> None:
     run("podman", "import", "--change", "ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", archive,
         "localhost/debootstrap")
     archive.unlink()
-    # With this machine's network, for its source of Debian's packages. Any other isolation would make cgroups.
+    # Uses this machine's network to reach its Debian mirror. Any other isolation would create cgroups.
     build = ["podman", "build", "--pull=never", "--network", "host", "--isolation", "chroot", "--layers=false"]
     run(*build, "--tag", "localhost/base", "--file", "-", empty, input=SLIM)
     for target, image in IMAGES.items():
@@ -196,7 +196,7 @@ def reads_a_key_of_the_host(machines: Machines) -> None:
     machines.start_controller(config)
     wait_for("both agents", machines.are_connected)
     expect(machines.user(f"controller-{CONTROLLER}") == "root", "the controller stays root")
-    # What it has written as root is no obstacle later.
+    # Files that it wrote as root must not break a later start.
     machines.remove(f"controller-{CONTROLLER}")
     machines.start_controller()
     wait_for("both agents", machines.are_connected)

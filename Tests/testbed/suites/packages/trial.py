@@ -25,7 +25,7 @@ SERVICES = ["holdfast-agent", "holdfast-controller"]
 # In seconds.
 LEASE = 15
 
-# The agent of the other region is behind a cable, so that its fence is its own.
+# The other region's agent has its own network namespace, and so its own fence.
 HERE, THERE = "192.0.2.1", "192.0.2.2"
 CABLE = f"""
 ip netns add west
@@ -36,7 +36,7 @@ ip -n west address add {THERE}/24 dev eth0
 ip -n west link set eth0 up
 ip -n west link set lo up
 """
-# Beside the agent of this region, which has the usual places.
+# Runs beside this region's agent, which uses the default locations.
 WEST = f"""
 controllers: ["{HERE}:7420"]
 fences: {{shop: {{ports: [5432]}}}}
@@ -172,7 +172,7 @@ def is_open(host: SystemdHost) -> bool:
 
 
 def stays_open(host: SystemdHost, act: Callable[[], object]) -> None:
-    """The fence while something is done, and until a lease of before would have ended."""
+    """Monitors the fence during an action, and until any earlier lease would have expired."""
     is_over = Event()
 
     def closings() -> list[float]:

@@ -91,7 +91,7 @@ class Instances:
         for name in wanted.keys() - self.groups.keys():
             group = self.groups[name] = wanted[name]
             machine = self.create(region, int(stack.interface(group)["PrivateIpAddress"].split(".")[-1]), name)
-            # The cable of its predecessor may not be gone yet.
+            # Its predecessor's veth pair may still exist.
             machine.boots = len(self.groups)
             run("mount", "--bind", "/srv/aws", machine.file("/srv/aws"))
             machine.write("/var/lib/cloud/data/instance-id", name)

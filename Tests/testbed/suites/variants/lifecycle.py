@@ -163,14 +163,14 @@ class Lifecycle:
             output = self.type_on(old)
             # The rows that only the old primary had.
             for file in set(re.findall(r"/\S+\.sql\b", output)):
-                # As `psql -f` does: a row whose key is taken is refused, and the others go on.
+                # Like `psql -f`: a row with a duplicate key fails, and the rest continue.
                 self.servers.sql(self.active, "\\unset ON_ERROR_STOP\n" + old.do(f"cat {file}"), "shop")
         self.expect_writes_in(self.active, "after the rejoin, nor in the file that it names")
         self.preflight.expect_ready(5)
         self.outage = (self.outage[0], time.monotonic())
 
     def type_on(self, old: NamespaceHost) -> str:
-        """Types what `holdfast ready` names for that host, and the command with which that goes on. Returns what the last one said."""
+        """Runs the command that `holdfast ready` suggests for that host, and its follow-up. Returns the last output."""
 
         def advice() -> list[str]:
             lines = self.cluster.holdfast("ready", is_noted=False).text.splitlines()
@@ -188,7 +188,7 @@ class Lifecycle:
                 return answer.text
 
     def read_pages(self) -> None:
-        """Types each command of the new pages, as far as it changes nothing; of the others the program must know the words."""
+        """Runs the read-only commands in new pages. For the others, checks only that their arguments parse."""
         pages = self.cluster.pager.pages
         for page in pages[self.pages_read:]:
             commands = rules.commands(page.text)
@@ -199,14 +199,14 @@ class Lifecycle:
                     hold(5, answer.code != USAGE, f"a page has `{command}`: {answer.error}")
                 elif command.startswith("holdfast"):
                     answer = self.cluster.desk.type(f"unshare --net --mount sh -c 'mount -t tmpfs none /srv; cd /srv; \"$@\"' sh {command}")
-                    # What comes after the arguments were read begins with a small letter.
+                    # Errors raised after argument parsing begin with a lowercase letter.
                     hold(5, not answer.error.startswith("Error"), f"a page has `{command}`: {answer.error}")
         self.pages_read = len(pages)
 
     # The final state
 
     def appearance(self) -> set[str]:
-        """What has to be the same in the end."""
+        """The state that must be unchanged at the end."""
         found = set()
         for host in self.servers.hosts:
             places = host.do(f"cd {self.servers.data} && stat -L -c '%n is on disk %d, of %U' . pg_wal $(ls -d pg_tblspc/* 2>/dev/null)")

@@ -72,7 +72,7 @@ class Runner:
         return Outcome(variants, time.monotonic() - began, **result)
 
     def shrink(self, name: str, failed: Outcome) -> list[str]:
-        """The fewest of its variants with which the same rule is broken."""
+        """A minimal subset of the variants that violates the same rule."""
         fewest = failed.variants
         for variant in failed.variants:
             rest = [one for one in fewest if one != variant]

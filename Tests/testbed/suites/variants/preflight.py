@@ -1,4 +1,4 @@
-"""What Holdfast says before anything is lost, and what operators do about it (rules 3 and 4)."""
+"""Holdfast's preflight warnings, and the operator's responses (rules 3 and 4)."""
 
 import re
 
@@ -65,7 +65,7 @@ class Preflight:
     def fix_the_rest(self) -> None:
         self.fix(self.unfixed.copy())
 
-    # Until all is said, and a failover would succeed
+    # Waiting until all warnings have arrived, and a failover would succeed
 
     def clear(self) -> None:
         try:
@@ -86,13 +86,13 @@ class Preflight:
         return [word for word in self.words if word not in said]
 
     def probe(self) -> bool:
-        # Before `ready` is asked: its yes says nothing about later notifications.
+        # Read before running `ready`: its success says nothing about later notifications.
         are_all_notified = not self.unnotified
         ready = self.cluster.holdfast("ready --output json", is_noted=False)
         if ready.code == NO_LEADER:
             return False
         view = ready.view[0]
-        # What stops only planned moves is a note.
+        # A problem that blocks only planned moves is a note.
         obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"]]
         obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
         # A refused move says only that the target is not healthy. A note begins with the root cause, and its evidence follows.
@@ -106,7 +106,7 @@ class Preflight:
         return bool(view["isReady"]) and not obstacles and are_all_notified
 
     def expect_refusal(self, variants: list[Variant]) -> None:
-        """For when `holdfast ready` has said no because of them."""
+        """Used when they have made `holdfast ready` fail."""
         with by_rule(4):
             for option in "--dry-run", "":
                 answer = self.cluster.holdfast(f"switchover shop {option} --reason 'all the same'")
@@ -129,7 +129,7 @@ class Preflight:
         return [*side_by_side(check, cluster.agents), cluster.hear(cluster.controller.type("holdfast-controller --check"))]
 
     def expect_checks_agree(self) -> None:
-        """For when `holdfast ready` has said yes."""
+        """Used when `holdfast ready` has passed."""
         errors = [line for one in self.check_hosts() if one.code != DONE for line in (one.text + one.error).splitlines()
                   if not line.startswith(("ok", "warning"))]
         hold(4, not errors, "`holdfast ready` says yes, and `--check` says:\n" + "\n".join(errors))

@@ -1,4 +1,4 @@
-"""The six rules that every run is held to, judged by what customers, the shop's own job and the pager have seen."""
+"""The six rules for every run, checked against the observations of customers, the shop's write job and the pager."""
 
 import re
 from bisect import bisect
@@ -36,7 +36,7 @@ def hold(rule: int, is_so: object, otherwise: str) -> None:
 
 @contextmanager
 def by_rule(rule: int) -> Iterator[None]:
-    """What fails or does not come meanwhile breaks this rule."""
+    """A failure or timeout in the block violates this rule."""
     try:
         yield
     except Failure as failure:
@@ -45,7 +45,7 @@ def by_rule(rule: int) -> Iterator[None]:
 
 @dataclass(frozen=True)
 class Term:
-    """A region is to serve: from when it was chosen, or the other one lost, until the same happens to itself."""
+    """The period in which a region should serve: from the switchover or outage that selects it until the next one."""
 
     region: str
     began: float
@@ -55,7 +55,7 @@ class Term:
 
     @property
     def first(self) -> float:
-        """When it has taken its first write."""
+        """The time of its first accepted write."""
         return min((one.answered for one in self.writes if one.is_taken and one.answered > self.began), default=self.ended)
 
 
@@ -89,7 +89,7 @@ def pages_have_causes(pages: list[Message], words: list[str], outage: tuple[floa
 
 
 def pages_come_once(pages: list[Message], causes_of_moves: list[str], moves: list[float]) -> None:
-    """A cause that each move brings again is a new incident each time."""
+    """A cause that recurs with each move is a new incident each time."""
 
     def incident(page: Message) -> int:
         return bisect(moves, page.at) if any(cause in page.text for cause in causes_of_moves) else 0

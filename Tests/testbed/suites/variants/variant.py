@@ -1,10 +1,10 @@
-"""An environment variant is one file in `catalog`: one way in which real sites differ. Its first line says who has it so.
+"""An environment variant is one file in `catalog`: one way in which real sites differ. Its first line says where it occurs.
 
-It has no assertions. It has a function, which gets the `NamespaceCluster`, for each moment at which it changes something:
+It has no assertions. It defines a hook, which takes the `NamespaceCluster`, for each phase in which it changes something:
 
-    outline         nothing exists yet: addresses, names, versions, places
+    outline         nothing exists yet: addresses, names, versions, paths
     hosts           the hosts are up, and empty
-    servers         both PostgreSQL servers are made, and not started
+    servers         both PostgreSQL servers are initialized, but not started
     database        the primary runs, and is not copied yet
     files           the plan and the agents' files are drafted, and nothing of Holdfast runs
     after_apply     the plan is applied, and its records are adopted
@@ -15,10 +15,10 @@ Where operators must be notified of it beforehand, `NOTIFIED` is the text that h
 if Holdfast says that it would stop a move, and otherwise when the lost region is back. Without `fix` they type the command that
 `holdfast ready` names, if it says no.
 
-Where a page is right but need not come, as when a planned move stops writes for a while, `PAGED` is the cause that such a page has to name.
+If a page is allowed but not required, as when a planned move pauses writes, `PAGED` is the cause that it must name.
 With `EACH_MOVE = True` it may come once for each move.
 
-Two variants that have a word of `ABOUT` in common are never drawn together: no server has two versions.
+Two variants that share a tag in `ABOUT` are never drawn together: no server has two versions.
 """
 
 import ast
@@ -51,7 +51,7 @@ class Variant:
 
 
 def read(file: Path) -> Variant:
-    """Without running it, so that variants can be listed where nothing is installed."""
+    """Parses the file without importing it, so that listing variants needs no dependencies."""
     module = ast.parse(file.read_text())
     values = {target.id: one.value for one in module.body if isinstance(one, ast.Assign)
               for target in one.targets if isinstance(target, ast.Name)}

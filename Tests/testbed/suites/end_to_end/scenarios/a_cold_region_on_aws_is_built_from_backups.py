@@ -53,7 +53,7 @@ def the_replica_takes_over_in_its_region(testbed: World, west: ColdRegion) -> No
 
 
 def the_lost_region_is_rebuilt(testbed: World, west: ColdRegion) -> None:
-    """The agent dies that has got the first step."""
+    """Kills the agent that received the first step."""
     write(testbed, west, EAST, 2)
     west.postgres.back_up()
     since, aws = time.time(), west.aws

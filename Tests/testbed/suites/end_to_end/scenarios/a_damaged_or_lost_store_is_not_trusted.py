@@ -1,4 +1,7 @@
-"""A controller takes no damaged journal, and says how to save it; after a restore it grants and moves nothing before an operator says where all is (rule 8)."""
+"""A controller rejects a corrupt journal, and explains how to recover it.
+
+After a restore it grants and moves nothing until an operator declares the active regions (rule 8).
+"""
 
 import shutil
 import sqlite3
@@ -17,7 +20,7 @@ SECONDS = 55
 
 def run(testbed: World) -> None:
     copy = hooks.Hook(testbed.directory, "copy", "true")
-    # As long as that, a restored controller waits for what the one before may have left to guardians.
+    # How long a restored controller waits out the grants that its predecessor may have left to guardians.
     plan = changed(with_hooks_before_dns(PLAN, "copy"), "handover: 1m", "handover: 10s")
     testbed.begin(plan, hooks.of_serving_regions(copy=copy))
     testbed.prove(a_directory_has_one_controller)
@@ -46,7 +49,7 @@ def a_damaged_journal_is_refused_and_saved(testbed: World) -> None:
     exported = testbed.directory / "good.jsonl"
     cluster.offline_journal("export", exported).must_be(DONE, f"up to {damaged - 1}")
     expect(len(exported.read_text().splitlines()) == damaged - 1, "the good records are saved")
-    # With the journal as it was, everything goes on.
+    # With the original journal, operation resumes.
     shutil.copy(good, database)
     cluster.start_controller()
     testbed.wait_for_orders(EAST)
@@ -67,7 +70,7 @@ def a_backup_proves_itself(testbed: World) -> Path:
 
 
 def a_restored_controller_asks_where_all_is(testbed: World, plan: str, backup: Path, copy: hooks.Hook) -> None:
-    """The backup is old: after it the application is moved, by a runbook whose hook the agents remember, and its plan is changed."""
+    """The backup is stale: it predates a plan change, and a move whose hook the agents remember."""
     cluster, moved = testbed.cluster, time.time()
     testbed.order("switchover", APPLICATION, "--to", WEST.name).must_be(DONE)
     testbed.expect_move(WEST, moved)
@@ -94,7 +97,7 @@ def a_restored_controller_asks_where_all_is(testbed: World, plan: str, backup: P
 
 
 def with_the_answer_all_goes_on(testbed: World, plan: str, copy: hooks.Hook) -> None:
-    """Under an epoch above all that agents and name servers have seen, also those that the backup has never heard of."""
+    """The epoch exceeds all that agents and name servers have seen, including those issued after the backup."""
     began = time.time()
     declare = ("declare", APPLICATION, "--active")
     testbed.order(*declare, "eu-west-1").must_be(USAGE, "cannot be active")
@@ -112,7 +115,7 @@ def with_the_answer_all_goes_on(testbed: World, plan: str, copy: hooks.Hook) -> 
     expect(not testbed.names.changed_to(EAST, began), "DNS never led back")
     testbed.record("incident.resolved", since=began)
 
-    # Agents take assignments and orders again, although they have seen later ones than the backup knows.
+    # Agents accept assignments and commands again, although they have seen newer ones than the backup has.
     testbed.wait_until_well(WEST)
     apply(testbed, plan, "4s")
     back = time.time()
@@ -122,7 +125,7 @@ def with_the_answer_all_goes_on(testbed: World, plan: str, copy: hooks.Hook) -> 
 
 
 def apply(testbed: World, plan: str, timeout: str) -> None:
-    """The plan with another time of its check."""
+    """The plan with a different check timing."""
     text = changed(plan, "    timeout: 2s\n    critical", f"    timeout: {timeout}\n    critical")
     testbed.order("plan", "apply", testbed.cluster.plan_file(text)).must_be(DONE)
     testbed.wait_until_movable()

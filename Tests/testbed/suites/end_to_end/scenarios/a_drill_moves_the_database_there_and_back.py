@@ -1,6 +1,6 @@
-"""A drill moves the application with its PostgreSQL to the standby and back, as soon as operators agree, and no write is lost.
+"""Once approved, a drill moves the application and its PostgreSQL to the standby and back without losing a write.
 
-If the standby fails while it serves, the application comes home as after any other failure, and the drill is cut short.
+If the standby fails while serving, the application returns by an ordinary failover, and the drill ends early.
 """
 
 import time
@@ -31,7 +31,7 @@ def run(testbed: World) -> None:
 
 
 def with_drills(plan: str) -> str:
-    """One is due in a moment. The other runs only on request, and stays for as long as drills usually do."""
+    """One drill is due shortly. The other is manual, and stays for the default duration."""
     drills = f"""
 drills:
   {SCHEDULED}: {{scenario: switchover, every: 2m, window: "{hours(-1, 11)}", stay: 15s}}
@@ -41,7 +41,7 @@ drills:
 
 
 def hours(first: int, last: int) -> str:
-    """A window of every day that begins and ends so many hours from now."""
+    """A daily window whose start and end are given in hours from now."""
     now = datetime.now(UTC)
     return "-".join(f"{now + timedelta(hours=hour):%H:%M}" for hour in (first, last))
 

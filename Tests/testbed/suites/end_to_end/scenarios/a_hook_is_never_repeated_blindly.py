@@ -1,4 +1,4 @@
-"""A hook's lines are seen while it runs. An operator decides about one that fails. One without a known result is inspected first."""
+"""Hook output streams live. A failed hook waits for an operator; one with an unknown outcome is inspected first."""
 
 import time
 
@@ -23,7 +23,7 @@ STEPS = """      - id: copy
         needs: copy
 """
 RETRY = "        retry: {attempts: 2, backoff: 500ms}\n"
-# The length of a packet that only confirms.
+# The length of a bare ACK.
 EMPTY = 80
 
 
@@ -106,7 +106,7 @@ def an_operator_aborts_what_waits(testbed: World) -> None:
 
 
 def only_what_was_not_done_is_repeated(testbed: World, done: hooks.Hook, undone: hooks.Hook) -> None:
-    """Their agent is killed while they run, and they live on for a moment."""
+    """The agent is killed while the hooks run, and they briefly outlive it."""
     guardian, began = EAST.agents[0], time.time()
     begin_move(testbed, EAST)
     for hook in (done, undone):
@@ -119,11 +119,11 @@ def only_what_was_not_done_is_repeated(testbed: World, done: hooks.Hook, undone:
 
 
 def a_request_that_was_lost_is_sent_again(testbed: World, heard: hooks.Hook, lost: hooks.Hook) -> None:
-    """It is not in doubt: the next controller asks the agents, who have never heard of it."""
+    """The outcome is known: the next controller queries the agents, which never received the step."""
     began = time.time()
     begin_move(testbed, WEST)
     wait_until_it_runs(testbed, heard)
-    # On these connections agents are heard, and what is sent to them is lost: only packets without content get in.
+    # One-way loss: the agents' packets arrive, but only packets without payload reach the agents.
     ports = ", ".join(network.connected_ports(WEST, CONTROLLER_PORT))
     network.obstruct(WEST, f"input tcp dport {{ {ports} }} meta length > {EMPTY}")
     (testbed.directory / "heard.end").touch()

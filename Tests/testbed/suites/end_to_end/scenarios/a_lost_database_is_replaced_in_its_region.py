@@ -1,4 +1,4 @@
-"""The PostgreSQL primary of a healthy region dies: its spare there takes over with all that was taken, and nothing else moves.
+"""The PostgreSQL primary of a healthy region dies: the local spare takes over without data loss, and nothing else moves.
 
 When the old server fails again, now as a standby, the same runbook repairs it, and no write fails.
 """
@@ -55,5 +55,5 @@ def a_failed_standby_is_repaired_and_no_write_fails(testbed: World, postgres: Po
 
 
 def after_a_failure(taken: Path, since: float) -> Order | None:
-    """The first write that was taken after one that was not. Each has the next number, also one that fails."""
+    """The first accepted write after a failed one. Writes are numbered consecutively, including failures."""
     return next((after for before, after in pairwise(orders(taken)) if after.asked > since and after.number > before.number + 1), None)

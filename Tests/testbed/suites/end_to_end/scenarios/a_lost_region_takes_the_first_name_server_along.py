@@ -1,6 +1,6 @@
-"""The lost region has the first name server of every host, so that each look-up takes five seconds from then on. The checks ask by name.
+"""Every host's first resolver is in the lost region, so each lookup now takes five seconds. The checks use host names.
 
-They go on with the last addresses, and the application moves.
+They continue with the last known addresses, and the application fails over.
 """
 
 import time

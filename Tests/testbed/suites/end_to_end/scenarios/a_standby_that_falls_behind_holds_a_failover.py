@@ -1,6 +1,6 @@
-"""A failover that would lose too much of a real PostgreSQL is held with its figures, and no region is fenced for it.
+"""A failover that would lose too much PostgreSQL data is held and reports the loss; no region is fenced for it.
 
-It goes on when an operator accepts just that loss.
+It proceeds when an operator accepts exactly that loss.
 """
 
 import re
@@ -25,7 +25,7 @@ def run(testbed: World) -> None:
     expect(summary(testbed, WEST, "db").startswith("standby, "), "the standby takes none, and is not unfit for that")
     testbed.wait_for("the standby to stream", lambda: "streaming" in summary(testbed, WEST, "lag"))
 
-    # The standby cannot hear its source, and everything else goes on.
+    # Only replication to the standby is blocked.
     network.obstruct(EAST, f"input iifname eth0 tcp dport {PORT}")
     testbed.wait_for("the lag to be too great", lambda: "dataLoss" in testbed.dry_run().text)
     expect(summary(testbed, WEST, "lag").startswith("warning: "), "the check warns, and does not fail")
@@ -53,6 +53,6 @@ def run(testbed: World) -> None:
 
 
 def summary(testbed: World, region: Region, check: str) -> str:
-    """What the region's first agent said last of one check."""
+    """The latest result of one check from the region's first agent."""
     agent = next(one for one in testbed.ask("agents") if one["agent"] == region.agents[0])
     return next((one["latest"]["summary"] for one in agent["checks"] if one["check"] == check), "")

@@ -1,4 +1,4 @@
-"""The example plan for AWS once more, while agents die whenever they have noted something about a step: what comes of it is the same."""
+"""The example plan for AWS has the same outcome if agents crash whenever they persist a step's state."""
 
 import re
 import threading

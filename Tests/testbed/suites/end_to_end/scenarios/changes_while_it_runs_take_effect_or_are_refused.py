@@ -1,4 +1,4 @@
-"""What is changed while it runs: operators' plans and certificates take effect, and what strangers do to DNS is repaired or left alone."""
+"""Changes at runtime: new plans and certificates take effect, and third-party DNS edits are repaired or left alone."""
 
 import re
 import signal
@@ -177,7 +177,7 @@ def a_revoked_agent_is_shut_out_and_a_renewed_one_is_not(testbed: World) -> None
     testbed.wait_for("the renewed agent to reconnect", lambda: before - connections())
     expect(len(before - connections()) == 1, f"no other connection is dropped: {before - connections()}")
 
-    # The old one of west-1 and the only one of west-2: the first is back with its new one, the second is turned away.
+    # west-1's old certificate and west-2's only one: west-1 reconnects with its new one, and west-2 is rejected.
     authority.revoke(old)
     authority.revoke(authority.serial("west-2"))
     revoked = time.time()

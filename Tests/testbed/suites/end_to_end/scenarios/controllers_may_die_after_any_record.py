@@ -1,4 +1,4 @@
-"""The example plan for AWS once more, while the controller dies again and again right after a record: what comes of it is the same."""
+"""The example plan for AWS has the same outcome if the controller repeatedly crashes right after a journal record."""
 
 import sqlite3
 from contextlib import closing
@@ -28,7 +28,7 @@ def run(testbed: World) -> None:
 
 
 def records(testbed: World) -> int:
-    """Without those that each beginning adds."""
+    """Excludes the records that each startup adds."""
     with closing(sqlite3.connect(testbed.cluster.data_directory() / DATABASE)) as database:
         query = "SELECT count(*) FROM journal WHERE instr(bytes, CAST('leaderElected' AS BLOB)) = 0"
         return int(database.execute(query).fetchone()[0])

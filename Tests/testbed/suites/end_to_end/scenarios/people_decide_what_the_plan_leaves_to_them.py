@@ -1,4 +1,4 @@
-"""What operators say of a failover counts: a freeze holds it, the next one soon after waits for them, and a plan may ask them each time."""
+"""Operators control failovers: a freeze holds one, a second one soon after needs approval, and a plan may always require it."""
 
 import time
 
@@ -25,7 +25,7 @@ def run(testbed: World) -> None:
     testbed.prove(the_end_of_the_freeze_lets_it_go, killed, incident)
     testbed.prove(a_second_failover_waits_for_an_operator)
 
-    # From now on every failover is a question, however soon after the last.
+    # From now on every failover needs approval, regardless of the time since the last.
     asking = changed(PLAN, "mode: automatic", "mode: approval")
     asking = changed(asking, "  recover: 4s\n", "  recover: 4s\n  cool_down: 1s\n")
     testbed.order("plan", "apply", testbed.cluster.plan_file(with_webhook(asking))).must_be(DONE)

@@ -1,4 +1,4 @@
-"""schemathesis sends every route what its description allows and what it forbids, and checks all answers against it."""
+"""schemathesis sends valid and invalid requests to every route, and checks the responses against the API's schema."""
 
 import os
 import subprocess

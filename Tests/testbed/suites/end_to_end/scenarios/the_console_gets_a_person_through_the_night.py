@@ -1,6 +1,6 @@
-"""Someone who has only the console, on a phone: a region dies, the plan asks, a step fails; then the failback.
+"""An on-call with only the console, on a phone: a region dies, the plan needs approval, a step fails; then the failback.
 
-With REWRITE=1 it makes the pictures of the README, and SCREENS names a folder for those of all screens.
+REWRITE=1 regenerates the README's screenshots. SCREENS names a directory for screenshots of all screens.
 """
 
 import socket
@@ -62,7 +62,7 @@ def the_address_lets_one_browser_in(testbed: World, console: Console, browser: B
 
 
 def wait_for_node(browser: Browser, node: str, words: str) -> None:
-    """Until the visible drawing says so about a node whose ID begins with `node`."""
+    """Waits until the visible diagram shows this for a node whose ID begins with `node`."""
     code = """return [...document.querySelectorAll('.map')].filter(one => one.checkVisibility())
         .flatMap(one => [...one.querySelectorAll(`[id*=":${arguments[0]}"]`)]).map(one => one.ariaLabel).join()"""
     browser.wait_for(f"the map to say '{words}' of {node}", lambda: words in browser.script(code, node))
@@ -98,7 +98,7 @@ def a_phone_has_the_cause_and_the_decision_in_sight(testbed: World, browser: Bro
 
 
 def other_sites_get_nowhere(testbed: World, console: Console, browser: Browser) -> None:
-    """One on another port of the same host, which even knows the console's path and the form with its token."""
+    """A site on another port of the same host, which even knows the console's path, form and token."""
     form = browser.script("return document.querySelector('#decision form').outerHTML").replace('action="/', f'action="{base(console)}/')
     form = form.replace(' disabled=""', "")
     cookies = []

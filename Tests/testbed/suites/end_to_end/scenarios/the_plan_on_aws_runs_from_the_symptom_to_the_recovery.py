@@ -1,6 +1,6 @@
-"""The example plan behind the strict stand-in for AWS: everything for which it is made goes wrong, and is repaired.
+"""The example plan against the strict stand-in for AWS: every incident that it covers occurs, and is repaired.
 
-Requests are throttled all the time, and in each runbook an agent dies.
+Requests are throttled throughout, and an agent is killed in each runbook.
 """
 
 from testbed.clusters.printshop import print_on_demand

@@ -1,4 +1,4 @@
-"""The active region is cut off with both sides healthy, and later the next one dies with the leader: each time the other takes over (F1, F2, F13).
+"""The healthy active region is partitioned; later its successor dies with the leader. Both fail over (F1, F2, F13).
 
 A region that comes back stays fenced.
 """
@@ -17,7 +17,7 @@ SHORT = 1
 
 
 def run(lab: Lab) -> None:
-    # Moves by themselves come soon after each other here.
+    # Automatic failovers follow in quick succession here.
     lab.begin(changed(PLAN, "  recover: 4s\n", "  recover: 4s\n  cool_down: 1s\n"), leader=SEATS[1])
     lab.prove(a_short_cut_changes_nothing)
     lab.prove(a_long_one_ends_all_writes_before_the_epoch_moves)
@@ -50,7 +50,7 @@ def a_long_one_ends_all_writes_before_the_epoch_moves(lab: Lab) -> None:
 
 
 def a_region_that_dies_with_the_leader_is_failed_over(lab: Lab) -> None:
-    """And with a member of etcd."""
+    """An etcd member dies too."""
     lab.make_lead(SEATS[1])
     lab.wait_until_movable()
     killed = time.time()
@@ -58,7 +58,7 @@ def a_region_that_dies_with_the_leader_is_failed_over(lab: Lab) -> None:
     dead = time.time()
     lab.expect_move(EAST, killed)
     expect(lab.wait_for_leader() in (SEATS[0].id, SEATS[2].id), "another one leads")
-    # Who asks the dead one first is answered by the next.
+    # A client that tries the dead one first falls back to the next.
     lab.operate("status").must_be(DONE, EAST.name)
     lab.heal()
     lab.wait_until_well(EAST)

@@ -1,4 +1,4 @@
-"""Links, majorities and clocks fail, and the active region does not: nothing moves, and all goes on afterwards (F4, F5, F7)."""
+"""Links, quorums and clocks fail while the active region stays healthy: nothing moves, and operation resumes (F4, F5, F7)."""
 
 import time
 
@@ -22,7 +22,7 @@ def run(lab: Lab) -> None:
     lab.prove(a_leader_without_its_uplink_is_replaced)
     lab.prove(cuts_of_one_direction_move_nothing)
     lab.prove(without_a_majority_writes_stop_and_nothing_moves)
-    # The last one: what the guardian notes then has the time of its own clock.
+    # Runs last: the guardian's later records have timestamps from its own clock.
     lab.prove(a_stepped_clock_fences_for_a_moment_at_most)
     expect(lab.last_epoch() == 1, "no epoch has ever moved")
 
@@ -30,7 +30,7 @@ def run(lab: Lab) -> None:
 def a_leader_without_its_uplink_is_replaced(lab: Lab) -> None:
     """Everything looks dead from there."""
     old, cut = lab.wait_for_leader(), time.time()
-    # The controller and its etcd; the region's agents are heard elsewhere as before.
+    # The controller and its etcd; the region's agents still reach the other controllers.
     ports = f"{{ {CONTROLLER_PORT}, {CLIENT_PORT}, {PEER_PORT} }}"
     network.obstruct(WITNESS, f"input iifname eth0 tcp dport {ports}", f"output oifname eth0 tcp sport {ports}",
                      f"output oifname eth0 tcp dport {{ {CLIENT_PORT}, {PEER_PORT} }}")
@@ -47,7 +47,7 @@ def a_leader_without_its_uplink_is_replaced(lab: Lab) -> None:
 
 
 def cuts_of_one_direction_move_nothing(lab: Lab) -> None:
-    """They let each side see another part of the cluster."""
+    """Each side sees a different part of the cluster."""
     began = time.time()
     for source, target in CUTS:
         lab.wan.cut(source, target, is_one_way=True)
@@ -81,7 +81,7 @@ def without_a_majority_writes_stop_and_nothing_moves(lab: Lab) -> None:
 
 
 def a_stepped_clock_fences_for_a_moment_at_most(lab: Lab) -> None:
-    """The guardian's clock does when it steps ahead, and the fence opens again by itself. The leader's clock has no effect."""
+    """A forward step of the guardian's clock closes the fence, which reopens automatically. The leader's clock has no effect."""
     name = EAST.agents[0]
     guardian, leader = Clock(lab.units, name), Clock(lab.units, lab.wait_for_leader())
     guardian.wear()

@@ -1,4 +1,4 @@
-"""The leader's disk is full, and members of etcd are lost: orders are taken all the time, and a region that dies is failed over (F15)."""
+"""The leader's disk fills and etcd members are lost: writes continue, and a dead region still fails over (F15)."""
 
 import time
 
@@ -13,7 +13,7 @@ SECONDS = 150
 
 def run(lab: Lab) -> None:
     lab.small_disks = [seat.id for seat in SEATS]
-    # Moves by themselves come soon after each other here.
+    # Automatic failovers follow in quick succession here.
     lab.begin(changed(lab.with_long_leases(PLAN), "  recover: 4s\n", "  recover: 4s\n  cool_down: 1s\n"))
     lab.prove(members_of_etcd_are_lost_and_replaced)
     lab.prove(a_region_that_dies_then_is_failed_over)
@@ -58,7 +58,7 @@ def a_full_disk_keeps_no_failover_waiting(lab: Lab) -> None:
 
 
 def expect_serving(lab: Lab, region: Region, since: float) -> None:
-    """Also when a lease of before has ended."""
+    """Also after any earlier lease has expired."""
     lab.wait_for_leader()
     lab.go_on(LONG_LEASE)
     lab.expect_serving(region, since)

@@ -1,4 +1,4 @@
-"""A real Prometheus asks all controllers and agents while the region of the leader dies. Its rules and the dashboard get their figures."""
+"""A real Prometheus scrapes all controllers and agents while the leader's region dies. Rules and dashboard still get data."""
 
 import json
 import re

@@ -30,7 +30,7 @@ def run(lab: Lab) -> None:
 
 
 def controllers_are_restarted(lab: Lab) -> None:
-    """The first one is away for longer than a lease."""
+    """The first one is down for longer than a lease."""
     began = time.time()
     for seat, away in zip(SEATS, (LONG_LEASE + 2, 0, 0), strict=True):
         stop(lab, seat.id)
@@ -70,13 +70,13 @@ def a_lost_controller_is_replaced(lab: Lab) -> None:
     lab.wait_for("c4 to answer", lambda: asked(lab) is not None)
     lab.order("controllers", "replace", LOST.id, NEW.id).must_be(DONE)
     lab.wait_for("the change to be complete", lambda: roles(lab) == {"c1": "member", "c3": "member", "c4": "member"})
-    # Operators may be notified meanwhile, and rightly, that one more loss would fence.
+    # Operators may correctly be warned meanwhile that one more failure would close the fences.
     lab.expect_serving(EAST, began)
     lab.expect_unmoved(EAST, began)
 
 
 def a_failure_afterwards_is_not_missed(lab: Lab) -> None:
-    """It is failed over when what was left to its guardians is known to be replaced."""
+    """The region fails over once its guardians' handover grants are known to be superseded."""
     lab.wait_for("a move that waits for nothing", lambda: has_nothing_to_wait_for(lab))
     killed = time.time()
     lab.kill(EAST)
@@ -93,7 +93,7 @@ def wait_until_ready(lab: Lab, seat: Seat) -> None:
 
 
 def is_ready(lab: Lab, seat: Seat) -> bool:
-    """Whether it says that another one may be restarted."""
+    """Whether it reports that it is safe to restart another one."""
     try:
         return lab.cluster.ask(seat, "status")["waitsFor"] == []
     except Failure:
@@ -119,7 +119,7 @@ def add(lab: Lab, seat: Seat) -> None:
 
 
 def asked(lab: Lab) -> dict | None:
-    """What the new controller says of the controllers; None while it does not answer."""
+    """The new controller's view of the controllers; None while it does not respond."""
     return next((answer for one, answer in lab.cluster.answers("controllers", "list") if one is NEW), None)
 
 

@@ -1,4 +1,4 @@
-"""The leader is killed every ten seconds. A program and a browser that know only one controller each get all their answers."""
+"""The leader is killed every ten seconds. An API client and a browser, each using one controller, get every response."""
 
 import json
 import threading

@@ -1,4 +1,4 @@
-"""An open page of the console while controllers die, are cut off and come back: it stays fresh, or says that it is not."""
+"""An open console page stays current, or shows that it is stale, while controllers die, are partitioned and return."""
 
 import time
 
@@ -13,7 +13,7 @@ HALF, REST = "the electricians are", " on their way"
 
 def run(lab):
     lab.begin()
-    # An incident to write in.
+    # An incident to add notes to.
     lab.order("freeze", APPLICATION).must_be(DONE)
     lab.units.stop(f"shop-{EAST.name}")
     incident = lab.record("incident.opened")["id"]
@@ -117,12 +117,12 @@ def collect_alarms(browser):
 def expect_no_alarm(browser, election):
     alarms = browser.script("return [...alarms]")
     print(f"the longest election took {election:.1f} s; alarms: {alarms or 'none'}")
-    # On a busy machine an election can last so long that the alarm is right.
+    # On a busy machine an election can take long enough to justify the warning.
     expect(not alarms or election > 2, f"no alarm was shown: {alarms}")
 
 
 def source(browser):
-    """The controller whose word the page shows."""
+    """The controller whose data the page shows."""
     return browser.text(".fresh .who").split(" ")[-1]
 
 

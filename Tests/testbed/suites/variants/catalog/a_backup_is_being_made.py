@@ -1,4 +1,4 @@
-"""Backups of large databases take hours, so that one is running at any move (patroni/patroni#3224)."""
+"""Backups of large databases take hours, so one is running during any move (patroni/patroni#3224)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Load balancers and monitors connect to a port, ask for a web page or say nothing, and stay."""
+"""Load balancers and monitors connect to a port, send an HTTP request or nothing, and hold the connection."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

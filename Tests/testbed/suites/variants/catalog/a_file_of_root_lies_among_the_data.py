@@ -1,4 +1,4 @@
-"""Who edits as root leaves a copy in the data directory that the server's user cannot read (vmware-archive/pg_rewind#54)."""
+"""Editing as root leaves a backup file in the data directory that postgres cannot read (vmware-archive/pg_rewind#54)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

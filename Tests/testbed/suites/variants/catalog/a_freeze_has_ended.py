@@ -1,4 +1,4 @@
-"""Who knows that freezes are forgotten gives each an end."""
+"""Freezes get an expiry, so that they cannot be forgotten."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who freezes everything for some maintenance goes home when that is done."""
+"""A global maintenance freeze is left in place after the work is done."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Scripts for deployment start a server in the background, and print what they like (ansible/ansible#80863)."""
+"""Deployment scripts start a server in the background, and print arbitrary output (ansible/ansible#80863)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who needs a host quickly copies one that works, with all that its programs have stored, and exchanges /etc."""
+"""A new host is cloned from a working one, including its state, and only /etc is replaced."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

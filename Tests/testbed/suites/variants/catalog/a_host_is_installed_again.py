@@ -1,4 +1,4 @@
-"""Who has all in Ansible replaces a host instead of repairing it, and what its agent has stored is gone."""
+"""Teams that use Ansible reprovision a host instead of repairing it, which loses the agent's state."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

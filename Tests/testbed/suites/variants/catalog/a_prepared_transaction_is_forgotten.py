@@ -1,4 +1,4 @@
-"""Java's application servers commit in two phases, and forget the second when they crash."""
+"""Java application servers use two-phase commit, and orphan prepared transactions when they crash."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

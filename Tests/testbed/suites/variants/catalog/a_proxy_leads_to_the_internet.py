@@ -1,4 +1,4 @@
-"""In large companies /etc/environment names a proxy, and only that knows the names outside."""
+"""In large companies /etc/environment sets a proxy, and only the proxy resolves external names."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

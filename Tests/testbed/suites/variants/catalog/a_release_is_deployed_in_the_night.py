@@ -1,4 +1,4 @@
-"""While the old region is away, the next release changes the tables."""
+"""A release migrates the schema while the old region is down."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

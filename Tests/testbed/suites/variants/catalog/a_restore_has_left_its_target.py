@@ -1,4 +1,4 @@
-"""Who has once restored a backup to a point in time still has that point in the configuration."""
+"""An earlier point-in-time recovery has left its recovery target in the configuration."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

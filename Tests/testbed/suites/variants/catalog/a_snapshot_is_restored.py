@@ -1,4 +1,4 @@
-"""After a bad upgrade a virtual machine is set back to the morning, all but the disk of the database."""
+"""After a bad upgrade, a VM is reverted to the morning's snapshot, except for the database disk."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

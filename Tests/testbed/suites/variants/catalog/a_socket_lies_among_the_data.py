@@ -1,4 +1,4 @@
-"""Images for containers put the server's socket into the data directory (patroni/patroni#1456)."""
+"""Container images put the server's socket in the data directory (patroni/patroni#1456)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

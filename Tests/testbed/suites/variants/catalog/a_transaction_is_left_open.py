@@ -1,4 +1,4 @@
-"""Somebody has typed BEGIN, and gone to lunch."""
+"""A session is left idle in a transaction."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

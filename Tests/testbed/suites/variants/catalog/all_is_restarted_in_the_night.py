@@ -1,4 +1,4 @@
-"""People who are woken restart what they can reach."""
+"""During an outage, the on-call restarts everything that is reachable."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

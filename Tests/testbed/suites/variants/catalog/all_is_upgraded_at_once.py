@@ -1,4 +1,4 @@
-"""Ansible upgrades all hosts side by side, so agents are restarted while the controller is down."""
+"""Ansible upgrades all hosts in parallel, so agents restart while the controller is down."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

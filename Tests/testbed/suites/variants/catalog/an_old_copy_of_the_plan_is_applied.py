@@ -1,4 +1,4 @@
-"""Two people have the plan on their laptops, and one has not pulled (hashicorp/nomad#2569)."""
+"""Two operators have the plan on their laptops, and one has not pulled (hashicorp/nomad#2569)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

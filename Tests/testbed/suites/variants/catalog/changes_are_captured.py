@@ -1,4 +1,4 @@
-"""Debezium and its like read the primary's changes through a logical slot."""
+"""Change data capture tools such as Debezium read from a logical slot on the primary."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who comes from Django, Rails or Heroku writes a connection string as a URL."""
+"""Django, Rails and Heroku users write connection strings as URLs."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.hosts.sites import bracketed

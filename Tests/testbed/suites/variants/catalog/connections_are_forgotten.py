@@ -1,4 +1,4 @@
-"""Firewalls between regions are restarted, and end all connections that go through them."""
+"""A firewall between regions restarts, and drops all established connections."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

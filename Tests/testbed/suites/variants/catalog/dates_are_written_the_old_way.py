@@ -1,4 +1,4 @@
-"""Applications from Oracle or Informix have the server write dates, intervals and texts their way."""
+"""Applications ported from Oracle or Informix set nonstandard formats for dates, intervals and strings."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

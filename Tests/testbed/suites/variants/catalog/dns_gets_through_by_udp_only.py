@@ -1,4 +1,4 @@
-"""Many firewalls know DNS as UDP alone."""
+"""Many firewalls allow DNS only over UDP."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.support.programs import run

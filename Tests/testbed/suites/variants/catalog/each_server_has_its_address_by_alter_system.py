@@ -1,4 +1,4 @@
-"""Who tunes with ALTER SYSTEM has settings for one host alone in postgresql.auto.conf, such as its own addresses."""
+"""ALTER SYSTEM leaves host-specific settings, such as listen addresses, in postgresql.auto.conf."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

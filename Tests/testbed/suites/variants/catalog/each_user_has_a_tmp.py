@@ -1,4 +1,4 @@
-"""With libpam-tmpdir root has a directory for temporary files that no other user may enter."""
+"""With libpam-tmpdir, root's temporary directory is inaccessible to other users."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

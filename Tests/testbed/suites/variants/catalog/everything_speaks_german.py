@@ -1,4 +1,4 @@
-"""Hosts that were installed in Germany have messages, dates and numbers in German."""
+"""Hosts with a German locale have localized messages, dates and numbers."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

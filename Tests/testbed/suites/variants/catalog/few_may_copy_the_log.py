@@ -1,4 +1,4 @@
-"""Old guides allow as many senders of the log as there are standbys."""
+"""Old guides allow only one WAL sender per standby."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

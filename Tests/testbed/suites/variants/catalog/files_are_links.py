@@ -1,4 +1,4 @@
-"""Kubernetes, NixOS and Vault's agent put each file there as a link."""
+"""Kubernetes, NixOS and Vault Agent install files as symlinks."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Notepad ends lines its own way, and may put a mark before the first."""
+"""Notepad writes CRLF line endings, and may add a byte order mark."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

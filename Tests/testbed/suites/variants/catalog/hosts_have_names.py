@@ -1,4 +1,4 @@
-"""Most companies know their hosts by name: in certificates, plans and connection strings."""
+"""Most companies use host names in certificates, plans and connection strings."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

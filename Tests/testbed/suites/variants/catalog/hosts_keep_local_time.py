@@ -1,4 +1,4 @@
-"""Hosts are set to the time zone in which they stand, and their databases too."""
+"""Hosts and their databases use the local time zone."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Guides for hardening have people switch IPv6 off (etcd-io/etcd#5691)."""
+"""Hardening guides disable IPv6 (etcd-io/etcd#5691)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Red Hat's packages, and many who have learnt there, have the server keep its logs in the data directory."""
+"""Red Hat's packages, and administrators used to them, keep server logs in the data directory."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Whose hosts get a search list by DHCP types names without their domain."""
+"""With a DNS search list from DHCP, operators use unqualified host names."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import ZONE

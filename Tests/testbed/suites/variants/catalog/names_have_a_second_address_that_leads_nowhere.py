@@ -1,4 +1,4 @@
-"""Who has begun with IPv6, or renumbered, has records for addresses at which nothing answers."""
+"""A partial IPv6 rollout or a renumbering leaves DNS records for unreachable addresses."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who has set up replication years ago has neither checksums nor wal_log_hints."""
+"""Older replication setups have neither data checksums nor wal_log_hints."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""After a cut cable all programs of the region are still running when it is back."""
+"""When a network outage ends, all of the region's processes are still running."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Orders have their invoice, their basket and their labels with them, more than a page of the database holds."""
+"""Order rows include the invoice, basket and labels, and exceed a database page."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

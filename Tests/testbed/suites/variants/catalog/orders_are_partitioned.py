@@ -1,4 +1,4 @@
-"""Large shops partition their orders, and have the server number them and work out columns."""
+"""Large shops partition their orders, and use server-assigned IDs and generated columns."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

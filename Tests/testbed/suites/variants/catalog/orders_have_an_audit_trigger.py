@@ -1,4 +1,4 @@
-"""Auditors want a trigger that notes each order in a second table, which has a serial key and refers to the first."""
+"""An audit trigger logs each order in a second table, which has a serial key and a foreign key to the first."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

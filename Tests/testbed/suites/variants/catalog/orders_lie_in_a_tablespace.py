@@ -1,4 +1,4 @@
-"""Who has a fast disk keeps the busiest table there (patroni/patroni#1494)."""
+"""The busiest table is in a tablespace on a fast disk (patroni/patroni#1494)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Regions that are joined by a VPN have less room in a packet."""
+"""A VPN between regions lowers the MTU."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.hosts.sites import ip

@@ -1,4 +1,4 @@
-"""Since PostgreSQL 18, and before with careful people, data have checksums, and no one sets wal_log_hints."""
+"""Data checksums are on (the default since PostgreSQL 18, opt-in before), so wal_log_hints is not set."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

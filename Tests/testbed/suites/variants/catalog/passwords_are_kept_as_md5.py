@@ -1,4 +1,4 @@
-"""Roles from before PostgreSQL 14 still have passwords of the old kind."""
+"""Roles created before PostgreSQL 14 still have MD5 passwords."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""A password from a generator has quotes, blanks, backslashes and dollars."""
+"""Generated passwords contain quotes, spaces, backslashes and dollar signs."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

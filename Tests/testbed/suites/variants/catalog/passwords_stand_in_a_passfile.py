@@ -1,4 +1,4 @@
-"""Who keeps passwords out of connection strings has a passfile that only root can read."""
+"""Passwords are kept out of connection strings, in a passfile that only root can read."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Who installs from PostgreSQL's own repository gets 18."""
+"""PostgreSQL's own package repository installs version 18."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

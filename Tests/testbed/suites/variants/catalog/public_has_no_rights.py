@@ -1,4 +1,4 @@
-"""Benchmarks for hardening take from PUBLIC what it has by default."""
+"""Hardening benchmarks revoke PUBLIC's default privileges."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who takes a dump from the standby pauses its replay, and the script dies before it goes on."""
+"""A dump script pauses WAL replay on the standby, and dies before resuming it."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

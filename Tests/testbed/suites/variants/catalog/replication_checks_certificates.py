@@ -1,4 +1,4 @@
-"""Between regions, servers speak TLS and check each other's certificates."""
+"""Cross-region replication uses TLS with certificate verification."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Networks die slowly: the link between the regions goes some seconds before the rest."""
+"""Networks fail gradually: the link between the regions drops seconds before the rest."""
 
 import time
 

@@ -1,4 +1,4 @@
-"""Who may lose no order has the standby confirm each."""
+"""Shops that cannot afford to lose an order use synchronous replication."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

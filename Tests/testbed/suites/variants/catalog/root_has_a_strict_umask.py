@@ -1,4 +1,4 @@
-"""Benchmarks for hardening let no one else read what root makes."""
+"""Hardening benchmarks set a umask that makes root's files unreadable to others."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

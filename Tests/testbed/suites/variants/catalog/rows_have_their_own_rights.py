@@ -1,4 +1,4 @@
-"""Shops for many tenants let each see its own rows only, and keep sessions in a table without a log."""
+"""Multi-tenant shops use row-level security, and keep sessions in an unlogged table."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Logs of the system and files of containers fill /run (coreos/bugs#2019)."""
+"""System logs and container files fill /run (coreos/bugs#2019)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

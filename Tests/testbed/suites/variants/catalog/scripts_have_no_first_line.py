@@ -1,4 +1,4 @@
-"""A script that people only ever start from a shell needs no `#!`."""
+"""Scripts that are only ever started from a shell often lack a shebang."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

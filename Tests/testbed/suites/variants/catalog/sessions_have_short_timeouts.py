@@ -1,4 +1,4 @@
-"""Against runaway queries and leaking pools, the whole server has timeouts (patroni/patroni#912)."""
+"""Server-wide timeouts guard against runaway queries and leaking pools (patroni/patroni#912)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

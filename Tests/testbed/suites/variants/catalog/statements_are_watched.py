@@ -1,4 +1,4 @@
-"""Who tunes has extensions loaded at the start, and each session told what the server logs."""
+"""Tuned servers preload extensions, and send log messages to every session."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Tools from Java and .NET give schemas, tables and columns capitals, blanks and reserved words."""
+"""Java and .NET tools use capitals, spaces and reserved words in schema, table and column names."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""On the database's own host many log in by the user of the system, without a password."""
+"""Local connections on the database host often use peer authentication, without a password."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

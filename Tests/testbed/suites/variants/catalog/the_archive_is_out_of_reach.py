@@ -1,4 +1,4 @@
-"""Archives of the log lie on a share or in a bucket, which hangs now and then (patroni/patroni#1905)."""
+"""The WAL archive is on a network share or in a bucket that occasionally hangs (patroni/patroni#1905)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""In clouds all hosts of a region reach the others from one address."""
+"""In clouds, all hosts of a region reach the others through one NAT address."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.support.programs import run

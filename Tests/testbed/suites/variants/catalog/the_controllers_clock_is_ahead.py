@@ -1,4 +1,4 @@
-"""A controller in a small virtual machine has no one who looks at its clock."""
+"""No one monitors the clock of the controller's small VM."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

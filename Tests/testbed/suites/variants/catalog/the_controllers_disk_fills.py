@@ -1,4 +1,4 @@
-"""The small host of the controller has its logs on the same disk (hashicorp/consul#665)."""
+"""On the controller's small host, logs and data share a disk (hashicorp/consul#665)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

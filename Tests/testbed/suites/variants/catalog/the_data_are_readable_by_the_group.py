@@ -1,4 +1,4 @@
-"""Backup tools that run as a user of their own read the data by its group."""
+"""Backup tools that run as their own user need group access to the data directory."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who has moved the data to a larger disk leaves a link at the old place (canonical/postgresql-k8s-operator#1444)."""
+"""Moving the data to a larger disk leaves a symlink at the old path (canonical/postgresql-k8s-operator#1444)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

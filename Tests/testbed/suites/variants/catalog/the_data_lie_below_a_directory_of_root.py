@@ -1,4 +1,4 @@
-"""Who mounts a disk for the data leaves its top directory to root."""
+"""The mount point of the data disk is owned by root."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who has run Patroni or Pacemaker has learnt not to enable PostgreSQL's unit."""
+"""Former Patroni or Pacemaker users leave PostgreSQL's unit disabled."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Everybody's disk under the database fills up one day (patroni/patroni#1732)."""
+"""Every database disk eventually fills up (patroni/patroni#1732)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who runs DNS exchanges its keys, and does not know who has a copy."""
+"""DNS administrators rotate keys without knowing who has a copy."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

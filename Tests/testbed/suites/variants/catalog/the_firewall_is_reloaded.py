@@ -1,4 +1,4 @@
-"""Ansible and Puppet load the packet filter again at every run, and Debian's file for it begins with `flush ruleset`."""
+"""Ansible and Puppet reload the firewall on every run, and Debian's nftables.conf begins with `flush ruleset`."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Most servers have a packet filter of their own that drops all that it does not know."""
+"""Most servers have a default-deny host firewall."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who has moved a resolver finds its old address in /etc/resolv.conf for years."""
+"""A resolver's old address stays in /etc/resolv.conf for years."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

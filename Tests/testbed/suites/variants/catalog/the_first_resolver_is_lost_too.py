@@ -1,4 +1,4 @@
-"""Who has a resolver in each data centre lists that of the main one first (kubernetes/kubernetes#56903)."""
+"""With a resolver in each data centre, the main site's is listed first (kubernetes/kubernetes#56903)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import ZONE

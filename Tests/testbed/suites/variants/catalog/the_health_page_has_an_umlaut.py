@@ -1,4 +1,4 @@
-"""People paste the address of a page as their browser shows it."""
+"""Operators paste a URL as the browser displays it, without percent-encoding."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""A health page from xinetd or netcat ends its lines as a shell does, and says no length."""
+"""A health endpoint served by xinetd or netcat has LF line endings and no Content-Length."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""While a snapshot is taken or a virtual machine is migrated, its programs stand still for a moment."""
+"""A VM pauses briefly during a snapshot or a live migration."""
 
 import time
 
@@ -11,5 +11,5 @@ STALL = 1.5
 def after_failback(cluster: NamespaceCluster) -> None:
     for _ in range(2):
         cluster.servers.home.do(f"agent=$(cat /run/holdfast-agent.pid) && kill -STOP $agent && sleep {STALL} && kill -CONT $agent")
-        # Until the lease is renewed. What customers meet after the last time is put down to the lost region.
+        # Wait for the lease renewal. Client errors after the last stall are attributed to the lost region.
         time.sleep(2)

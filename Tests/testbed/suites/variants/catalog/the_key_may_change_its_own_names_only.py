@@ -1,4 +1,4 @@
-"""Who runs DNS for a whole company lets a key change single records (TechnitiumSoftware/DnsServer#755)."""
+"""Corporate DNS administrators restrict a key to individual records (TechnitiumSoftware/DnsServer#755)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import NAME

@@ -1,4 +1,4 @@
-"""People who tune PostgreSQL put pg_wal on a disk of its own (patroni/patroni#1817)."""
+"""Tuned servers have pg_wal on a separate disk (patroni/patroni#1817)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Busy servers write their log compressed, and in larger files."""
+"""Busy servers use WAL compression and larger segments."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

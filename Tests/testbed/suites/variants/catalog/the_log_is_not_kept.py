@@ -1,4 +1,4 @@
-"""By default a server keeps none of its log, and the new primary is busy while the old one is away."""
+"""By default a server retains no extra WAL, and the new primary is busy while the old one is down."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Plans lead the name to that of a load balancer, where it had an address so far (kubernetes-sigs/external-dns#2855)."""
+"""The plan replaces an address record with a CNAME to a load balancer (kubernetes-sigs/external-dns#2855)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import NAME, ZONE

@@ -1,4 +1,4 @@
-"""Name servers in companies answer the inside in another way than customers."""
+"""Split-horizon DNS gives internal clients and customers different answers."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import ZONE

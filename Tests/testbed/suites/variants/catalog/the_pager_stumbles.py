@@ -1,4 +1,4 @@
-"""Services for paging have errors of their own."""
+"""Paging services return errors too."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""The login that only a rejoin needs is not used for months, and missed when passwords are changed (patroni/patroni#2581)."""
+"""The login that only a rejoin needs goes unused for months, and is missed in a password rotation (patroni/patroni#2581)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

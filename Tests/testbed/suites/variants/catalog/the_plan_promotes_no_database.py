@@ -1,4 +1,4 @@
-"""Who begins with the plan of `holdfast init` has no step for the database."""
+"""The starter plan from `holdfast init` has no database step."""
 
 from testbed.clusters.namespace import NamespaceCluster, as_yaml
 

@@ -1,4 +1,4 @@
-"""A data centre without power takes no last order, and closes no connection."""
+"""A data centre that loses power accepts no final write, and closes no connection."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

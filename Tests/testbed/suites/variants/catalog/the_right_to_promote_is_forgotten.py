@@ -1,4 +1,4 @@
-"""Who makes roles with Terraform or Ansible leaves out the rights to single functions."""
+"""Roles created with Terraform or Ansible often lack grants on individual functions."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Many give the role for replication nothing but that (patroni/patroni#3685, cloudnative-pg/cloudnative-pg#2435)."""
+"""The replication role often has no other privileges (patroni/patroni#3685, cloudnative-pg/cloudnative-pg#2435)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.postgres import FOR_REWINDING

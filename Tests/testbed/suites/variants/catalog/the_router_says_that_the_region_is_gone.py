@@ -1,4 +1,4 @@
-"""Where routes are withdrawn, packets do not vanish: each is answered at once with an error."""
+"""When routes are withdrawn, packets are rejected at once instead of being dropped silently."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Against a mistaken DROP TABLE some keep the standby an hour behind (patroni/patroni#1402)."""
+"""A standby is delayed by an hour to protect against an accidental DROP TABLE (patroni/patroni#1402)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Inside a company, web servers have certificates that only it trusts."""
+"""Internal web servers have certificates that are not publicly trusted."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Banks and governments sign their zones, and take the longest keys (PowerDNS/pdns#12182)."""
+"""Banks and governments use DNSSEC, and the longest keys (PowerDNS/pdns#12182)."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Zones that came from Windows have names in capitals, and a time to live of an hour."""
+"""Zones migrated from Windows have uppercase names and a one-hour TTL."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,4 +1,4 @@
-"""Who handles money makes every transaction serializable."""
+"""Financial applications make every transaction serializable."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

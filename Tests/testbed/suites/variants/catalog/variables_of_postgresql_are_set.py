@@ -1,4 +1,4 @@
-"""Administrators set PGDATA, PGPORT and the like for all, for another cluster than this one."""
+"""Administrators set PGDATA, PGPORT and similar variables system-wide, for a different cluster."""
 
 from testbed.clusters.namespace import NamespaceCluster
 

@@ -1,7 +1,7 @@
-"""A region with a PostgreSQL primary is cut off, and the other one takes over.
+"""The region with the PostgreSQL primary is partitioned, and the other one takes over.
 
-Its last write comes before the first one there. The old primary then has writes that the new one lacks.
-It becomes a standby again when an operator says that it may, keeps these writes in a file, and takes over by a planned move.
+The old primary's last write precedes the new one's first, and it is left with diverged transactions. With an operator's approval
+it saves them to a file and rejoins as a standby, then takes over in a planned move.
 """
 
 import re

@@ -26,7 +26,7 @@ def run(testbed: World) -> None:
     postgres.crash(EAST)
     expect(postgres.ask(EAST, "SHOW transaction_read_only").strip() == "off", "the server itself would take a write again")
 
-    # Others see the region up: that is no failure, but a case for operators.
+    # Other regions see this one as up, so this is not a regional failure, but needs an operator.
     verdict = testbed.record("failover.verdictTaken", since=killed)
     expect((verdict["region"], verdict["verdict"]) == (EAST.name, "isolated"), f"it is judged as isolated: {verdict}")
     testbed.record("notification.delivered", since=killed, matches=lambda one: "is isolated" in one["title"])

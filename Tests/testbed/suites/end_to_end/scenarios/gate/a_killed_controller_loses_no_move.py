@@ -1,7 +1,6 @@
-"""The only controller is killed in the middle of moves: the next one goes on, and no command is lost and no step left out or repeated.
-What hooks printed is still known.
+"""The only controller is killed during moves: its successor resumes, with no command lost and no step skipped or repeated.
 
-A name server of the zone dies with the region, and delays no move.
+Hook output is preserved. One of the zone's name servers dies with the region, and delays no move.
 """
 
 import time
@@ -51,7 +50,7 @@ def a_failover_goes_on_where_it_was(testbed: World, copy: Part, count: Part, war
     killed = time.time()
     units.kill("named-secondary", *(unit.name for unit in units.of(WEST)))
 
-    # The lease of the dead region is waited for.
+    # While waiting for the dead region's lease to expire.
     testbed.record("failover.proposalOpened", since=killed)
     restart(testbed)
     # The step still runs when the next controller asks.
@@ -67,7 +66,7 @@ def a_failover_goes_on_where_it_was(testbed: World, copy: Part, count: Part, war
     count.may_end.touch()
     testbed.wait_for("the second step to end without a controller", count.has_ended.exists)
     testbed.cluster.start_controller()
-    # Right between two steps, as far as that can be hit.
+    # Between two steps, as closely as timing allows.
     warm.may_end.touch()
     testbed.wait_for("the third step", lambda: warm.hook.runs)
     restart(testbed)

@@ -10,7 +10,7 @@ from testbed.support import programs
 from testbed.support.answer import expect
 
 SECONDS = 35
-# In seconds. What a controller leaves to guardians when it stops is longer.
+# In seconds. The handover grant of a stopping controller lasts longer.
 AWAY = LONG_LEASE + 2
 
 

@@ -1,4 +1,4 @@
-"""The API with a real controller: the same bytes as the command line, roles, keys and events across its death, and the guide's examples."""
+"""The API with a real controller: output identical to the CLI's, roles, keys and events across a crash, the guide's examples."""
 
 import hashlib
 import hmac
@@ -44,7 +44,7 @@ def answers_are_what_the_command_line_prints(testbed: World, viewer: Caller, act
     actor.ask("/actions", {"text": "Überall \"prüfen\"", "owner": "jane", "due": "2099-01-15"}).must_be(200)
     actor.ask("/plans", {"source": testbed.cluster.plan_file(with_drill(PLAN)).read_text() + "# again\n", "reason": "again"}).must_be(200)
     plan = f"/applications/{APPLICATION}/plan"
-    # The others have the time of day in them; the unit tests compare all.
+    # The others contain timestamps; the unit tests compare all of them.
     for path, words in {plan: f"plan show {APPLICATION}", f"{plan}?version=1": f"plan history {APPLICATION} 1",
                         f"{plan}/history": f"plan history {APPLICATION}", "/actions": "actions", "/tokens": "token list",
                         f"/executions/{execution}": f"executions show {execution}"}.items():
