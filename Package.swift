@@ -14,9 +14,12 @@ let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swif
 
 // deploy/launch.sh sets this, so that one `swift build` makes the three programs and nothing else.
 let isProgramsOnly = Context.environment["HOLDFAST_PROGRAMS_ONLY"] != nil
+// `deploy/test --quick` names its targets here, and the package then has only those and their dependencies.
+let onlyTargets: [String]? = Context.environment["HOLDFAST_TARGETS"]?.split(separator: " ").map(String.init)
 
-// The simulator and the tests compute in these for minutes. Optimising them takes minutes too, which the programs alone do not repay.
-let optimized: [SwiftSetting] = isProgramsOnly ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
+// The simulator and the tests compute in these for minutes. Optimising them takes minutes too, which only a full test run repays.
+let optimized: [SwiftSetting] =
+    isProgramsOnly || onlyTargets != nil ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
 // Modules without heavy computation are optimised for size.
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
@@ -26,6 +29,8 @@ let smallProgram: [LinkerSetting] = [
     .linkedLibrary("FoundationEssentials"),
 ]
 
+func targetName(_ path: String) -> String { String(path.drop { $0 != "/" }.dropFirst()) }
+
 /// A target is named after its folder, `Sources/LAYER/NAME`.
 func library(
     _ path: String,
@@ -33,9 +38,8 @@ func library(
     _ settings: [SwiftSetting] = [],
     exclude: [String] = []
 ) -> Target {
-    let name = String(path.drop { $0 != "/" }.dropFirst())
-    return .target(
-        name: name,
+    .target(
+        name: targetName(path),
         dependencies: imports,
         path: "Sources/\(path)",
         exclude: exclude,
@@ -53,8 +57,9 @@ func program(_ name: String, _ imports: [Target.Dependency], _ settings: [SwiftS
     )
 }
 
-func suite(_ name: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: imports, exclude: exclude)
+/// A test target is named after its folder, `Tests/LAYER/NAME`. It may also import what its dependencies import.
+func suite(_ path: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
+    .testTarget(name: targetName(path), dependencies: imports, path: "Tests/\(path)", exclude: exclude)
 }
 
 // Values in, values out: no clock, no socket, no Foundation.
@@ -386,135 +391,118 @@ let testing: [Target] = [
         ]
     ),
     program("holdfast-simulate", ["Domain", "Ports", "Simulation", arguments]),
-    // What tests of several targets need.
-    .target(
-        name: "TestSupport",
-        dependencies: ["DNS", "Domain", "Ports", nio],
-        path: "Tests/TestSupport",
-        exclude: [
-            "aws.py", "aws_aurora.py", "aws_aurora.sql", "aws_edge.py", "aws_front.py", "aws_models.py", "aws_rds.py",
-            "aws_rds_backups.py", "aws_rights.py", "aws_s3.py", "aws_scratch.py", "aws_steering.py", "aws_strict.py",
-        ]
-    ),
+]
 
-    suite("DomainTests", ["Domain"]),
-    suite("HostTests", ["Domain", "Host"]),
+// What several suites share.
+let testSupport: [Target] = [
+    suite("Support/DriverFixtures", ["DriverFactory", "Fences", "MockAWS", "PostgresFixtures"]),
+    suite("Support/HostFixtures", ["Host", "TestSupport", logging]),
+    suite("Support/LeaseFixtures", ["AgentCore"]),
+    suite("Support/MockAWS", ["TestSupport"], exclude: ["Server"]),
+    suite("Support/NetworkFixtures", ["DNS", "Host", "TestSupport", nioHTTP1]),
+    suite("Support/OperatorFixtures", ["CLI", "TestSupport"]),
+    suite("Support/PlanFixtures", ["PlanFile", "TestSupport"]),
+    suite("Support/PostgresFixtures", ["PostgresDriver", "TestSupport"]),
+    suite("Support/StoreFixtures", ["InMemoryPorts", "StoreSQLite", "TestSupport"]),
+    suite("Support/TestSupport", ["Ports"]),
+    suite("Support/TransportFixtures", ["LineTransport", "TestSupport"]),
+]
+
+// One for each module, in the same layer.
+let unitSuites: [Target] = [
+    suite("Core/AgentCoreTests", ["AgentCore", "LeaseFixtures"]),
     suite(
-        "RunbookTests",
-        ["Domain", "OperatorAPI", "Runbook", "TestSupport"],
-        exclude: ["Execution/Scenarios", "Execution/stages.txt"]
+        "Core/DecisionTests",
+        ["Decision", "LeaseFixtures", "TestSupport"],
+        exclude: ["AdminRequests/Briefings", "AdminRequests/metrics.txt", "Alerting/six-hours.txt"]
     ),
+    suite("Core/DomainTests", ["Domain"]),
+    suite("Core/PortsTests", ["Ports"]),
+    suite("Core/RunbookTests", ["Runbook", "PlanFixtures"], exclude: ["Execution/Scenarios", "Execution/stages.txt"]),
+    suite("Platform/AWSTests", ["AWS"]),
+    suite("Platform/CryptographyTests", ["Cryptography", "TestSupport"]),
+    suite("Platform/DNSTests", ["DNS", "NetworkFixtures"]),
+    suite("Platform/HTTPTests", ["HTTP", "NetworkFixtures"]),
+    suite("Platform/HostTests", ["Host", "HostFixtures"]),
+    suite("Platform/SQLiteTests", ["SQLite"]),
+    suite("Platform/TLSTests", ["TLS", "TestSupport", nioEmbedded, nioPosix]),
+    suite("Platform/TimeZonesTests", ["TimeZones"]),
+    suite("Formats/AgentFileTests", ["AgentFile", "HostFixtures"]),
+    suite("Formats/AgentStateTests", ["AgentState", "TestSupport"], exclude: ["Released"]),
+    suite("Formats/ConfigurationFileTests", ["ConfigurationFile", "TestSupport"]),
+    suite("Formats/JournalFormatTests", ["JournalFormat", "StoreFixtures"]),
+    suite("Formats/PlanFileTests", ["PlanFile", "PlanFixtures"], exclude: ["validate.py"]),
+    suite("Transport/AgentProtocolTests", ["AgentProtocol", "TestSupport"], exclude: ["Golden"]),
+    suite("Transport/CertificateRenewalTests", ["CertificateRenewal", "TransportFixtures"]),
     suite(
-        "SimulationTests",
-        ["Domain", "Simulation", "TestSupport"],
-        exclude: ["Scenarios", "fingerprints.txt"]
-    ),
-    suite(
-        "DecisionTests",
-        ["AgentCore", "Decision", "Domain", "OperatorAPI", "Runbook", "TestSupport"],
-        exclude: ["Cluster/Briefings", "Cluster/metrics.txt", "Cluster/six-hours.txt"]
-    ),
-    suite(
-        "ControllerTests",
-        [
-            "Controller", "Decision", "Domain", "InMemoryPorts", "OperatorAPI", "Ports", "Runbook", "TestSupport",
-            logging,
-        ]
-    ),
-    suite(
-        "ConfigurationFileTests",
-        ["ConfigurationFile", "Cryptography", "Domain", "Ports", "TestSupport"]
-    ),
-    suite("PlanFileTests", ["Domain", "PlanFile", "Ports", "Runbook", "TestSupport"], exclude: ["validate.py"]),
-    suite("PlanImportTests", ["Domain", "PlanFile", "PlanImport", "Runbook", "TestSupport", "YAML"]),
-    suite(
-        "AgentProtocolTests",
-        ["AgentProtocol", "Domain", "TestSupport"],
-        exclude: ["Golden"]
-    ),
-    suite("CryptographyTests", ["COpenSSL", "Cryptography", "Domain", "TestSupport"]),
-    suite(
-        "TLSTests",
-        ["COpenSSL", "Cryptography", "Domain", "TLS", "TestSupport", nio, nioEmbedded, nioPosix]
-    ),
-    suite(
-        "LineTransportTests",
-        [
-            "CertificateRenewal",
-            "AgentProtocol", "Cryptography", "DNS", "Domain", "LineTransport", "Ports", "TLS", "TestSupport", logging,
-            nio, nioEmbedded, nioPosix,
-        ],
+        "Transport/LineTransportTests",
+        ["LineTransport", "NetworkFixtures", "TransportFixtures", nioEmbedded],
         exclude: ["python_agent.py"]
     ),
+    suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),
+    suite("Drivers/PostgresDriverTests", ["PostgresDriver"]),
+    suite("Node/ChecksTests", ["Checks", "HostFixtures", "NetworkFixtures", "Runbook"]),
+    suite("Node/FencesTests", ["Fences", "HostFixtures"]),
+    suite("Node/HooksTests", ["Hooks", "HostFixtures"]),
+    suite("Node/StatusEndpointTests", ["StatusEndpoint", "HostFixtures"]),
+    suite("Control/ControllerTests", ["Controller", "InMemoryPorts", "TestSupport"]),
+    suite("Control/DNSProvidersTests", ["DNSProviders", "TestSupport"]),
+    suite("Control/EndpointsTests", ["Endpoints", "Notifiers", "TestSupport"]),
+    suite("Control/NotifiersTests", ["Notifiers", "NetworkFixtures"]),
+    suite("Control/OnCallCalendarsTests", ["OnCallCalendars", "TestSupport"]),
+    suite("Control/StoreSQLiteTests", ["StoreSQLite", "StoreFixtures"], exclude: ["Released"]),
+    suite("Operator/CLITests", ["CLI", "OperatorFixtures"], exclude: ["Golden"]),
+    suite("Operator/ClientTests", ["Client", "OperatorFixtures"]),
+    suite("Operator/ConsoleTests", ["Console", "OperatorFixtures"]),
+    suite("Operator/HTTPAPITests", ["HTTPAPI", "OperatorFixtures"], exclude: ["Golden"]),
+    suite("Operator/PlanImportTests", ["PlanImport", "TestSupport"]),
+    suite("Operator/ReportsTests", ["Reports", "OperatorFixtures"], exclude: ["Golden"]),
+    suite("Operator/SetupTests", ["Setup", "OperatorFixtures"]),
+    suite("Testing/InMemoryPortsTests", ["InMemoryPorts", "StoreFixtures"]),
+    suite("Testing/SimulationTests", ["Simulation", "TestSupport"], exclude: ["Scenarios", "fingerprints.txt"]),
+]
+
+// These start servers or Holdfast's programs, or change the kernel's packet filter.
+let integrationSuites: [Target] = [
+    suite("Integration/AWSIntegrationTests", ["AWS", "MockAWS"]),
     suite(
-        "HTTPTests",
-        ["Checks", "Domain", "HTTP", "Host", "Ports", "TestSupport", nio, nioPosix]
-    ),
-    suite(
-        "StoreTests",
-        [
-            "Cryptography", "Domain", "HTTP", "Host", "InMemoryPorts", "JournalFormat", "Ports", "SQLite",
-            "StoreEtcd", "StoreSQLite", "TLS", "TestSupport", logging,
-        ],
-        exclude: ["Released"]
-    ),
-    suite(
-        "AWSTests",
-        ["AWS", "Cryptography", "Domain", "HTTP", "Host", "TestSupport"]
-    ),
-    // Apart from other tests of agents: starting servers holds up the threads that those are timed on.
-    suite(
-        "PostgreSQLTests",
-        [
-            "AgentFile", "AgentState", "Checks", "CloudNativePGDriver", "ConfigurationFile", "DNS", "Domain", "Driver",
-            "DriverFactory", "Fences", "Hooks", "Host", "Kubernetes", "Ports", "PostgreSQL", "PostgresDriver",
-            "RDSDriver", "TestSupport", logging, nio,
-        ]
-    ),
-    suite(
-        "NodeTests",
-        [
-            "AgentFile", "AgentState", "Checks", "ConfigurationFile", "Domain", "Driver", "Fences", "Hooks", "Host",
-            "NFTables", "Ports", "PostgreSQL", "PostgresDriver", "Runbook", "ServiceDriver", "StatusEndpoint",
-            "TestSupport", logging, nio, nioPosix,
-        ],
-        exclude: ["Memory/Released"]
-    ),
-    // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
-    suite(
-        "AgentProgramTests",
-        ["AgentState", "Domain", "Host", "Ports", "RDSDriver", "TestSupport"],
+        "Integration/AgentProgramTests",
+        ["MockAWS", "RDSDriver"],
         exclude: ["ServiceSteps", "supervisor.py", "writer.py"]
     ),
-    // Runs the agent's program on tar, restic and MariaDB.
+    suite("Integration/ChecksIntegrationTests", ["Checks", "MockAWS", "NetworkFixtures", "PostgresFixtures"]),
+    suite("Integration/CloudNativePGDriverIntegrationTests", ["CloudNativePGDriver", "PostgresFixtures"]),
     suite(
-        "RestoreTests",
-        [
-            "AgentFile", "AgentState", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "Hooks", "Host",
-            "AgentCommands", "Cryptography", "FileDriver", "Ports", "TLS", "TestSupport",
-        ]
+        "Integration/DNSProvidersIntegrationTests",
+        ["DNSProviders", "Decision", "InMemoryPorts", "MockAWS", "NetworkFixtures"]
     ),
-    suite(
-        "ProvidersTests",
-        [
-            "AWS", "Checks", "Cryptography", "DNS", "DNSProviders", "Decision", "Domain", "Endpoints", "HTTP", "Host",
-            "InMemoryPorts", "Notifiers", "OnCallCalendars", "Ports", "TLS", "TestSupport", "TimeZones", logging, nio,
-            nioHTTP1, nioPosix,
-        ],
-        exclude: ["smtp.py"]
-    ),
-    suite(
-        "CommandsTests",
-        [
-            "CLI", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "Host", "OperatorAPI", "PlanFile", "Ports",
-            "Reports", "Runbook", "Setup", "TestSupport",
-        ],
-        exclude: ["Golden"]
-    ),
+    suite("Integration/DriverIntegrationTests", ["Driver", "DriverFixtures"]),
+    suite("Integration/FencesIntegrationTests", ["Fences", "PostgresFixtures"]),
+    suite("Integration/FileDriverIntegrationTests", ["FileDriver", "AgentCommands", "TestSupport"]),
+    suite("Integration/HooksIntegrationTests", ["Hooks", "MockAWS", "PostgresFixtures"]),
+    suite("Integration/NFTablesIntegrationTests", ["NFTables", "Fences", "HostFixtures"]),
+    suite("Integration/NotifiersIntegrationTests", ["Notifiers", "TestSupport"], exclude: ["smtp.py"]),
+    suite("Integration/PostgreSQLIntegrationTests", ["PostgreSQL", "PostgresFixtures"]),
+    suite("Integration/PostgresDriverIntegrationTests", ["PostgresDriver", "Checks", "MockAWS", "PostgresFixtures"]),
+    suite("Integration/RDSDriverIntegrationTests", ["RDSDriver", "Checks", "DriverFixtures"]),
+    suite("Integration/RestoreTests", ["Hooks", "TestSupport"]),
+    suite("Integration/ServiceDriverIntegrationTests", ["ServiceDriver", "Checks", "MockAWS"]),
+    suite("Integration/StoreTests", ["StoreEtcd", "StoreFixtures"]),
 ]
 
 let product: [Target] = [core, platform, formats, transport, drivers, node, control, operatorTools, programs].flatMap {
     $0
+}
+
+let all: [Target] = [product, testing, testSupport, unitSuites, integrationSuites].flatMap { $0 }
+
+@MainActor func withDependencies(_ names: [String]) -> [Target] {
+    var (pending, reached) = (names, Set<String>())
+    while let name = pending.popLast() {
+        guard reached.insert(name).inserted, let target = all.first(where: { $0.name == name }) else { continue }
+        for case .byNameItem(let dependency, _) in target.dependencies { pending.append(dependency) }
+    }
+    return all.filter { reached.contains($0.name) }
 }
 
 let package = Package(
@@ -534,6 +522,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
     ],
-    targets: isProgramsOnly ? product : product + testing,
+    targets: onlyTargets.map(withDependencies) ?? (isProgramsOnly ? product : all),
     swiftLanguageModes: [.v6]
 )

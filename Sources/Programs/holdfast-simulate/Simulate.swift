@@ -29,7 +29,7 @@ import Simulation
     @Flag(help: "With --bug: the same faults, but keep the clause; no violation may be found then.") var control =
         false
     @Flag(help: "List the clauses that can be left out.") var listBugs = false
-    @Option(help: "The folder of the scenarios.") var scenarios = "Tests/SimulationTests/Scenarios"
+    @Option(help: "The folder of the scenarios.") var scenarios = "Tests/Testing/SimulationTests/Scenarios"
     @Option(help: "Test the diagnosis instead: all, singles, list, or a case such as agent/a1:stopped+region/c:down.")
     var failures: String?
 

@@ -23,7 +23,7 @@ class AWS:
         self.endpoint = f"http://{address}:{PORT}"
         # Held from a request until its answer.
         self.turn = threading.Lock()
-        python, script = ROOT / ".build/python/bin/python3", ROOT / "Tests/Support/MockAWS/aws.py"
+        python, script = ROOT / ".build/python/bin/python3", ROOT / "Tests/Support/MockAWS/Server/aws.py"
         command = [*entering, str(python), str(script), str(PORT), address]
         log = (directory / "aws.log").open("w")
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
@@ -37,7 +37,7 @@ class AWS:
         return self.process.stdout.readline() if self.process.stdout else ""
 
     def request(self, *words: str) -> str:
-        """Sends a command to Tests/Support/MockAWS/aws.py."""
+        """Sends a command to Tests/Support/MockAWS/Server/aws.py."""
         with self.turn:
             if self.process.stdin:
                 self.process.stdin.write("\t".join(words) + "\n")

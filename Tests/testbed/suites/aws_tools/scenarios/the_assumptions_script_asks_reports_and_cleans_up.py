@@ -1,4 +1,4 @@
-"""deploy/confirm-aws against Tests/Support/MockAWS/aws_scratch.py. Its psql gives fixed answers."""
+"""deploy/confirm-aws against Tests/Support/MockAWS/Server/aws_scratch.py. Its psql gives fixed answers."""
 
 import json
 import re
@@ -76,7 +76,7 @@ def a_failed_clean_up_can_be_repeated(station):
 
 
 def run(station):
-    Program([ROOT / ".build/python/bin/python3", ROOT / "Tests/Support/MockAWS/aws_scratch.py", 5001], station.directory / "scratch.log", station.directory)
+    Program([ROOT / ".build/python/bin/python3", ROOT / "Tests/Support/MockAWS/Server/aws_scratch.py", 5001], station.directory / "scratch.log", station.directory)
     station.variables |= {"AWS_ENDPOINT_URL": ENDPOINT, "HOLDFAST_CONFIRM_PAUSE": "0"}
     station.write("../bin/psql", PSQL, 0o755)
     wait_for("the stand-in", lambda: station.type(f"curl {ENDPOINT}/test/resources").code == DONE, 600)

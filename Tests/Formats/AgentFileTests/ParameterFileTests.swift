@@ -1,0 +1,122 @@
+import ConfigurationFile
+import Foundation
+import Ports
+import TestSupport
+import Testing
+
+@testable import AgentFile
+@testable import Host
+@testable import HostFixtures
+
+/// What an application reads is changed as a whole, and stays readable for it.
+struct ParameterFileTests {
+    private let scratch: Scratch
+    private var path: String { scratch.file("host") }
+    private var parameter: ParameterDefinition { ParameterDefinition(file: ConfiguredPath(path)) }
+
+    init() async throws { scratch = try Scratch() }
+
+    @Test func fileKeepsItsMode() async throws {
+        try Data("10.1.0.5\n".utf8).write(to: URL(fileURLWithPath: path))
+        chmod(path, 0o640)
+        #expect(try await !parameter.place.has("10.1.0.6"))
+        try await parameter.set(to: "10.1.0.6")
+        #expect(TextFile.read(path) == "10.1.0.6\n")
+        #expect(try await parameter.place.has("10.1.0.6"))
+        let mode = try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
+        #expect(mode == 0o640)
+    }
+
+    /// Write access to the directory gives no access to other files.
+    @Test func aPlantedLinkIsNotFollowed() async throws {
+        try scratch.write("other", "kept")
+        try Data("10.1.0.5\n".utf8).write(to: URL(fileURLWithPath: path))
+        try FileManager.default.createSymbolicLink(
+            atPath: "\(path).new",
+            withDestinationPath: scratch.file("other")
+        )
+        try await parameter.set(to: "10.1.0.6")
+        #expect(TextFile.read(path) == "10.1.0.6\n" && TextFile.read(scratch.file("other")) == "kept")
+    }
+
+    /// By a slip in its name, or before the application was there.
+    @Test func nothingIsWrittenWhereNoApplicationReads() async throws {
+        let refusal = await #expect(throws: PortError.self) { try await parameter.set(to: "10.1.0.6") }
+        #expect(refusal?.message.contains("create it once") == true)
+        await #expect(throws: PortError.self) { try await parameter.place.has("10.1.0.6") }
+        #expect(!FileManager.default.fileExists(atPath: path))
+    }
+
+    @Test(arguments: ["10.1.0.6\nuser=somebody", ""])
+    func valueMustBeOneLine(value: String) async throws {
+        try Data("10.1.0.5\n".utf8).write(to: URL(fileURLWithPath: path))
+        await #expect(throws: PortError.self) { try await parameter.set(to: value) }
+        #expect(TextFile.read(path) == "10.1.0.5\n")
+    }
+
+    private func settings(_ key: String) -> ParameterDefinition {
+        ParameterDefinition(file: ConfiguredPath(path), key: key)
+    }
+
+    @Test func quotesAreFoundBesideCombiningMarks() async throws {
+        try scratch.write("host", "A='\u{301} b\u{600}' # kept\n")
+        try await settings("A").set(to: "c d")
+        #expect(scratch.text("host") == "A='c d' # kept\n")
+    }
+
+    @Test func onlyTheNamedSettingOfAFileChanges() async throws {
+        let file = """
+            # printapp\r
+            SECRET=do-not-lose-me
+            DB_HOST_OLD=1
+            export DB_HOST="10.1.0.5"  # the primary
+            DB_HOST = 10.1.0.5\r
+            URL='postgres://a b'
+            """
+        try scratch.write("host", file)
+        try await settings("DB_HOST").set(to: "10.2.0.5")
+        #expect(scratch.text("host") == file.replacing("10.1.0.5", with: "10.2.0.5"))
+        #expect(try await settings("DB_HOST").place.has("10.2.0.5"))
+        #expect(try await !settings("DB_HOST").place.has("10.1.0.5"))
+        try await settings("URL").set(to: "postgres://c d")
+        #expect(scratch.text("host")?.hasSuffix("URL='postgres://c d'") == true)
+    }
+
+    @Test(arguments: [
+        ("A=1\nB=2\n", nil, "3", "several lines"), ("DB_HOST=1\n", nil, "3", "key: DB_HOST"),
+        ("A=1\n", "B", "3", "no line B=…"), ("A=1\n", "A", "3 4", "quotes"), ("A=\"1\"\n", "A", "$3", "quotes"),
+        ("A=\"1\\\"2\"\n", "A", "3", "on one line"), ("A=\"1\n2\"\n", "A", "3", "on one line"),
+        ("A=1\n", "A", "\u{600};id", "quotes"), ("A='1'\n", "A", "3'\u{301}", "quotes"),
+    ])
+    func changeThatWouldDamageTheFileIsRefused(file: String, key: String?, value: String, message: String) async throws
+    {
+        try scratch.write("host", file)
+        let parameter = ParameterDefinition(file: ConfiguredPath(path), key: key)
+        let refusal = await #expect(throws: PortError.self) { try await parameter.set(to: value) }
+        #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
+        #expect(scratch.text("host") == file)
+    }
+
+    /// Users often keep configuration in one place for several programs.
+    @Test func otherNamesOfTheFileShowTheNewValue() async throws {
+        try scratch.write("host", "a-long-name.acme.example\n")
+        try FileManager.default.linkItem(atPath: path, toPath: scratch.file("hard"))
+        try FileManager.default.createSymbolicLink(atPath: scratch.file("soft"), withDestinationPath: "host")
+        let soft = ParameterDefinition(file: ConfiguredPath(scratch.file("soft")))
+        try await soft.set(to: "10.1.0.6")
+        #expect(scratch.text("host") == "10.1.0.6\n" && scratch.text("hard") == "10.1.0.6\n")
+        #expect(scratch.text("soft") == "10.1.0.6\n" && !scratch.exists("host.new"))
+        let kind = try FileManager.default.attributesOfItem(atPath: scratch.file("soft"))[.type] as? FileAttributeType
+        #expect(kind == .typeSymbolicLink)
+    }
+
+    /// A label of SELinux is such an attribute.
+    @Test func theFileKeepsItsSecurityAttributes() async throws {
+        try scratch.write("host", "10.1.0.5\n")
+        let call = "import os, sys; os.setxattr(sys.argv[1], 'security.holdfast', b'label')"
+        await sh([python, "-c", call, path])
+        try await parameter.set(to: "10.1.0.6")
+        let question = "import os, sys; print(os.getxattr(sys.argv[1], 'security.holdfast').decode())"
+        #expect(await sh([python, "-c", question, path]) == "label")
+    }
+}

@@ -1,0 +1,79 @@
+import ConfigurationFile
+import Domain
+import Foundation
+import TestSupport
+import Testing
+
+@testable import AgentFile
+@testable import Checks
+@testable import PostgresFixtures
+
+/// What agents tell controllers about the databases of their hosts.
+@Suite(aFewAtOnce) struct DatabaseDescriptionTests {
+    private func runner(_ place: String) -> LocalCheckRunner {
+        LocalCheckRunner(databases: ["main": DatabaseDefinition(dsnVariable: "DSN")], environment: ["DSN": place])
+    }
+
+    private func described(_ place: String) async -> DatabaseDescription {
+        await runner(place).describe("main", of: "shop")
+    }
+
+    private func description(_ takesWrites: Bool?, _ reason: String? = nil) -> DatabaseDescription {
+        DatabaseDescription(name: "main", application: "shop", takesWrites: takesWrites, reason: reason)
+    }
+
+    @Test func aPrimaryTakesWritesAndAStandbyNamesItsSource() async throws {
+        let source = try PostgresServer()
+        #expect(await described(source.place()) == description(true))
+        let server = try PostgresServer(following: source)
+        let standby = description(false, "it is a standby of 127.0.0.1")
+        #expect(await eventually { await described(server.place()) == standby })
+        try server.execute("SELECT pg_promote()")
+        #expect(await described(server.place()) == description(true))
+        try server.execute("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()")
+        #expect(await eventually { await described(server.place()) == description(false, "it is read-only") })
+    }
+
+    @Test func onlyAServerThatIsAskedCanTakeNone() async throws {
+        let gone = await described("host=127.0.0.1 port=1 user=postgres")
+        #expect(gone.takesWrites == false && gone.reason?.contains("refused") == true, "\(gone)")
+        let server = try PostgresServer()
+        #expect(await described(server.place(user: "nobody")) == description(nil), "the agent's own mistake")
+        let unknown = await LocalCheckRunner().describe("main", of: "shop")
+        #expect(unknown == description(nil))
+    }
+
+    /// No timeout of the server ends such a wait: for customers the database is down.
+    @Test func commitsThatWaitForALostStandbyAreNoWrites() async throws {
+        let server = try PostgresServer(settings: ["synchronous_standby_names": "nobody"])
+        let client = Process()
+        client.executableURL = URL(fileURLWithPath: "/usr/bin/env")
+        client.arguments = ["psql", "-Xq", "-d", server.place(), "-c", "CREATE TABLE orders (id int)"]
+        try client.run()
+        defer { client.terminate() }
+        let isSeen = await eventually {
+            await described(server.place()).reason?.contains("synchronous_standby_names") == true
+        }
+        #expect(isSeen)
+    }
+
+    /// The probe's message fits into the existing WAL, but a row does not fit into its table.
+    @Test func aFullDiskTakesNoCommands() async throws {
+        let server = try PostgresServer()
+        let disk = server.directory + ".disk"
+        try FileManager.default.createDirectory(atPath: disk, withIntermediateDirectories: false)
+        let small = try SmallDisk(at: disk, size: "48m")
+        defer { small.remove() }
+        _ = try Program("install", "-d", "-o", "postgres", "-g", "postgres", "-m", "700", disk + "/space")
+        try server.execute("CREATE TABLESPACE small LOCATION '\(disk)/space'", "CREATE DATABASE shop TABLESPACE small")
+        let place = server.place() + " dbname=shop"
+        #expect(await described(place) == description(true))
+        try small.fill()
+        #expect(await described(place) == description(false, "its disk is full"))
+        let check = AssignedCheck.sample("postgres", ["database": "main"], id: "db", timeout: .seconds(20))
+        let seen = await runner(place).run(check)
+        #expect(seen.outcome == .failed && seen.summary.contains("its disk is full"), "\(seen)")
+        try FileManager.default.removeItem(atPath: disk + "/filler")
+        #expect(await described(place) == description(true))
+    }
+}

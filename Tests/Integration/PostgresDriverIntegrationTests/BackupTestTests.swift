@@ -1,0 +1,182 @@
+import ConfigurationFile
+import Domain
+import Foundation
+import Ports
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import AgentFile
+@testable import PostgresDriver
+@testable import PostgresFixtures
+
+/// Backups of a real server are restored, asked, and gone again.
+@Suite(aFewAtOnce) struct BackupTestTests {
+    private static let asPostgres = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
+    private let bin: String
+    private let server: PostgresServer
+    private let printed = Printed()
+
+    private final class Printed: Sendable {
+        private let lines = Mutex<[String]>([])
+        func add(_ line: String) { lines.withLock { $0.append(line) } }
+        var text: String { lines.withLock { $0.joined(separator: "\n") } }
+        func output(_ name: String) -> String? {
+            let mark = "::output \(name)="
+            return lines.withLock { $0.last { $0.hasPrefix(mark) } }.map { String($0.dropFirst(mark.count)) }
+        }
+    }
+
+    /// A server that archives its WAL, with 100 rows.
+    init() throws {
+        bin = try #require(PostgresServer.programs)
+        server = try PostgresServer(settings: [
+            "archive_mode": "on", "archive_command": #"'mkdir -p "$PWD.archive" && cp %p "$PWD.archive/%f"'"#,
+        ])
+        try asPostgres("mkdir", place("backups"), place("scratch"))
+        try server.execute("CREATE TABLE orders (number int)", "INSERT INTO orders SELECT generate_series(1, 100)")
+    }
+
+    private func place(_ name: String) -> String { "\(server.directory).\(name)" }
+
+    private func asPostgres(_ arguments: String...) throws {
+        let done = try Program(Self.asPostgres + arguments)
+        try #require(done.status == 0, "\(done.output)")
+    }
+
+    /// Makes a backup that was finished a while ago.
+    private func back(up options: String...) throws {
+        let arguments = ["\(bin)/pg_basebackup", "-D", place("backups/one"), "-c", "fast", "-d", server.place()]
+        let done = try Program(Self.asPostgres + arguments + options)
+        try #require(done.status == 0, "\(done.output)")
+        try age()
+    }
+
+    /// What has just been changed would not be taken for whole.
+    private func age() throws {
+        try asPostgres("find", place("backups/one"), "-exec", "touch", "-h", "-d", "10 minutes ago", "{}", "+")
+    }
+
+    /// Waits until all that was written up to now is archived.
+    private func archive() async throws {
+        let segment = try server.execute("SELECT pg_walfile_name(pg_switch_wal())")
+        let isThere = await eventually { FileManager.default.fileExists(atPath: place("archive/\(segment)")) }
+        try #require(isThere)
+        let isWhole = try await eventually {
+            try server.execute("SELECT last_archived_wal >= '\(segment)' FROM pg_stat_archiver") == "t"
+        }
+        try #require(isWhole)
+    }
+
+    private func test(_ queries: String...) -> BackupTest {
+        let definition = BackupDefinition(
+            directory: ConfiguredPath(place("backups")),
+            log: ConfiguredPath(place("archive")),
+            restore: RestoreDefinition(scratch: ConfiguredPath(place("scratch")), programs: ConfiguredPath(bin))
+        )
+        return BackupTest(backups: definition.postgres(), queries: queries, print: printed.add)
+    }
+
+    private func expectFailure(_ message: String, of test: BackupTest) async throws {
+        let failure = await #expect(throws: PortError.self) { try await test.run() }
+        #expect(failure?.message.contains(message) == true, "\(failure?.message ?? "")\n\(printed.text)")
+        try expectNothingLeft()
+    }
+
+    private func expectNothingLeft() throws {
+        let left = try FileManager.default.contentsOfDirectory(atPath: place("scratch"))
+        #expect(left == ["holdfast-restore-main.lock"])
+        let running = "ls -l /proc/[0-9]*/cwd 2>/dev/null | grep -F \(place("scratch"))"
+        #expect(try Program("sh", "-c", running).output.isEmpty)
+    }
+
+    @Test func aBackupIsRestoredWithTheLogThatCameAfterIt() async throws {
+        try back()
+        try server.execute("INSERT INTO orders SELECT generate_series(101, 150)")
+        let last = try server.execute("SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)")
+        try await archive()
+        try await test("SELECT count(*) = 150 FROM orders;", "SELECT max(number) FROM orders").run()
+        let reaches = try #require(printed.output("reaches").flatMap { Timestamp($0) }, "\(printed.text)")
+        #expect(abs(reaches.milliseconds - (Int64(last) ?? 0)) < 5000, "\(reaches)")
+        #expect(printed.output("took").flatMap { Duration(text: $0) } ?? .zero > .zero)
+        #expect(printed.output("backup") == "one")
+        try expectNothingLeft()
+    }
+
+    @Test func aMissingScratchDirectoryIsNamed() async throws {
+        try back()
+        try asPostgres("rmdir", place("scratch"))
+        let failure = await #expect(throws: PortError.self) { try await test().run() }
+        #expect(
+            failure?.message.contains("backups.main.restore.scratch: \(place("scratch")) is not a directory") == true
+        )
+    }
+
+    @Test func archivesWithTablespacesAreRestoredToo() async throws {
+        try asPostgres("mkdir", place("space"))
+        try server.execute("CREATE TABLESPACE space LOCATION '\(place("space"))'")
+        try server.execute("CREATE TABLE users TABLESPACE space AS SELECT generate_series(1, 7) AS number")
+        try back(up: "--format=tar", "--gzip")
+        try await archive()
+        try await test("SELECT count(*) = 7 FROM users").run()
+        #expect(try server.execute("SELECT count(*) FROM users") == "7")
+        try expectNothingLeft()
+    }
+
+    /// Applying the log that has a tablespace made removes what is there, and that is the living server's.
+    @Test func restoredLogCannotChangeOtherFilesOfTheHost() async throws {
+        try back()
+        try asPostgres("mkdir", place("space"))
+        try server.execute("CREATE TABLESPACE space LOCATION '\(place("space"))'")
+        try server.execute("CREATE TABLE users TABLESPACE space AS SELECT 7 AS number", "CHECKPOINT")
+        try await archive()
+        try await expectFailure("Read-only file system", of: test())
+        try server.signal(SIGKILL)
+        let table = try FileManager.default.subpathsOfDirectory(atPath: place("space")).filter { $0.contains("/") }
+        #expect(!table.isEmpty, "its files are still there")
+    }
+
+    @Test func damagedBackupFailsTheTest() async throws {
+        try back()
+        let file = place("backups/one/global/pg_filenode.map")
+        try asPostgres("sh", "-c", #"printf x | dd of="$0" bs=1 seek=100 conv=notrunc 2>&1"#, file)
+        try age()
+        try await expectFailure(#"checksum mismatch for file "global/pg_filenode.map""#, of: test())
+    }
+
+    @Test func dataThatFailAQueryFailTheTest() async throws {
+        try back()
+        let query = "SELECT count(*) FROM orders WHERE number > 100"
+        try await expectFailure("the restored data fail a query of the plan: \(query)", of: test("SELECT true", query))
+        try await expectFailure("permission denied", of: test("SELECT pg_read_file('/etc/passwd')"))
+    }
+
+    @Test func logWithAGapOrDamageFailsTheTest() async throws {
+        try back()
+        for number in 1...3 {
+            try server.execute("INSERT INTO orders VALUES (\(1000 + number))")
+            try await archive()
+        }
+        let names = try FileManager.default.contentsOfDirectory(atPath: place("archive"))
+        let second = try #require(names.filter(WALArchive.isSegment).sorted().dropLast().last)
+        try asPostgres("dd", "if=/dev/zero", "of=\(place("archive/\(second)"))", "bs=1M", "count=16")
+        try await expectFailure("the WAL archive can be read only up to", of: test())
+        try asPostgres("rm", place("archive/\(second)"))
+        try await expectFailure("the WAL archive lacks \(second)", of: test())
+    }
+
+    @Test func stoppedTestLeavesNothingBehind() async throws {
+        try back()
+        // An earlier one was killed.
+        try asPostgres("mkdir", "-p", place("scratch/holdfast-restore-main/data/base"))
+        let test = test("SELECT pg_sleep(600) IS NULL")
+        await withTaskGroup(of: Bool.self) { group in
+            group.addTask { (try? await test.run()) == nil }
+            let isOpen = await eventually { printed.output("took") != nil }
+            #expect(isOpen, "\(printed.text)")
+            group.cancelAll()
+            #expect(await group.next() == true)
+        }
+        try expectNothingLeft()
+    }
+}

@@ -1,0 +1,114 @@
+import Domain
+import Driver
+import Foundation
+import TestSupport
+import Testing
+
+@testable import PostgresDriver
+@testable import PostgresFixtures
+
+/// Files of `pg_dump` and `pg_dumpall`, whatever their names.
+@Suite(aFewAtOnce) struct DumpRestoreTests {
+    private static let name: String = "the \"shop's\""
+    private let site: RestoreSite
+
+    /// A second database, whose 7 orders belong to a role of their own.
+    init() throws {
+        site = try RestoreSite()
+        try site.server.execute(
+            #"CREATE ROLE "Shop App" LOGIN PASSWORD 'secret' IN ROLE pg_monitor"#,
+            #"CREATE DATABASE \#(Self.name.sqlIdentifier) OWNER "Shop App""#,
+            "ALTER DATABASE \(Self.name.sqlIdentifier) SET search_path = public, other"
+        )
+        try shop(
+            "CREATE TABLE orders AS SELECT md5(n::text) FROM generate_series(1, 7) n; GRANT SELECT ON orders TO rejoin"
+        )
+    }
+
+    @discardableResult
+    private func shop(_ statement: String) throws -> String {
+        try site.shell(#"psql -XqAt -U 'Shop App' -d "$1" -c "$2""#, Self.name, statement)
+    }
+
+    private func dump(_ script: String) throws {
+        try site.backUp("export PGDATABASE=\(ShellText.word(Self.name)); \(script)")
+    }
+
+    @Test(arguments: ["pg_dump --clean | gzip >one", "pg_dump -Fd -f one", "pg_dump -Ft | xz >one"])
+    func everyFormatPassesARestoreTest(job: String) async throws {
+        try dump(job)
+        try await BackupTest(
+            backups: try site.backups(database: Self.name),
+            queries: ["SELECT count(*) = 7 FROM orders"]
+        ) { _ in }.run()
+    }
+
+    @Test func checkFindsTruncatedDumpsAndNewerVersions() async throws {
+        try dump(
+            "pg_dump >a; pg_dump -Fc >b; pg_dump -Fd -f c; pg_dumpall >d; gzip <a >e; lz4 <a >f; bzip2 <b >g; echo text | gzip >h"
+        )
+        #expect(try await site.backups().recoveryPoints().map(\.backup).sorted().joined() == "abcdefg")
+        try dump(
+            "sed 's/pg_dump version [0-9]*/pg_dump version 99/' a >i; truncate -s -150 a b e; truncate -s -30 d; rm c/[0-9]*"
+        )
+        for name in ["a", "b", "c", "d", "e"] {
+            #expect(
+                try await site.problems(of: site.backups(names: name)).first?.hasPrefix("the dump \(name) is truncated")
+                    == true
+            )
+        }
+        #expect(try await site.problems(of: site.backups(names: "h")) == [])
+        #expect(
+            try await site.problems(of: site.backups(names: "i")).first?.hasPrefix("i was made by PostgreSQL 99")
+                == true
+        )
+    }
+
+    @Test func switchReplacesOnlyTheDatabaseOfTheDump() async throws {
+        let backups = try site.backups()
+        try dump("pg_dump -Fc >one")
+        try shop("DELETE FROM orders")
+        let copy = try await site.restore(backups)
+        for _ in 1...2 {
+            #expect(try await backups.switchOver(to: copy, site.context())["kept"]?.contains("_before_") == true)
+        }
+        #expect(try shop("SELECT count(*), current_setting('search_path') FROM orders") == "7|public, other")
+        let kept = try #require(try await backups.switchOver(to: copy, site.context())["kept"]).sqlIdentifier
+        try site.server.execute("ALTER DATABASE \(kept) RENAME TO elsewhere")
+        await #expect(throws: (any Error).self) { try await backups.undoSwitch(to: copy, site.context()) }
+        #expect(try shop("SELECT count(*) FROM orders") == "7")
+        try site.server.execute("ALTER DATABASE elsewhere RENAME TO \(kept)")
+        // As after a kill just before the renames.
+        try site.server.execute("ALTER DATABASE \(Self.name.sqlIdentifier) ALLOW_CONNECTIONS false")
+        for _ in 1...2 { _ = try await backups.undoSwitch(to: copy, site.context()) }
+        try await backups.discard(copy, site.context())
+        #expect(try shop("SELECT count(*) FROM orders") == "0")
+        #expect(try site.orders() == "100")
+        #expect(try site.server.execute("SELECT count(*) FROM pg_database") == "4")
+    }
+
+    @Test func clusterDumpBringsBackDroppedDatabasesAndRoles() async throws {
+        let backups = try site.backups()
+        let password = "SELECT rolpassword FROM pg_authid WHERE rolname = 'Shop App'"
+        let before = try site.server.execute(password)
+        try site.backUp("pg_dumpall --clean >one")
+        try site.server.execute(
+            "DROP DATABASE \(Self.name.sqlIdentifier)",
+            #"DROP ROLE "Shop App""#,
+            "DROP TABLE orders"
+        )
+        _ = try await backups.switchOver(to: try await site.restore(backups), site.context())
+        #expect(try shop("SELECT count(*), pg_has_role('pg_monitor', 'USAGE') FROM orders") == "7|t")
+        #expect(try site.server.execute(password) == before)
+        #expect(try site.orders() == "100")
+    }
+
+    @Test func dumpBecomesTheServerOfAnEmptyHost() async throws {
+        try site.backUp("pg_dumpall >one")
+        // Only the configuration is left.
+        try site.shell(#"pg_ctl -m immediate stop; cd "$PGDATA"; ls | grep -v '\.conf$' | xargs rm -r"#)
+        let backups = try site.backups()
+        _ = try await backups.switchOver(to: try await site.restore(backups), site.context())
+        #expect(try shop("SELECT count(*) FROM orders") == "7")
+    }
+}

@@ -1,0 +1,100 @@
+import Foundation
+import TestSupport
+
+/// A backup source for the contract suite. Its production, in `data`, holds one value. The properties are shell scripts.
+enum TestedSource: CaseIterable {
+    case tar, restic, mariadb
+
+    /// Runs the test on a host whose production is empty.
+    func withHost(_ test: (RestoreHost) async throws -> Void) async throws {
+        let host = try RestoreHost()
+        let disk = try SmallDisk(at: host.scratch.path, size: "1g")
+        defer { disk.remove() }
+        try host.configure(definition(in: host.scratch.path))
+        let enter: String = "cd \(host.scratch.path)\n"
+        _ = try host.scratch.script("start", enter + Self.startServer)
+        let stop: String = try host.scratch.script("stop", enter + Self.stopServers)
+        defer { _ = try? Program(stop, "pid data.restored-*/pid") }
+        try await host.sh("mkdir backups; \(setUp)")
+        try await test(host)
+    }
+
+    var read: String { self == .mariadb ? "\(Self.client) -e 'SELECT value FROM shop.shown'" : "cat data/value" }
+
+    func read(at connection: String) -> String {
+        self == .mariadb ? "\(connection) -Ne 'SELECT value FROM shown'" : "cat \(connection)/value"
+    }
+
+    func write(_ value: String) -> String {
+        self == .mariadb
+            ? "\(Self.client) -e \"UPDATE shop.kept SET value = '\(value)'\"" : "echo \(value) > data/value"
+    }
+
+    /// A backup at noon UTC on that day of January 2020.
+    func backUp(day: Int) -> String {
+        let date: String = "touch -d 2020-01-0\(day)T12:00:00Z backups/\(day).*"
+        let dump: String = "mysqldump --no-defaults --socket=$PWD/socket --all-databases --single-transaction"
+        return switch self {
+        case .tar: "tar -czf backups/\(day).tar.gz -C data .; \(date)"
+        case .restic: "TZ=Asia/Kolkata \(Self.resticCommand) backup --time '2020-01-0\(day) 17:30:00' $PWD/data"
+        case .mariadb: "\(dump) | gzip -1 > backups/\(day).sql.gz; \(date)"
+        }
+    }
+
+    /// Damages the backup of the second day, without changing its time.
+    var damage: String {
+        self == .restic
+            ? "rm $(ls -S backups/data/*/* | head -n 1)"
+            : "truncate -s -100 backups/2.*; touch -d 2020-01-02T12:00:00Z backups/2.*"
+    }
+
+    var passingQuery: String { self == .mariadb ? "SELECT count(*) FROM shown" : "val*" }
+    var failingQuery: String { self == .mariadb ? "SELECT count(*) FROM shown WHERE false" : "missing" }
+
+    private func definition(in directory: String) -> String {
+        let example: URL = repositoryFile("deploy/examples/mysql-dumps")
+        return switch self {
+        case .tar: "{files: {path: data, tar: {directory: backups}}}"
+        case .restic:
+            """
+            {files: {path: data, restic: {repository: \(directory)/backups, password_file: password, \
+            environment: {RESTIC_CACHE_DIR: \(directory)/cache}}}}
+            """
+        case .mariadb:
+            """
+            {command: {run: ["\(example.path)"], environment: {DUMPS: \(directory)/backups, DATADIR: \(directory)/data, \
+            DATABASE: shop, STOP: \(directory)/stop, START: \(directory)/start, SERVER_OPTIONS: "\(Self.small)"}}}
+            """
+        }
+    }
+
+    private var setUp: String {
+        let files: String = "install -d -o nobody -m 750 data; head -c 100000 /dev/urandom > data/large"
+        return switch self {
+        case .tar: files
+        case .restic: "\(files); echo secret > password; \(Self.resticCommand) init"
+        case .mariadb:
+            """
+            mariadb-install-db \(Self.server) --skip-test-db --skip-name-resolve; ./start
+            \(Self.client) -e "CREATE DATABASE shop; CREATE TABLE shop.kept (value text); INSERT shop.kept VALUES ('');
+                CREATE VIEW shop.shown AS SELECT value FROM shop.kept"
+            """
+        }
+    }
+
+    private static let resticCommand: String = "restic --repo backups --password-file password --no-cache"
+    private static let client: String = "mariadb --no-defaults --socket=$PWD/socket --user=root -N"
+    private static let small: String = "--innodb-log-file-size=8M --innodb-buffer-pool-size=16M"
+    private static let server: String = "--no-defaults --user=mysql --datadir=$PWD/data --tmpdir=$PWD \(small)"
+    private static let startServer: String = """
+        [ -e pid ] && exit
+        setsid timeout 600 mariadbd \(server) --socket=$PWD/socket --pid-file=$PWD/pid --skip-networking >log 2>&1 &
+        until \(client) -e 'DO 0' 2>/dev/null; do kill -0 $! || { cat log; exit 1; }; sleep 0.05; done
+        """
+    private static let stopServers: String = """
+        for pid in $(cat ${1:-pid} 2>/dev/null); do
+            grep -qsF "$PWD" /proc/$pid/cmdline && kill $pid
+            while grep -qsF "$PWD" /proc/$pid/cmdline; do sleep 0.05; done
+        done
+        """
+}

@@ -1,0 +1,31 @@
+import Domain
+import Foundation
+import OperatorAPI
+import TestSupport
+import Testing
+
+@testable import HTTPAPI
+
+struct ReasonCodeTests {
+    /// `REWRITE=1` adds new codes to the table, but never drops a published one.
+    @Test func guideListsEveryCodeAndNoneIsWithdrawn() throws {
+        let guide = Golden(in: "deploy/guide")
+        let page = try String(contentsOf: guide.folder.appending(path: "reason-codes.md"), encoding: .utf8)
+        let published = page.matches(of: /\n\| `([^`]+)`/).map { String($0.1) }
+        try #require(published.filter { ReasonCode(rawValue: $0) == nil } == [], "scripts rely on these codes")
+        let rows = try ReasonCode.allCases.map { code in
+            ["`\(code.rawValue)`", try #require(DocComments.text(at: "ReasonCode/\(code.rawValue)"))]
+        }
+        try guide.check(table: ["code", "meaning"], rows, in: "reason-codes.md")
+    }
+
+    @Test(
+        arguments: [("", nil), (#""code":"frozen","#, .frozen), (#""code":"from-2030","#, .other)]
+            as [(String, ReasonCode?)]
+    )
+    func earlierAndLaterReleasesAreDecoded(field: String, code: ReasonCode?) throws {
+        let json = Data(#"{\#(field)"gate":"freeze","reason":"x"}"#.utf8)
+        #expect(try JSONDecoder().decode(Denial.self, from: json).code == code)
+        #expect(try JSONDecoder().decode(ReadinessView.Obstacle.self, from: json).code == code)
+    }
+}

@@ -1,8 +1,0 @@
-import TestSupport
-import Testing
-
-@Suite struct ReferenceTests {
-    @Test func theGuideListsEveryKeyAndKind() throws {
-        try Golden(below: "../../deploy/guide").check(PlanReference.text, against: "plan-reference.md")
-    }
-}

@@ -1,0 +1,63 @@
+import Foundation
+
+/// The pages for operators, README.md among them.
+package struct Guide {
+    /// A page without its blocks of code, and these.
+    package struct Page: Sendable {
+        package let file: URL
+        package private(set) var text = ""
+        package private(set) var code = ""
+
+        init(_ file: URL) throws {
+            self.file = file
+            var isCode = false
+            for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n") {
+                if line.drop(while: \.isWhitespace).hasPrefix("```") {
+                    isCode.toggle()
+                } else if isCode {
+                    code += line + "\n"
+                } else {
+                    text += line + "\n"
+                }
+            }
+        }
+
+        /// As GitHub makes them of headings.
+        package var anchors: Set<String> {
+            var anchors: Set<String> = []
+            for line in text.split(separator: "\n") where line.hasPrefix("#") {
+                let title = line.drop { $0 == "#" }.drop { $0 == " " }.lowercased()
+                let anchor = title.filter { $0.isLetter || $0.isNumber || " -_".contains($0) }.replacing(" ", with: "-")
+                let number = (1...).first { !anchors.contains("\(anchor)-\($0)") } ?? 1
+                anchors.insert(anchors.contains(anchor) ? "\(anchor)-\(number)" : anchor)
+            }
+            return anchors
+        }
+    }
+
+    package let pages: [Page]
+
+    package init() throws {
+        let folder = repositoryFile("deploy/guide")
+        let files = try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
+        pages = try ([repositoryFile("README.md")] + files.filter { $0.pathExtension == "md" }).map {
+            try Page($0)
+        }
+    }
+
+    /// The arguments of each command line that the guide shows of a program.
+    package func commands(of program: String) -> [[String]] {
+        pages.flatMap { page in
+            page.code.replacing("\\\n", with: " ").split(separator: "\n")
+                .map { Self.words(of: $0) }.filter { $0.first == program }.map { Array($0.dropFirst()) }
+        }
+    }
+
+    /// As a shell takes a line apart, up to a comment, a pipe or a redirection.
+    private static func words(of line: Substring) -> [String] {
+        let words = line.matches(of: /"([^"]*)"|'([^']*)'|[^\s"']+/).map { match in
+            String(match.1 ?? match.2 ?? match.0)
+        }
+        return Array(words.prefix { !["#", "|", ">", "&&", ";"].contains($0) })
+    }
+}
