@@ -11,7 +11,7 @@ struct Hunt {
         guard let bug = PlantedBug(rawValue: name) else {
             throw ValidationError("there is no bug \(name); see --list-bugs")
         }
-        guard bug.seek(keepingClause: isControl) else {
+        guard isControl || bug.plant() else {
             throw ValidationError("this build cannot plant bugs; build it with --traits PlantedBugs")
         }
         self.bug = bug

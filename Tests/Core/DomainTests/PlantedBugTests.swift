@@ -5,7 +5,7 @@ import Testing
 @Suite struct PlantedBugTests {
     @Test(arguments: PlantedBug.allCases)
     func aBuildWithoutTheTraitHasEveryClause(bug: PlantedBug) {
-        #expect(!bug.seek(keepingClause: false))
+        #expect(!bug.plant())
         #expect(!isPlanted(bug))
     }
 }

@@ -137,21 +137,16 @@ package enum PlantedBug: String, CaseIterable, Sendable {
 
 extension PlantedBug {
     #if PlantedBugs
-        /// The bug under test; set once, before anything runs.
-        nonisolated(unsafe) package private(set) static var sought: PlantedBug?
-        /// The bug whose clause is disabled; `nil` in a control run, which must violate nothing.
+        /// The bug whose clause is disabled; set once, before anything runs.
         nonisolated(unsafe) private(set) static var planted: PlantedBug?
-    #else
-        package static var sought: PlantedBug? { nil }
     #endif
 
-    /// Selects this bug for testing and disables its clause, unless this is a control run.
+    /// Disables its clause.
     ///
     /// - Returns: whether this build supports planted bugs.
-    package func seek(keepingClause isControl: Bool) -> Bool {
+    package func plant() -> Bool {
         #if PlantedBugs
-            Self.sought = self
-            Self.planted = isControl ? nil : self
+            Self.planted = self
             return true
         #else
             return false

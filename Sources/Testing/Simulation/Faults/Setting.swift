@@ -52,6 +52,8 @@ package struct Setting: Hashable, Sendable {
     var hasInfrastructure: Bool = false
     /// Controllers that wake less often are cheaper to simulate.
     var shortestControllerSleep: Duration = .zero
+    /// The bug whose fault schedule runs, whether or not it is planted.
+    var exposedBug: PlantedBug?
 
     package init(
         seed: UInt64,

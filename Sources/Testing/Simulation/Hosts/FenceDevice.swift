@@ -13,6 +13,8 @@ final class FenceDevice: @unchecked Sendable {
     private(set) var isOpen = false
     /// It accepts no opening and no renewal.
     var isStuck: Bool = false
+    /// It closes as late as it may.
+    var usesWholeBound: Bool = false
     /// While it is open: when the permission ends, on the host's clock.
     private(set) var deadline = Instant.boot
     /// It was open when its host was stopped.
@@ -87,7 +89,7 @@ final class FenceDevice: @unchecked Sendable {
 
     /// A fence without a watchdog beside it may use its whole bound: that is the worst for the wait of rule 3.
     private var closingPercents: [Int] {
-        PlantedBug.sought == .waitsWithoutDrift ? [99] : [1, 10, 25, 49]
+        usesWholeBound ? [99] : [1, 10, 25, 49]
     }
 
     /// Nothing is written on a host that does not run.

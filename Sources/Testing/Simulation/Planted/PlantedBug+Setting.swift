@@ -10,6 +10,9 @@ extension PlantedBug {
         return self == .foreignTokensAreReplaced ? .seconds(61) : .milliseconds(500)
     }
 
+    /// A seed with which its fault schedule exposes it.
+    package var seed: UInt64 { 1 }
+
     /// The duration of its fault schedule.
     package var span: Duration { .seconds(self == .waitsWithoutDrift ? 64 : 100) }
 }
@@ -37,6 +40,7 @@ extension Setting {
         setting.drift = random.pick([0, 10_000])
         setting.fence = random.pick(FenceKind.allCases)
         setting.network.delay = .milliseconds(1)...(.milliseconds(random.pick([5, 30])))
+        setting.exposedBug = bug
         setting.suit(bug)
         return setting
     }

@@ -49,8 +49,8 @@ package final class Simulation {
         setUp()
         strike()
         faultSchedule?.end()
-        if PlantedBug.sought?.breaksLiveness ?? true { recover() }
-        if PlantedBug.sought == nil { loseTheActiveRegion() }
+        if setting.exposedBug?.breaksLiveness ?? true { recover() }
+        if setting.exposedBug == nil { loseTheActiveRegion() }
         report.violation = broken
         report.simulated = time
         report.writes = world.customers.map(\.acknowledged).reduce(0, +)
@@ -115,7 +115,7 @@ package final class Simulation {
     private func strike() {
         world.store.firstBackup = world.store.journal.count
         world.stormUp()
-        faultSchedule = PlantedBug.sought.map { FaultSchedule($0, in: world) }
+        faultSchedule = setting.exposedBug.map { FaultSchedule($0, in: world) }
         faultSchedule?.begin()
         for timed in faults {
             world.scheduler.after(timed.at) { self.world.strike(timed) }

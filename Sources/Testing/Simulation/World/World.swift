@@ -116,6 +116,7 @@ final class World: @unchecked Sendable {
             clock: clock,
             random: SeededRandom(seed: random.next(), stream: .hosts)
         )
+        device.usesWholeBound = setting.exposedBug == .waitsWithoutDrift
         device.observer = { [unowned self] isOpen in
             openFences[application, default: [:]][region, default: 0] += isOpen ? 1 : -1
             happen(isOpen ? .fenceOpened(application, region, agent) : .fenceClosed(application, region, agent))
