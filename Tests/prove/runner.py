@@ -21,6 +21,8 @@ class Runner:
         self.queue: list[Part] = list(parts)
         self.running: dict[Job, Part] = {}
         self.pending: list[str] = [part.name for part in parts]
+        #: What earlier runs have left.
+        self.others: list[str] = [name for name in (PENDING.read_text().split() if PENDING.exists() else []) if name not in self.pending]
         self.save_pending()
 
     def run(self) -> None:
@@ -63,4 +65,4 @@ class Runner:
         print(f"{outcome:<10}{duration:>6}  {part.name}", *details, sep="\n    ")
 
     def save_pending(self) -> None:
-        PENDING.write_text("".join(f"{name}\n" for name in self.pending))
+        PENDING.write_text("".join(f"{name}\n" for name in self.pending + self.others))

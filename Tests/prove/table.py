@@ -67,12 +67,13 @@ def read() -> Table:
     taken: set[Path] = set()
     for name, keys in document["parts"].items():
         folder, matching = keys.pop("scenarios", None), keys.pop("matching", "")
+        for key in "run", "covers":
+            if not isinstance(keys.get(key), list) or not keys[key]:
+                raise UsageError(f"{TABLE}: part {name}: {key} must be a list with at least one entry")
         try:
             part = parts[name] = Part(name, covers=Paths(expand(keys.pop("covers"))), **keys)
         except (KeyError, TypeError) as error:
             raise UsageError(f"{TABLE}: part {name} has a missing or unknown name: {error}") from error
-        if not isinstance(part.run, list) or not part.run:
-            raise UsageError(f"{TABLE}: part {name}: run must be a list of commands")
         if part.minutes not in range(1, MAX_MINUTES + 1):
             raise UsageError(f"{TABLE}: part {name}: minutes must be 1 to {MAX_MINUTES}; split a longer part")
         if folder:

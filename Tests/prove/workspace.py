@@ -16,7 +16,7 @@ from prove.table import Paths
 WORKSPACE: Path = ROOT / ".build-prove"
 CHECKOUT: Path = WORKSPACE / "checkout"
 BINARIES: Path = WORKSPACE / "binaries"
-#: The parts of the last run that have not passed.
+#: The parts that were selected for a run, and have not passed since.
 PENDING: Path = WORKSPACE / "pending"
 #: How long an interrupted suite may take to remove its clusters.
 GRACE_SECONDS: int = 30
