@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test func aTokenIsGoodFromItsAddingUntilItsEndOrRemoval() async throws {
+    @Test func tokenIsValidUntilItExpiresOrIsRemoved() async throws {
         let bench = ControllerBench()
         try await bench.run {
             try await bench.waitUntilItLeads()

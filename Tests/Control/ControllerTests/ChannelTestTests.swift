@@ -28,7 +28,7 @@ struct ChannelTestTests {
         return bench
     }
 
-    @Test func aTestIsAPageThatEndsByItself() async throws {
+    @Test func channelTestSendsAPageThatResolvesItself() async throws {
         let ops = Channel(id: "ops", uses: "slack")
         let bench = try await Self.follower([Self.plan("shop", ops), Self.plan("blog", ops)])
         try await bench.run {
@@ -65,7 +65,7 @@ struct ChannelTestTests {
         }
     }
 
-    @Test func aChannelThatIsNotClearIsAskedFor() async throws {
+    @Test func ambiguousChannelMustBeNamedExplicitly() async throws {
         let plans = [
             Self.plan("shop", Channel(id: "ops", uses: "slack")), Self.plan("blog", Channel(id: "ops", uses: "log")),
         ]

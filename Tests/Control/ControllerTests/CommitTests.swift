@@ -30,12 +30,12 @@ import Testing
         return (frozen, bench.store.largestAppend)
     }
 
-    @Test func theyAreStoredInOneTransactionEachOnce() async throws {
+    @Test func concurrentDecisionsAreStoredOnceInOneTransaction() async throws {
         let (requests, largest) = try await order(atMost: .max)
         #expect(requests == 10 && largest > 1, "\(largest) at once")
     }
 
-    @Test func whatIsTooMuchTogetherIsStoredApart() async throws {
+    @Test func oversizedBatchIsSplitAcrossTransactions() async throws {
         let (requests, largest) = try await order(atMost: 1)
         #expect(requests == 10 && largest == 1)
     }

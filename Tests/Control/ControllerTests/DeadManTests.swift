@@ -5,11 +5,11 @@ import Testing
 
 @testable import Controller
 
-/// Safety contract, 3.5: signs of life that stop when no controller leads.
+/// Safety contract, 3.5: heartbeats that stop when no controller leads.
 @Suite struct DeadManTests {
     private static let deadMan = DeadMan(url: "https://life.example.com/abc", every: .seconds(10))
 
-    @Test func aLeaderShowsSignsOfLifeAgainAndAgain() async throws {
+    @Test func leaderSendsDeadManHeartbeatsRepeatedly() async throws {
         let bench = ControllerBench(deadMan: Self.deadMan)
         try await bench.run {
             try await bench.wait(until: { bench.web.urls.count >= 2 }, "no second sign of life")
@@ -17,7 +17,7 @@ import Testing
         #expect(Set(bench.web.urls) == [Self.deadMan.url])
     }
 
-    @Test func onlyTheLeaderShowsSignsOfLife() async throws {
+    @Test func onlyTheLeaderSendsDeadManHeartbeats() async throws {
         let bench = ControllerBench(members: ["c1", "c2"], deadMan: Self.deadMan)
         bench.memory.moveLeadership(to: "c2")
         try await bench.run {
@@ -27,7 +27,7 @@ import Testing
         #expect(bench.web.urls.isEmpty)
     }
 
-    @Test func aLeaderWithoutItsStoreShowsNone() async throws {
+    @Test func leaderWithoutItsStoreSendsNoHeartbeats() async throws {
         let bench = ControllerBench(deadMan: Self.deadMan)
         try await bench.run {
             try await bench.wait(until: { !bench.web.urls.isEmpty }, "no sign of life")

@@ -36,7 +36,7 @@ import Testing
     }
 
     /// The snapshot would show it, but it is late, and nothing was committed for a while.
-    @Test func aLeaderThatHasLostItsLeadershipUnheardAsksFirstAndSendsNothing() async throws {
+    @Test func silentlyDeposedLeaderChecksLeadershipAndSendsNothing() async throws {
         let bench = ControllerBench(members: ["c1", "c2"], isDeaf: true)
         try await bench.run {
             try await bench.waitUntilItLeads()
@@ -62,7 +62,7 @@ import Testing
         #expect(bench.notifier.titles == ["test"])
     }
 
-    @Test func aCallThatOutlastsTheWindowIsCutOff() async throws {
+    @Test func callThatExceedsTheEffectWindowIsCancelled() async throws {
         let bench = ControllerBench()
         try await bench.run {
             try await bench.waitUntilItLeads()

@@ -25,7 +25,7 @@ import Testing
     }
 
     /// The machine still takes itself for the leader then.
-    @Test func whoAdoptsRecordsWhileTheLeadershipIsGivenUpIsAnswered() async throws {
+    @Test func adoptionRequestIsAnsweredWhileTheLeaderResigns() async throws {
         let bench = ControllerBench()
         let before = try await bench.memory.register("c1", at: .somewhere).process
         let term = try #require(try await bench.memory.campaign(before))

@@ -7,7 +7,7 @@ import Testing
 
 /// A planned stop gives up the leadership, and takes a bounded time even if the store fails.
 @Suite struct StopTests {
-    @Test func aLeaderThatStopsByPlanLeadsNoMoreAndDoesNotWinAgain() async throws {
+    @Test func gracefullyStoppedLeaderResignsAndIsNotReelected() async throws {
         let bench = ControllerBench()
         try await bench.run {
             try await bench.waitUntilItLeads()

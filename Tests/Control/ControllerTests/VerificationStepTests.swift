@@ -10,7 +10,7 @@ import Testing
         (["192.0.2.2", "192.0.2.3"], ["192.0.2.2", "192.0.2.3"]),
         (["alias lb-2.example.net. Z1H1FL5HABSF5"], ["lb-2.example.net"]),
     ])
-    func theTargetsRecordsSayWhere(values: [String], places: [String]) {
+    func pinnedVerificationUsesTheTargetsDNSRecords(values: [String], places: [String]) {
         let action = Action(uses: "http.verify", with: ["url": "https://shop.example.com/health", "pinned": true])
         let step = Step(id: "verify", action: action, timeout: .seconds(30))
         let header = ExecutionHeader(

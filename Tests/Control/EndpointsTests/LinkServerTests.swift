@@ -120,7 +120,7 @@ struct LinkServerTests {
         #expect(handler.names.withLockedValue { $0 }.last == .some(nil))
     }
 
-    @Test func whoGotTheLinkAloneNeedNotGiveAName() async throws {
+    @Test func soleRecipientOfALinkNeedNotGiveAName() async throws {
         let link = try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "jane"))
         let page = try await Self.open(link, at: StubLinkHandler(reader: "Jane Smith"))
         #expect(page.contains("Acknowledge as Jane Smith") && !page.contains("<input"))

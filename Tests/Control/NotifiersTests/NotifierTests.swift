@@ -123,7 +123,7 @@ import Testing
         try await receiver.stop()
     }
 
-    @Test func aReceiverThatSaysNothingMayHaveGotIt() async throws {
+    @Test func deliveryToASilentReceiverHasUnknownOutcome() async throws {
         let receiver = try await WebhookReceiver { _ in nil }
         let failed = try await deliver(to: "http://127.0.0.1:\(receiver.port)/T0K3N", ["timeout": "3s"])
         #expect(failed?.code == .outcomeUnknown)
@@ -144,13 +144,13 @@ import Testing
         try await receiver.stop()
     }
 
-    @Test func aReceiverThatIsNotThereGotNothing() async throws {
+    @Test func unreachableReceiverCountsAsNotDelivered() async throws {
         let failed = try await deliver(to: "http://127.0.0.1:\(freePort())/T0K3N")
         #expect(failed?.code == .unavailable)
         #expect(failed?.message.contains("T0K3N") == false)
     }
 
-    @Test func aConnectionThatIsNotMadeInTimeCarriedNothing() async throws {
+    @Test func connectTimeoutCountsAsNotDelivered() async throws {
         let port = Int(freePort())
         let sockets = LoopbackSocket.deafListener(port: port)
         defer { for socket in sockets { socket.end() } }
@@ -160,7 +160,7 @@ import Testing
         }
     }
 
-    @Test func aHandshakeThatDoesNotEndCarriedNothing() async throws {
+    @Test func handshakeTimeoutCountsAsNotDelivered() async throws {
         let receiver = try await ScriptedServer { _ in .silence }
         let failed = try await deliver(to: "https://127.0.0.1:\(receiver.port)/", ["timeout": "500ms"])
         #expect(failed?.code == .unavailable, "\(failed?.message ?? "delivered")")

@@ -97,7 +97,7 @@ struct PagerDutyAcknowledgementTests {
     ]
 
     @Test(arguments: troubles.map(\.0))
-    func anAnswerThatCannotBeHadIsNoAcknowledgement(_ name: String) async throws {
+    func failedQueryDoesNotCountAsAnAcknowledgement(_ name: String) async throws {
         let (_, answer, code, pause) = try #require(Self.troubles.first { $0.0 == name })
         let receiver = try await WebhookReceiver { _ in answer.map { (status: $0.0, headers: $0.1, body: $0.2) } }
         let error = await #expect(throws: PortError.self) {

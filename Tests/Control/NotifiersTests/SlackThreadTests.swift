@@ -12,9 +12,9 @@ import Testing
 
 /// One thread for each incident, by the documented methods of Slack.
 struct SlackThreadTests {
-    /// A channel that keeps its messages: the newest first, as Slack tells them.
+    /// A channel that keeps its messages: the newest first, as Slack returns them.
     private final class Slack: Sendable {
-        /// What it says to a change of a message, if that is no.
+        /// The error with which it refuses message updates, if any.
         let refusal: String?
         private let kept = NIOLockedValueBox<[Parameters]>([])
         var messages: [Parameters] { kept.withLockedValue { $0 } }

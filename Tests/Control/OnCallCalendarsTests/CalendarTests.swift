@@ -65,7 +65,7 @@ struct CalendarTests {
     }
 
     /// Lines are folded after 75 bytes, wherever that is.
-    @Test func aLetterMayBeFoldedInItsMiddle() throws {
+    @Test func lineMayBeFoldedInsideAMultibyteCharacter() throws {
         let bytes = Array("BEGIN:VCALENDAR\r\nSUMMARY:Jörg".utf8)
         let place = try #require(bytes.firstIndex(of: 0xC3)) + 1
         let lines = CalendarLine.lines(of: Array(bytes[..<place]) + Array("\r\n ".utf8) + Array(bytes[place...]))
@@ -124,7 +124,7 @@ struct CalendarTests {
         return "\(turn.contacts.map(\.rawValue).joined(separator: " ")) until \(until)"
     }
 
-    @Test func whereNobodySaysTheZoneEveryoneIsOnCallWhoseDayItMayBe() async throws {
+    @Test func withoutATimeZoneEveryPossibleOperatorIsOnCall() async throws {
         let turn = try await Self.turn(Self.days, at: "2026-12-21T23:00")
         #expect(turn.contacts == ["ann", "bob"])
         #expect(turn.doubt?.contains("zone: Europe/Berlin") == true, "\(turn.doubt ?? "")")
@@ -183,7 +183,7 @@ struct CalendarTests {
     }
 
     /// Another program may be writing it just now.
-    @Test func aPartOfACalendarIsNoCalendar() throws {
+    @Test func partiallyWrittenCalendarIsRefusedAsInvalid() throws {
         let whole = "BEGIN:VCALENDAR\r\n\(Self.event("SUMMARY:bob\n\(Self.week)"))\r\nEND:VCALENDAR\r\n"
         for length in [0, 20, whole.utf8.count - 10] {
             let error = #expect(throws: PortError.self) {

@@ -102,7 +102,7 @@ struct RotaTests {
     }
 
     /// Clocks in Berlin show the time from two to three twice on 25 October.
-    @Test func aTurnThatEndsInTheHourThatComesTwiceEndsOnce() async throws {
+    @Test func shiftEndingInTheRepeatedDSTHourEndsOnce() async throws {
         let rota = Rota(turns: ["ann", "bob"], from: "2026-10-18T02:30", zone: "Europe/Berlin")
         for (now, expected) in [("00:29", "ann"), ("00:30", "bob"), ("01:10", "bob"), ("01:40", "bob")] {
             #expect(try await Self.turn(rota, at: "2026-10-25T\(now)").hasPrefix(expected), "\(now)")

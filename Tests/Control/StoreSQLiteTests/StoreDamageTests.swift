@@ -108,7 +108,7 @@ import Testing
         }
     }
 
-    @Test func aGoodStoreIsOpenedAfterItWasOnlyLookedAt() async throws {
+    @Test func intactStoreOpensAfterAReadOnlyInspection() async throws {
         try await withClosedStore { directory in
             let found = try JournalRepair.exportGoodPrefix(from: directory, to: directory.path + "/all.jsonl")
             #expect(found == JournalVerification(lastGood: 6, damage: nil))

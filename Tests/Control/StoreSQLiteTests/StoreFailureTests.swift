@@ -79,7 +79,7 @@ import Testing
         }
     }
 
-    @Test func aFullDiskRefusesWritesLosesNothingAndIsLeftBehindWhenThereIsDiskSpace() async throws {
+    @Test func fullDiskRefusesWritesWithoutLossUntilSpaceIsFreed() async throws {
         try await withDirectory { mount in
             try run("/bin/mount", "-t", "tmpfs", "-o", "size=1m", "holdfast-test", mount.path)
             defer { try? run("/bin/umount", "--lazy", mount.path) }
@@ -125,7 +125,7 @@ import Testing
     }
 
     /// A limit on the size of files makes the disk fail in the middle of a commit. How much it has taken is unknown.
-    @Test func aCommitThatFailsHalfWayIsOfUnknownOutcomeAndTheStoreThenLooksAtTheDisk() async throws {
+    @Test func partialCommitHasUnknownOutcomeAndForcesAReload() async throws {
         try await withDirectory { directory throws in
             let path = directory.path
             await #expect(processExitsWith: .success) { [path = path as String] in

@@ -35,7 +35,7 @@ struct AddedFenceTests {
         )
     }
 
-    @Test func itBeginsClosedAndLeavesNoLease() {
+    @Test func addedFenceStartsClosedAndLeavesNoLease() {
         let (machine, effects) = agentWithNewFence()
         #expect(machine.leaseHolders[Sample.application]?.fenceState == .closing)
         let requests = effects.map { effect in
@@ -48,7 +48,7 @@ struct AddedFenceTests {
         #expect(requests == ["close", "leave nothing"])
     }
 
-    @Test func onlyAnswersToReportsWithItOpenIt() throws {
+    @Test func addedFenceOpensOnlyOnAnswersToReportsListingIt() throws {
         var (machine, _) = agentWithNewFence()
         let effects = machine.handle(.leaseHolderEvent(Sample.application, .fenceClosed), at: .at(3))
         guard case .send(.report(let report), _)? = effects.first else {

@@ -51,7 +51,7 @@ struct ClosingAgainTests {
         }
     }
 
-    @Test func aClosedFenceIsClosedAgainAtItsPeriodAndNotWhileThatIsAtWork() {
+    @Test func closedFenceIsReappliedPeriodicallyWithoutOverlap() {
         var machine = fencedAgent()
         #expect(closings(machine.handle(.ticked, at: .at(14.999))) == 0)
         #expect(machine.nextWake(after: .at(14.999)) <= .at(15))
@@ -119,7 +119,7 @@ struct ClosingAgainTests {
     @Test(arguments: [
         AgentMachine.Event.hostResumed, .hostMeasured(HostReport(loopLag: .zero, clockStepMilliseconds: 501)),
     ])
-    func aHostThatStoodStillClosesAgainAtOnce(event: AgentMachine.Event) {
+    func stalledHostReappliesItsFenceAtOnce(event: AgentMachine.Event) {
         var machine = fencedAgent()
         #expect(closings(machine.handle(event, at: .at(11))) == 1)
         #expect(closings(machine.handle(event, at: .at(11))) == 0, "one is at work already")
@@ -128,7 +128,7 @@ struct ClosingAgainTests {
     @Test(arguments: [
         AgentMachine.Event.hostResumed, .hostMeasured(HostReport(loopLag: .zero, clockStepMilliseconds: 501)),
     ])
-    func aHostThatStoodStillFencesWhatIsOpen(event: AgentMachine.Event) {
+    func stalledHostClosesItsOpenFence(event: AgentMachine.Event) {
         var machine = fencedAgent()
         _ = grantLease(&machine, at: .at(11))
         _ = machine.handle(.leaseHolderEvent(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))

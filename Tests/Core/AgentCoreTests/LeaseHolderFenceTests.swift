@@ -155,7 +155,7 @@ struct LeaseHolderFenceTests {
         #expect(bench.leaseHolder.handle(.hostPaused, at: .at(13)).actions == [])
     }
 
-    @Test func aLateWordOfOpeningDoesNotStopTheFence() {
+    @Test func lateOpenConfirmationDoesNotInterruptFencing() {
         var bench = LeaseHolderBench.open()
         _ = bench.leaseHolder.handle(.woken, at: .at(13))
         #expect(bench.leaseHolder.handle(.fenceOpened(until: .at(13)), at: .at(13)) == [])

@@ -4,7 +4,7 @@ import Testing
 
 @testable import LeaseFixtures
 
-/// A message that comes late to an agent tells of an earlier time, and counts for nothing (rule S3;
+/// An agent ignores a late message, because it describes stale state (rule S3;
 /// safety contract, 3.1 rule 1).
 struct StaleMessageTests {
     /// It has received a request of term 7, and knows epoch 5.

@@ -36,7 +36,7 @@ struct DrillCalendarTests {
         #expect(opening?.lowerBound == Self.time(first) && opening?.upperBound == Self.time(last))
     }
 
-    @Test func oneThatIsLongerThanItsWindowNeverBegins() {
+    @Test func drillLongerThanItsWindowNeverStarts() {
         let drill = Drill(id: "drill", scenario: "move", every: .seconds(1), window: WeeklyWindow("Sat 02:00-05:00"))
         #expect(drill.opening(from: Timestamp(milliseconds: 0), taking: .seconds(3 * 3600 + 1)) == nil)
     }

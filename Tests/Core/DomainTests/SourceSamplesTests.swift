@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-/// Up to when a standby has everything, from where the log of its source was known to end (safety contract, 3.2;
+/// Up to when a standby has everything, from where the WAL of its source was known to end (safety contract, 3.2;
 /// failure F8).
 struct SourceSamplesTests {
     private func moment(_ seconds: Double) -> Instant { Instant(sinceBoot: .seconds(seconds)) }
@@ -17,7 +17,7 @@ struct SourceSamplesTests {
     }
 
     /// Where the source writes nothing, the same end at a later moment tells that nothing was missed until then.
-    @Test func anEndThatStandsStillIsNewsAllTheSame() {
+    @Test func unchangedWALPositionStillCountsAsANewSample() {
         var samples = SourceSamples()
         samples.note(end: end(100), at: moment(1), timeline: 1)
         samples.note(end: end(100), at: moment(60), timeline: 1)

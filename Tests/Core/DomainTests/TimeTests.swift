@@ -36,7 +36,7 @@ struct TimeTests {
     }
 
     @Test(arguments: [(0, "0s"), (250, "1s"), (13_000, "13s"), (13_001, "14s")])
-    func whatIsAtMostSoLongStaysSoWithoutMilliseconds(milliseconds: Int, text: String) {
+    func upperBoundStillHoldsWithoutItsMilliseconds(milliseconds: Int, text: String) {
         #expect(Duration.milliseconds(milliseconds).roundedUp.text == text)
     }
 

@@ -204,7 +204,7 @@ struct LeaseStateFilesTests {
         }
     }
 
-    @Test func aDiskThatTakesNothingIsReportedAndChangesNothing() async throws {
+    @Test func unwritableDiskIsReportedAndChangesNothing() async throws {
         let memory = memory()
         _ = try await memory.recall()
         try await memory.remember(HighestSeen(application: "printapp", epoch: 7))
@@ -214,7 +214,7 @@ struct LeaseStateFilesTests {
         }
         #expect(error?.code == .unavailable)
         try FileManager.default.removeItem(atPath: directories.seenFile + ".new")
-        // What was not stored is not held for stored.
+        // A failed write is not treated as stored.
         try await memory.remember(HighestSeen(application: "printapp", epoch: 8))
         #expect(try String(contentsOfFile: directories.seenFile, encoding: .utf8).contains("\"epoch\":8"))
     }

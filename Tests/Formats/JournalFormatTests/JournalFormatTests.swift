@@ -130,7 +130,7 @@ import Testing
         #expect(error?.message.contains("\n") == false)
     }
 
-    @Test func aNumberThatJSONCannotSayIsRefused() throws {
+    @Test func numberThatJSONCannotRepresentIsRefused() throws {
         let step = Step(id: "s", action: Action(uses: "hook", with: ["x": .number(.infinity)]))
         let plan = Plan(
             application: "shop",

@@ -4,7 +4,7 @@ import TestSupport
 
 @testable import Simulation
 
-/// Equal seeds give equal runs: else no failure could be looked at twice.
+/// Equal seeds give equal runs: otherwise no failure could be reproduced.
 @Suite("Determinism")
 struct DeterminismTests {
     /// The file was written by other processes, so that this also holds across processes and machines.

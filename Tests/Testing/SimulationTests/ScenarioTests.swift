@@ -54,7 +54,7 @@ struct ScenarioTests {
         #expect(report.story.contains("BROKEN  expect \"no such thing\": the story has no such line\n"))
     }
 
-    @Test func aClusterThatDoesNotComeUpIsNoStory() throws {
+    @Test func clusterThatFailsToStartProducesNoTimeline() throws {
         let script = try Script(
             text: """
                 # Automatic mode needs two agents a region, so that the plan is refused.

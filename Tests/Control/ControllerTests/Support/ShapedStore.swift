@@ -2,7 +2,7 @@ import Domain
 import Ports
 import Synchronization
 
-/// A store whose reads a test bends; everything else is the store behind it.
+/// A store whose reads a test can alter; all other calls go to the wrapped store.
 final class ShapedStore: CoordinationStore {
     private let behind: any CoordinationStore
     /// Publishes no snapshot changes.

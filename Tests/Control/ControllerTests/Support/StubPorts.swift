@@ -2,7 +2,7 @@ import Domain
 import Ports
 import Synchronization
 
-/// A gateway to which only the test comes.
+/// A gateway that only the test connects to.
 final class TestGateway: AgentGateway {
     private struct State {
         var last: UInt64 = 0

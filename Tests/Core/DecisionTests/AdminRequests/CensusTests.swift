@@ -46,7 +46,7 @@ import Testing
     }
 
     /// Agents come in any order, and some come again in another region.
-    @Test(arguments: 1...20 as ClosedRange<UInt64>) func thoseOfSomeRegionsAreWhatASearchThroughAllFinds(seed: UInt64) {
+    @Test(arguments: 1...20 as ClosedRange<UInt64>) func lookupByRegionMatchesAFullScan(seed: UInt64) {
         let regions: [RegionID] = ["a", "b", "c", "d"]
         var agents = KnownAgents()
         for turn in 0..<60 {

@@ -3,7 +3,7 @@ import Domain
 import TestSupport
 import Testing
 
-/// What a controller tells monitoring systems.
+/// What a controller exports to monitoring systems.
 @Suite struct MeasuresTests {
     private static func samples(_ machine: ControllerMachine) -> [Substring] {
         machine.measures.text.split(separator: "\n").filter { !$0.hasPrefix("#") }

@@ -70,7 +70,7 @@ import Testing
     }
 
     /// A failover needs less than a planned move.
-    @Test func whatOnlyAPlannedMoveWouldStumbleOverIsANote() throws {
+    @Test func obstacleOnlyToAPlannedMoveIsANote() throws {
         let plan = Plan.example().switchingOver(by: "postgres.rejoin")
         let view = try Self.readiness(Cluster.healthy(plan))
         #expect(view.isReady && view.notes?.count == 1)

@@ -4,7 +4,7 @@ import OperatorAPI
 import Testing
 
 @Suite struct PlanRemovalsTests {
-    @Test func whoAppliesAnOlderCopyHearsWhatIsGoneAndWhoseItWas() throws {
+    @Test func applyingAnOlderPlanListsRemovalsAndTheirAuthor() throws {
         let cluster = Cluster.healthy(.measured())
         var older = Plan.example()
         older.objectives.rpo = nil

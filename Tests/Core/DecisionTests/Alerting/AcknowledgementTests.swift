@@ -25,7 +25,7 @@ struct AcknowledgementTests {
         cluster.controller.cluster.incidents[incident.id]?.acknowledgedBy
     }
 
-    @Test func whoAcknowledgesOnThePagerEndsTheEscalation() throws {
+    @Test func acknowledgementOnThePagerEndsTheEscalation() throws {
         let (cluster, incident) = try Self.outage()
         let jane = Acknowledgement(by: "Jane Smith", at: cluster.wall)
         cluster.acknowledgements = [jane, Acknowledgement(by: "John Doe", at: cluster.wall + .seconds(1))]

@@ -75,7 +75,7 @@ import TestSupport
         #expect(Self.times(of: "john", .acknowledged, in: cluster) == [16], "he need not get up")
     }
 
-    @Test func whoAppliesAPlanIsAskedToTryItsNewChannels() {
+    @Test func applyingAPlanSuggestsTestingItsNewChannels() {
         let cluster = Cluster.healthy()
         let plan = Self.plan { _ in }
         cluster.apply(plan)
@@ -152,7 +152,7 @@ import TestSupport
         // It was read, and does not say who it is now.
         (false, 3600, ["jane", "john", "cto"]),
     ])
-    func whereItIsNotKnownWhoIsOnCallEveryoneIs(mayRetry: Bool, length: Int, contacts: [ChannelID]) {
+    func everyoneIsPagedWhenTheOnCallIsUnknown(mayRetry: Bool, length: Int, contacts: [ChannelID]) {
         let cluster = Cluster.healthy(Self.plan { $0.onCall = Rota(calendar: "https://example.com/on-call.ics") })
         cluster.turn = Turn(["jane"], until: cluster.wall + .seconds(length))
         cluster.run(for: .seconds(310))
@@ -164,7 +164,7 @@ import TestSupport
         #expect(cluster.pagedChannelIDs.subtracting(["pager", "mail"]) == Set(contacts))
     }
 
-    @Test func whoIsOnCallAndCannotBePagedIsReplacedByAll() {
+    @Test func everyoneIsPagedWhenTheOnCallIsUnreachable() {
         let plan = Self.plan {
             $0.onCall = Rota(calendar: "/etc/holdfast/on-call.ics")
             $0.contacts[0].email = nil
@@ -205,7 +205,7 @@ import TestSupport
         #expect(news.contains { $0.hasPrefix("app runs in b") }, "\(news)")
     }
 
-    @Test func whoLeadsFromNowOnIsNotified() throws {
+    @Test func newIncidentLeadIsNotifiedOfTheRole() throws {
         let cluster = Self.outage { _ in }
         let id = try #require(cluster.controller.cluster.incidents.values.first?.id)
         let answer = cluster.ask(.handOver(id, to: "john"))
@@ -239,7 +239,7 @@ import TestSupport
         #expect(ends.map(\.notification.title) == ["Orders can be placed again, after 11m."])
     }
 
-    @Test func whatIsOverSoonerIsNotAnnounced() {
+    @Test func briefOutageIsNotAnnouncedToCustomers() {
         let cluster = Self.outage {
             var late = Self.customers
             late.after = .seconds(900)
@@ -295,7 +295,7 @@ import TestSupport
     }
 
     /// The next leader says what the last one has decided, and did not send.
-    @Test func aLeaderThatDiesBeforeItSpeaksIsSpokenFor() throws {
+    @Test func nextLeaderSendsADeadLeadersPendingAnnouncement() throws {
         let cluster = Cluster.healthy(Self.plan { $0.announcements = [Self.customers] })
         cluster.deliveryFailure = DeliveryFailure(reason: "no answer", mayRetry: true)
         cluster.kill("a")

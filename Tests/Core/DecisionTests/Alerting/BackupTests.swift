@@ -47,7 +47,7 @@ import Testing
         #expect(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
     }
 
-    @Test func neitherDoesABucketThatIsNotCopied() {
+    @Test func unreplicatedBucketDoesNotBlockAFailover() {
         for (kind, isHeld) in [("s3.bucket", false), ("hook", true)] {
             var plan = Plan.example()
             plan.checks[1].uses = Use(stringLiteral: kind)
@@ -95,7 +95,7 @@ import Testing
     }
 
     /// With a standby, a failover does not need the backups.
-    @Test func besideAStandbyTheirAgeSaysNothingOfAFailover() throws {
+    @Test func withAStandbyBackupAgeDoesNotAffectFailover() throws {
         var plan = Plan.measured()
         plan.checks.append(CheckDefinition(id: "backups", uses: "backup", every: .milliseconds(500)))
         let cluster = Cluster.healthy(plan)

@@ -7,7 +7,7 @@ import Testing
 
 /// What the journal records about exposure, and what can be read from it later.
 @Suite struct ExposureHistoryTests {
-    /// The fold of a journal that only tells of plans and hours.
+    /// The fold of a journal that records only plans and hours.
     private struct Memory {
         var cluster = ClusterState()
         var monitoring = ExposureWatch()
@@ -92,7 +92,7 @@ import Testing
     }
 
     /// A year of 200 applications has to fit into a journal that is read at every start: that is ten times as much.
-    @Test func theJournalIsSilentAboutWhatIsAsEver() throws {
+    @Test func unchangedExposureIsNotWrittenToTheJournal() throws {
         let names = (1...20).map { ApplicationID("application-\($0)") }
         var (memory, turn) = (Memory(names), 0)
         memory.look(for: .day + .seconds(10)) { _ in

@@ -114,7 +114,7 @@ import Testing
         #expect(Self.titles(cluster, .page, "the disk of /srv").count == 1)
     }
 
-    @Test func whatRunsOutIsPagedOnceUntilThereIsEnoughAgain() throws {
+    @Test func lowCapacityIsPagedOnceUntilItRecovers() throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
         func say(_ shortages: [Shortage]) {

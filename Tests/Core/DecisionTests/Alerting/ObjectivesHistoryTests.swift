@@ -4,7 +4,7 @@ import Testing
 
 @testable import Decision
 
-/// How objectives were kept, as a controller tells it.
+/// How objectives were met, as a controller reports it.
 @Suite struct ObjectivesHistoryTests {
     private static func cluster() -> Cluster {
         var plan = Plan.measured()
@@ -70,7 +70,7 @@ import Testing
         #expect(add(nil, at: 60) == [LagInterval(start: Timestamp(milliseconds: 60_000), wasUnknown: true)])
     }
 
-    /// It has looked all the time, as every controller does.
+    /// It has sampled continuously, as every controller does.
     @Test func theNextLeaderRecordsTheHour() throws {
         let cluster = Self.cluster()
         let term = try #require(cluster.controller.term)

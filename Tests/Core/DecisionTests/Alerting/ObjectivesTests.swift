@@ -4,7 +4,7 @@ import Testing
 
 @testable import Decision
 
-/// What the loss of the active region would cost, as a controller tells it.
+/// What the loss of the active region would cost, as a controller reports it.
 @Suite struct ObjectivesTests {
     private func objectives(_ cluster: Cluster) throws -> ObjectivesView {
         guard case .objectives(let views)? = cluster.ask(.objectives)?.body else {

@@ -34,7 +34,7 @@ import Testing
         #expect(Self.news(cluster).count <= 5)
     }
 
-    @Test func withoutTheKeyNoOneHears() {
+    @Test func noProgressNotesAreSentUnlessConfigured() {
         let cluster = Self.outage(updates: nil)
         cluster.run(for: .seconds(3600))
         #expect(Self.news(cluster).isEmpty)

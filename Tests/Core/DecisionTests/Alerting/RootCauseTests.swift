@@ -79,7 +79,7 @@ import Testing
         #expect(incident.map?.rootCauses == ["region/b"])
     }
 
-    @Test func consequenceThatOutlastsItsCauseIsPaged() {
+    @Test func symptomThatPersistsAfterItsCauseIsPaged() {
         let cluster = Cluster.ofThree()
         cluster.loseStandbyRegion()
         cluster.revive("b")

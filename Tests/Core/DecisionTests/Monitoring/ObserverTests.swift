@@ -73,7 +73,7 @@ import Testing
     }
 
     /// While most of the region is silent, what the observers see may be their own fault.
-    @Test func theyDoNotSpeakForARegionThatIsMostlySilent() {
+    @Test func observersDoNotRepresentAMostlySilentRegion() {
         let cluster = Self.large(.approval)
         let observers = Self.observers(cluster)
         for agent in cluster.agents.keys.sorted() where agent.rawValue.hasPrefix("b") && !observers.contains(agent) {

@@ -27,7 +27,7 @@ import Testing
         return attempts
     }
 
-    @Test func oneThatWasCommittedHasTheWholeCoolDown() {
+    @Test func committedAttemptStartsTheFullCoolDown() {
         var attempts = AutomaticAttempts()
         #expect(attempts.nextMayBegin(Self.detection) == nil)
         attempts.begin(at: Self.at(10), Self.detection)
@@ -47,7 +47,7 @@ import Testing
         #expect(Self.attempts((10, 40), on: .degraded).nextMayBegin(Self.detection) == Self.at(1810))
     }
 
-    @Test func theThirdInARowHasTheWholeCoolDown() {
+    @Test func thirdConsecutiveAttemptStartsTheFullCoolDown() {
         #expect(Self.attempts((10, 40), (47, 60)).nextMayBegin(Self.detection) == Self.at(67))
         let attempts = Self.attempts((10, 40), (47, 60), (67, 80))
         #expect(attempts.nextMayBegin(Self.detection) == Self.at(1867))
@@ -61,7 +61,7 @@ import Testing
         #expect(attempts.givenUp == 1)
     }
 
-    @Test func aMoveThatSucceedsEndsTheRow() {
+    @Test func successfulMoveResetsTheCountOfAttempts() {
         var attempts = Self.attempts((10, 40), (47, 60))
         attempts.begin(at: Self.at(67), Self.detection)
         attempts.succeed()

@@ -16,7 +16,7 @@ import Testing
         return cluster
     }
 
-    @Test(arguments: [60, -60, 0]) func aClockWithinTheBoundIsNothing(seconds: Int) {
+    @Test(arguments: [60, -60, 0]) func clockSkewWithinTheBoundIsIgnored(seconds: Int) {
         #expect(Self.cluster(ahead: .seconds(seconds)).pages.isEmpty)
     }
 

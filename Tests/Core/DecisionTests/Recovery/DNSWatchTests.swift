@@ -35,22 +35,22 @@ import Testing
         }
     }
 
-    @Test func lostAnswersWithOthersBetweenAreNoNews() {
+    @Test func nonconsecutiveLostAnswersAreNotReported() {
         #expect(Self.notifications([Self.unseen, .asWanted, Self.unseen, .asWanted]) == [nil, nil, nil, nil])
     }
 
-    @Test func silenceIsNewsAtTheSecondProbeAndOnlyOnce() {
+    @Test func silenceIsReportedOnceAtTheSecondProbe() {
         #expect(Self.notifications([Self.unseen, Self.unseen, Self.unseen]) == [nil, .page, nil])
     }
 
     /// As where a server answers, and refuses every change.
-    @Test func aRepairThatFailsTwiceIsNews() {
+    @Test func repairThatFailsTwiceIsReported() {
         #expect(
             Self.notifications([Self.drifted, Self.unseen, Self.drifted, Self.unseen]) == [.page, nil, nil, .page]
         )
     }
 
-    @Test func aDriftIsNewsAgainOnceItWasSetRight() {
+    @Test func driftThatRecursAfterRepairIsReportedAgain() {
         #expect(
             Self.notifications([Self.drifted, Self.drifted, .asWanted, Self.drifted]) == [.page, nil, .resolved, .page]
         )

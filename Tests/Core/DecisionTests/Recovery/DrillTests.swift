@@ -8,7 +8,7 @@ import Testing
 @Suite struct DrillTests {
     // MARK: Beginning
 
-    @Test func theFirstOneComesSoonAfterThePlanAndTheNextInItsTurn() throws {
+    @Test func drillRunsSoonAfterThePlanAndThenOnSchedule() throws {
         let cluster = Cluster.drilled()
         _ = try #require(cluster.run(atMost: .seconds(500)) { cluster.drills.count == 3 })
         let (applied, begun) = (try #require(cluster.planAppliedAt), cluster.drills.map(\.at))
@@ -59,7 +59,7 @@ import Testing
         #expect(refused?.outcome == .refused && refused?.message.contains("a may be degraded") == true)
     }
 
-    @Test func anOperatorBeginsOneOutOfItsTurn() throws {
+    @Test func operatorCanStartAnUnscheduledDrill() throws {
         let cluster = Cluster.drilled()
         #expect(cluster.ask(.drill("restore", application: "app", reason: "the auditor asks"))?.outcome == .done)
         let drill = try #require(cluster.drills.first)
@@ -161,7 +161,7 @@ import Testing
     }
 
     /// Adopting and setting right wait for the end of a move, which a drill is none of.
-    @Test func recordsOfDNSAreLookedAfterMeanwhile() throws {
+    @Test func dnsRecordsAreMaintainedDuringADrill() throws {
         var plan = Plan.drilled()
         plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [])]
         let cluster = try Cluster.inTheMiddleOfADrill(plan, in: "b")
@@ -172,7 +172,7 @@ import Testing
 
     // MARK: Notifications
 
-    @Test func oneThatFailsPagesAndTheNextThatSucceedsResolvesTheIncident() throws {
+    @Test func failedDrillPagesAndTheNextSuccessResolvesIt() throws {
         let cluster = Cluster.drilled()
         cluster.stepResults["look"] = .failed(reason: "no customers in the copy")
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.outcomes == [.failed] })
@@ -185,7 +185,7 @@ import Testing
         #expect(cluster.controller.cluster.incidents.values.allSatisfy { $0.resolvedAt != nil })
     }
 
-    @Test func whoReadAMessageOfOneLearnsThatItWasCutShort() throws {
+    @Test func recipientsOfDrillMessagesAreNotifiedOfItsAbort() throws {
         var plan = Plan.drilled()
         let message = Action(uses: "notify", with: ["channel": "ops", "text": "the restore begins"])
         plan.scenarios[1].runbook.append(Step(id: "tell", action: message))
@@ -197,7 +197,7 @@ import Testing
         #expect(cluster.pages.first?.details.first?.contains("frozen by ada: audit") == true, "\(cluster.pages)")
     }
 
-    @Test func oneThatIsOverduePagesOnceAndSaysWhy() throws {
+    @Test func overdueDrillPagesOnceWithTheReason() throws {
         let cluster = Cluster.drilled()
         cluster.kill("b")
         let isPaged = { cluster.pages.contains { $0.title == "app: drill restore is overdue" } }

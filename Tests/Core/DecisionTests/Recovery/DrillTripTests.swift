@@ -244,7 +244,7 @@ import Testing
     }
 
     /// Every attempt interrupts customers.
-    @Test func aMoveHomeThatIsGivenUpIsNotRepeatedSoon() throws {
+    @Test func abandonedFailbackIsNotRetriedSoon() throws {
         let cluster = try Cluster.away()
         _ = try #require(cluster.run(atMost: .seconds(90)) { cluster.state?.openProposal != nil })
         #expect(cluster.ask(.freeze(application: "app", reason: "no", duration: nil))?.outcome == .done)
@@ -254,7 +254,7 @@ import Testing
         #expect(cluster.epoch == 2 && cluster.proposals == 2)
     }
 
-    @Test func aPlanWithoutTheDrillBringsItHomeToo() throws {
+    @Test func removingTheDrillFromThePlanStillFailsBack() throws {
         let cluster = try Cluster.away()
         var plan = Plan.trip()
         plan.drills = []

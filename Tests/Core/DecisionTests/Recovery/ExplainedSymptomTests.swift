@@ -37,7 +37,7 @@ import Testing
         #expect(cluster.startedScenarios == [])
     }
 
-    @Test func errorsThatOutlastTheOutageStartTheirScenario() {
+    @Test func errorsThatPersistAfterTheOutageStartTheirScenario() {
         let cluster = Self.cluster()
         cluster.fail(["db", "errors"], for: .seconds(2))
         cluster.fail(["errors"], for: .seconds(10))

@@ -197,7 +197,7 @@ struct FailoverTests {
         _ = try #require(cluster.run(atMost: .seconds(60)) { cluster.dnsRegion == "b" })
     }
 
-    @Test func aFreezeHoldsAndItsEndLetsGo() throws {
+    @Test func freezeBlocksAFailoverUntilItEnds() throws {
         let cluster = Cluster.healthy()
         #expect(cluster.ask(.freeze(application: nil, reason: "audit", duration: .seconds(60)))?.outcome == .done)
         cluster.kill("a")

@@ -127,7 +127,7 @@ import Testing
         #expect(cluster.deeds.count { $0.hasPrefix("run hook") } == 1)
     }
 
-    @Test func aHookWhoseEndItsAgentCannotTellIsShownToAnOperatorSoon() throws {
+    @Test func hookWithUnknownOutcomeSoonGoesToAnOperator() throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
         agent.openHook = .interrupted
@@ -171,7 +171,7 @@ import Testing
 
     /// The agent is back in time with a new disk: it has never heard of the hook, and that does not mean that it has not run.
     @Test(arguments: [false, true])
-    func aHookOfWhichOnlyALostDiskKnewIsShownToAnOperator(byAnotherController: Bool) throws {
+    func hookRecordedOnlyOnALostDiskGoesToAnOperator(byAnotherController: Bool) throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
         if byAnotherController {

@@ -146,7 +146,7 @@ import Testing
         #expect(Self.proposed(cluster).count == count)
     }
 
-    @Test func oneThatIsHeldByAnotherGateKeepsNoPlace() throws {
+    @Test func applicationBlockedByAnotherGateTakesNoSlot() throws {
         let cluster = Self.cluster()
         _ = cluster.ask(.freeze(application: "app1", reason: "audit", duration: nil))
         cluster.kill("a")

@@ -70,7 +70,7 @@ import Testing
         )
     }
 
-    @Test func aWaitOutlastsItsTimeoutAndResumesAfterARestart() {
+    @Test func waitContinuesPastItsTimeoutAndResumesAfterARestart() {
         let cluster = Self.running("wait", ["for": "100s"])
         #expect(Self.ending(cluster, after: 45) == nil)
         cluster.killController()

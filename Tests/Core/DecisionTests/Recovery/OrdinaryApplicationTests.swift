@@ -97,7 +97,7 @@ import Testing
         #expect(site.cluster.activeRegion == "a" && site.pages.isEmpty, "\(site.pages)")
     }
 
-    @Test func checksThatMakeNoVerdictPageOnlyIfTheyOutlastTheMove() throws {
+    @Test func nonVerdictChecksPageOnlyIfDownAfterTheMove() throws {
         let site = Site { $0 = $0.adding("queue", "hook") }
         try site.move(.switchover)
         site.run(for: .seconds(3))

@@ -7,7 +7,7 @@ import Testing
 /// A region verdict takes over from a planned move to the region instead of being denied by it (safety contract, 3.2;
 /// failure F14).
 @Suite struct TakeOverTests {
-    /// A switchover to `b` is ordered, and an agent there has just been given the hook.
+    /// A switchover to `b` is requested, and an agent there has just been given the hook.
     private static func switchingOver() throws -> Cluster {
         var plan = Plan.example()
         plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [])]

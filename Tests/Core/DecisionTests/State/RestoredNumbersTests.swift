@@ -5,7 +5,7 @@ import Testing
 
 /// Rule 8: after a restore nothing goes on with a number that the outside may remember.
 @Suite struct RestoredNumbersTests {
-    @Test func everythingGoesOnAboveWhatWasGivenOutBefore() throws {
+    @Test func restoredCountersContinueAboveAllIssuedValues() throws {
         var cluster = ClusterState()
         let time = Timestamp(milliseconds: 1_700_000_000_000)
         cluster.apply(.plan(.applied(version: 1, plan: .example(), source: "", by: "ada", reason: "")), at: time)

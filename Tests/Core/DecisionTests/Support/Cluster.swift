@@ -36,7 +36,7 @@ final class Cluster {
     var unready: Set<RegionID> = []
     /// What the gauge of each region says of how far it is behind, in seconds; nothing where it is silent.
     var gauges: [RegionID: Double] = [:]
-    /// What the same check tells of each region's log.
+    /// What the same check reports about each region's WAL.
     var logs: [RegionID: [ReplicationFigure: Double]] = [:]
     /// Checks that no agent can run.
     var unrunnable: Set<CheckID> = []
@@ -49,7 +49,7 @@ final class Cluster {
     var checkNotes: [RegionID: [String]] = [:]
     /// What checks of backups find.
     var backups = SimulatedBackups()
-    /// How often each agent has looked at other regions.
+    /// How often each agent has probed other regions.
     var outsideProbes: [AgentID: Int] = [:]
     /// Regions whose agents cannot reach the controller.
     var cutOff: Set<RegionID> = []
@@ -87,14 +87,14 @@ final class Cluster {
     var deliveryFailure: DeliveryFailure?
     /// A channel whose settings are wrong.
     var misconfigured: Channel?
-    /// What channels tell of who has acknowledged their pages, and how often they were asked.
+    /// The acknowledgements that channels report, and how often they were asked.
     var acknowledgements: [Acknowledgement] = []
     var acknowledgementFailure: DeliveryFailure?
     private(set) var questionsForAcknowledgements = 0
     private(set) var answers: [OperatorAnswer] = []
     /// Steps whose next result is this instead of success.
     var stepResults: [StepID: Execution.TryResult] = [:]
-    /// The controller dies just before it carries out what it ordered after its n-th commit.
+    /// The controller dies just before it carries out the effects that follow its n-th commit.
     var crashAfterCommit: Int?
     private(set) var commits = 0
 

@@ -62,7 +62,7 @@ extension Plan {
 }
 
 extension Plan {
-    /// The example with a check that tells how far the standby is behind.
+    /// The example with a check that reports the standby's lag.
     static func measured(mode: Scenario.Mode = .automatic) -> Plan {
         example(mode: mode).adding("lag", "hook", measures: .replicationLag)
     }

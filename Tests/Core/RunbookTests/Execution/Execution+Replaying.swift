@@ -3,7 +3,7 @@ import Domain
 @testable import Runbook
 
 extension Execution {
-    /// The execution that these records tell of; `nil` if they tell of none.
+    /// The execution that these records describe; `nil` if there is none.
     ///
     /// - Parameter records: the journal or a part of it, from the execution's start on; other records do not matter. Of two
     ///   executions the first one counts.

@@ -20,7 +20,7 @@ struct ExecutionPropertyTests {
             Issue.record("seed \(seed): \(violation)\n\(run.trace.suffix(60).joined(separator: "\n"))")
             return
         }
-        // Chance that never leads anywhere proves nothing.
+        // Random runs prove nothing unless they reach these cases.
         for outcome in ["succeeded", "succeededWithFailures", "failed", "compensated", "aborted"] {
             #expect(endings[outcome, default: 0] >= 8, "\(endings)")
         }

@@ -7,7 +7,7 @@ import Domain
 struct ModelWorld {
     /// What really became of a try.
     enum Truth: Hashable {
-        /// Ordered; it has not begun, and may yet.
+        /// Requested; it has not started, but still may.
         case onItsWay
         case running
         case done
@@ -59,7 +59,7 @@ struct ModelWorld {
         truths[key] = truth
     }
 
-    /// What an inspection of the world shows. An inspection also bars a step that has not begun (rule S3: the agent has
+    /// What an inspection of the model shows. An inspection also bars a step that has not begun (rule S3: the agent has
     /// seen a higher term).
     mutating func inspect(_ request: StepRequest) -> Execution.Inspection {
         switch truths[request.key] {

@@ -11,7 +11,7 @@ struct PreparedStepTests {
         return header
     }
 
-    @Test func theyAreNotRepeatedAndStillUndone() throws {
+    @Test func preparedStepsAreNotRepeatedButStillUndone() throws {
         let header = try header(
             [
                 "step a uses=hook undo=hook undo.version={{steps.a.outputs.version}}",

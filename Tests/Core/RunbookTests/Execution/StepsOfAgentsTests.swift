@@ -55,8 +55,8 @@ struct StepsOfAgentsTests {
         Execution.start(.test(runbook), hookAgents: agents, at: .test(.zero))
     }
 
-    /// It has one try only, and that an agent died is none.
-    @Test func whatNeverBeganBecauseItsAgentDiedBeginsAgainButNotForEver() throws {
+    /// The step has one attempt, and an agent's death does not consume it.
+    @Test func unstartedStepOfADeadAgentHasLimitedRetries() throws {
         let step = try Step(script: "step one uses=hook with.region=west with.hook=restart")
         var (execution, outcome) = start([step], agents("web-1"))
         for attempt in 1...10 {

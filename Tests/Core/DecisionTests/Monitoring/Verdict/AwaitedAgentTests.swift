@@ -20,17 +20,17 @@ struct AwaitedAgentTests {
         agent.awaitedUntil(Self.gracePeriod, at: .at(second))
     }
 
-    @Test func oneThatHasJustComeCanTakeRequests() {
+    @Test func newlyConnectedAgentCanTakeRequests() {
         #expect(awaited(agent(helloAt: 100), at: 100) == nil)
         #expect(awaited(agent(helloAt: nil), at: 11) == .at(13), "it has not said what it can do")
     }
 
     /// The connection of a host that has lost its power lasts longer than the host.
-    @Test func oneThatIsSilentIsGoneThoughItIsConnected() {
+    @Test func silentAgentCountsAsLostEvenWhileConnected() {
         #expect(awaited(agent(helloAt: 100), at: 103) == .at(103))
     }
 
-    @Test func oneThatWentIsAwaitedForAsLongAsItsSilenceProvesNothing() {
+    @Test func disconnectedAgentIsAwaitedUntilTheSilenceTimeout() {
         var agent = agent(helloAt: 100, isConnected: false)
         #expect(awaited(agent, at: 101) == .at(103))
         agent.blindUntil = .at(105)

@@ -6,7 +6,7 @@ import Testing
 /// A verdict outlives its evidence until recovery is certain. A failover that was kept waiting must not act on such a
 /// verdict (failure F12).
 @Suite struct HealedTests {
-    @Test func aRegionThatHasHealedIsNotMovedWhenWhatHeldItLetsGo() {
+    @Test func healedRegionIsNotFailedOverOnceUnblocked() {
         var plan = Plan.example()
         plan.detection.recover = .seconds(15)
         let cluster = Cluster.healthy(plan)
@@ -45,7 +45,7 @@ import Testing
         #expect(cluster.writableRegions == ["a"])
     }
 
-    @Test func oneThatHasNotIs() throws {
+    @Test func unhealedRegionIsFailedOverOnceUnblocked() throws {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.freeze(application: nil, reason: "audit", duration: .seconds(20)))
         cluster.isolate("a")

@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    /// The log grows by 100 bytes a second, and every report goes by the answer to the one a second before.
+    /// The WAL grows by 100 bytes a second, and every report goes by the answer to the one a second before.
     private func databases(from first: Int = 1, until last: Int) -> Databases {
         var databases = Databases()
         for second in first...last { databases.primary(endsAt: UInt64(second) * 100, second: Double(second)) }
@@ -111,7 +111,7 @@ import Testing
     }
 
     /// A standby hears of its source's log only what got through to it.
-    @Test func theSourcesOwnWordCountsMoreThanWhatTheStandbyKnows() throws {
+    @Test func sourceReportTakesPrecedenceOverTheStandbysView() throws {
         var databases = databases(until: 60)
         databases.standby(has: 2000, lag: 0, second: 60)
         let loss = try #require(databases.loss(at: 60))
@@ -121,7 +121,7 @@ import Testing
         #expect(loss.sampleAge == .seconds(1))
     }
 
-    @Test func aStandbyThatHasAllLosesWhatCameSinceTheLastWord() throws {
+    @Test func caughtUpStandbyLosesWritesSinceTheLastReport() throws {
         var databases = databases(until: 60)
         databases.standby(has: 6000, second: 60)
         #expect(try #require(databases.loss(at: 60)).loss == .seconds(1))
@@ -243,7 +243,7 @@ import Testing
     }
 
     /// A plan that is applied after the loss of the source must not take away what was known of it.
-    @Test func underAnotherPlanTheStandbyIsLookedAtAgainAndTheSourceIsRemembered() throws {
+    @Test func newPlanResamplesTheStandbyAndKeepsSourceSamples() throws {
         var databases = databases(until: 20)
         databases.standby(has: 1000, second: 20)
         databases.applyAnotherPlan()
