@@ -4,7 +4,7 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-/// What is made of backups, by their times and sizes.
+/// How backups are assessed by age and size.
 struct BackupInventoryTests {
     /// Minutes.
     private static let now = 100_000
@@ -32,7 +32,7 @@ struct BackupInventoryTests {
         )
     }
 
-    @Test func archivedLogReducesTheLoss() {
+    @Test func archivedWALReducesTheDataLoss() {
         let limits = BackupLimits(age: .seconds(15 * 60))
         let old = backup(600)
         #expect(problems(makeInventory([old], .init(reaches: Self.time(5), oldest: old)), limits).isEmpty)
@@ -73,7 +73,7 @@ struct BackupInventoryTests {
         let (old, young) = (backup(week + 1, took: 1), backup(week))
         #expect(problems(makeInventory([old, young]), limits).isEmpty)
         #expect(problems(makeInventory([young]), limits) == ["restores reach back only 6d23h, not 7d"])
-        // The log of the old one has a gap.
+        // The old backup's WAL has a gap.
         let log = BackupInventory.Log(reaches: Self.time(1), oldest: young, gap: "00000001000000000000000A")
         #expect(
             problems(makeInventory([old, young], log), limits)

@@ -25,8 +25,8 @@ struct RejoinPartsTests {
         #expect(commits.last == "2026-01-31 10:00:02.000000 UTC")
     }
 
-    /// A server that nobody can reach any more goes on looking after itself.
-    @Test func promisesCountAndUpkeepDoesNot() {
+    /// An unreachable server still runs its own maintenance.
+    @Test func preparedTransactionsCountButMaintenanceDoesNot() {
         let (time, table) = ("2026-01-31 10:00:00.123456 UTC", "blkref #0: rel 1663/5/16385 blk 0")
         let statistics = "INSERT off 14 flags 0x01, blkref #0: rel 1663/5/2619 blk 18"
         let records: [(String, Int, String)] = [

@@ -3,7 +3,7 @@ import Testing
 
 @testable import PostgresDriver
 
-/// How far a restore can go in an archived log, by the names of its files.
+/// How far a restore can go in a WAL archive, judging by file names.
 struct WALArchiveTests {
     private static let size: UInt64 = 16 << 20
 
@@ -46,7 +46,7 @@ struct WALArchiveTests {
     }
 
     /// The segment in which a standby was promoted is archived by the new timeline, with a copy of its beginning.
-    @Test func logContinuesOnTheTimelineOfAPromotion() throws {
+    @Test func walContinuesOnTheTimelineOfAPromotion() throws {
         let histories = [2: "1\t0/5800000\tno recovery target specified\n"]
         let whole = archive(["1.0.3", "1.0.4", "2.0.5", "2.0.6"], histories)
         #expect(try run(whole, 1, "0/3000028") == ["000000020000000000000006", nil])

@@ -65,7 +65,7 @@ import Testing
         ("secret_file: good, key: site.key", "key: name its certificate too, as links.certificate"),
         ("secret_file: good, listen: '0.0.0.0:7421'", "listen: 0.0.0.0:7421 can be read by others"),
     ])
-    func whatIsWrongWithLinksHasItsPlaceAndItsFix(keys: String, problem: String) async throws {
+    func linkErrorsNameTheirLocationAndFix(keys: String, problem: String) async throws {
         try await Testbed.with { testbed in
             await testbed.issueCertificates()
             let scratch = testbed.scratch
@@ -100,7 +100,7 @@ import Testing
         }
     }
 
-    @Test func eachMistakeIsALineWithItsPlace() async throws {
+    @Test func eachErrorIsOneLineWithItsLocation() async throws {
         try await Testbed.with { testbed in
             await testbed.issueCertificates()
             let scratch = testbed.scratch

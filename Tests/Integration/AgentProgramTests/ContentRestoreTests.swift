@@ -206,7 +206,7 @@ struct ContentRestoreTests {
         for index in 0..<count { #expect(try agent.aws.text("\(name)/img/\(index)") == "good \(index)") }
     }
 
-    @Test func aBusyBucketIsAskedUntilAllIsBack() throws {
+    @Test func throttledRestoreRetriesUntilAllObjectsAreRestored() throws {
         try damage(30)
         try agent.aws.disturb("SlowDown \(name)", 150)
         let done = try agent.run(services, restore + ["--since", "2h"])

@@ -43,8 +43,8 @@ import Testing
         #expect(found.contains(#""BackupRetentionPeriod": 9"#) && found.contains(#""MultiAZ": true"#), "\(found)")
     }
 
-    /// For more requests than a single question tries.
-    @Test func aPromotionOutlastsThrottling() throws {
+    /// Throttles more requests than a single call retries.
+    @Test func aPromotionIsRetriedWhileThrottled() throws {
         try agent.aws.disturb("busy", 5)
         let done = try agent.run(databases, ["database", "promote", "main"], step: "promote")
         #expect(done.status == 0 && done.output.contains("asking again"), "\(done.output)")

@@ -120,7 +120,7 @@ struct InstanceRejoinTests {
     }
 
     /// What a killed run has done is done here by hand.
-    @Test(arguments: 1...4) func itGoesOnWhereItWasInterrupted(steps: Int) throws {
+    @Test(arguments: 1...4) func anInterruptedRejoinResumesWhereItStopped(steps: Int) throws {
         try promote()
         let kept = "\(old)-replaced-20261221231711"
         let arn = "arn:aws:rds:us-east-1:123456789012:db"
@@ -173,7 +173,7 @@ struct InstanceRejoinTests {
         #expect(done.status == 0 && done.output.contains("\(old) follows \(spare)"), "\(done.output)")
     }
 
-    /// It is known by day whether the step could work.
+    /// The preflight check shows whether the step can succeed.
     @Test func checkReportsBothInstances() throws {
         let good = try agent.run(east, ["--check"]).output
         #expect(good.contains("databases.main: standalone instance, available"), "\(good)")

@@ -120,7 +120,7 @@ struct ServiceCommandTests {
         #expect(!(try agent.aws.call("cloudfront", "get_distribution", #"{"Id": "\#(old)"}"#)).contains(alias))
     }
 
-    @Test func aDistributionDropsItsCopies() throws {
+    @Test func aDistributionInvalidatesItsCache() throws {
         let id = try makeDistribution(name)
         let services = "services:\n  site: {cloudfront: {distribution: \(id), \(agent.access)}}"
         let done = try agent.run(

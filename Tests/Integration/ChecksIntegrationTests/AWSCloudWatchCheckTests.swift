@@ -61,7 +61,7 @@ struct AWSCloudWatchCheckTests {
         }
     }
 
-    @Test func whatCannotBeAskedHasNotFailed() async throws {
+    @Test func aQueryErrorIsNotAFailedCheck() async throws {
         try Self.aws.get().setAlarm("web", "ALARM")
         for (parameters, secret, message) in [
             (["alarm": "wbe"], nil, "there is no alarm wbe in us-east-1"),

@@ -192,8 +192,8 @@ import Testing
         #expect(seen.summary.contains("raise max_connections"), "\(seen.summary)")
     }
 
-    /// A client that reads the changes of a database is no standby of it, but its slot keeps the log all the same.
-    @Test func slotsThatKeepTheLogAreNamedOnBothSides() async throws {
+    /// A change data capture client is not a standby, but its slot still retains WAL.
+    @Test func slotsThatRetainWALAreNamedOnBothSides() async throws {
         let source = try PostgresServer(settings: ["wal_level": "logical"])
         try source.execute("SELECT pg_create_logical_replication_slot('changes', 'pgoutput')")
         let server = try PostgresServer(following: source)

@@ -8,7 +8,7 @@ import Testing
 @testable import Checks
 @testable import PostgresFixtures
 
-/// What agents tell controllers about the databases of their hosts.
+/// What agents report to controllers about their hosts' databases.
 @Suite(aFewAtOnce) struct DatabaseDescriptionTests {
     private func runner(_ place: String) -> LocalCheckRunner {
         LocalCheckRunner(databases: ["main": DatabaseDefinition(dsnVariable: "DSN")], environment: ["DSN": place])
@@ -58,7 +58,7 @@ import Testing
     }
 
     /// The probe's message fits into the existing WAL, but a row does not fit into its table.
-    @Test func aFullDiskTakesNoCommands() async throws {
+    @Test func aServerWithAFullDiskAcceptsNoWrites() async throws {
         let server = try PostgresServer()
         let disk = server.directory + ".disk"
         try FileManager.default.createDirectory(atPath: disk, withIntermediateDirectories: false)

@@ -8,7 +8,7 @@ import Testing
 @testable import Checks
 @testable import PostgresFixtures
 
-/// What runs out of a real server.
+/// Resource exhaustion on a real server.
 @Suite(aFewAtOnce) struct DatabaseResourcesTests {
     private func resources(of server: PostgresServer) -> ResourceMonitor {
         let nowhere = AgentDirectories(state: "/nonexistent", runtime: "/nonexistent")
@@ -40,8 +40,8 @@ import Testing
         #expect(await shortages(of: resources)[subject] != nil, "that it does not answer is no good news")
     }
 
-    /// A reader that stays behind loses its log at that limit, and a standby then needs a new copy.
-    @Test func logThatASlotMayLoseIsReportedBefore() async throws {
+    /// A lagging consumer loses its WAL at that limit, and a standby then needs a new base backup.
+    @Test func slotAtRiskOfLosingWALIsReportedBeforehand() async throws {
         let server = try PostgresServer(settings: ["max_slot_wal_keep_size": "64MB", "min_wal_size": "32MB"])
         try server.execute("SELECT pg_create_physical_replication_slot('west', true)")
         let subject = "the log for slot west of database main"

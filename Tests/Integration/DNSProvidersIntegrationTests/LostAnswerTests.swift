@@ -8,7 +8,7 @@ import Testing
 @testable import DNS
 @testable import NetworkFixtures
 
-/// What may have happened is never taken for what has not, and the other way round.
+/// An unknown outcome is never mistaken for a definite failure, or vice versa.
 @Suite struct LostAnswerTests {
     private let key = DNSRecordKey.a("www.example.com")
     private let change = DNSRecordSnapshot(key: .a("www.example.com"), values: ["192.0.2.1"], ttl: nil, token: nil)
@@ -38,7 +38,7 @@ import Testing
         #expect(try await codes(port: port, updating: "200ms") == [.unavailable, .unavailable])
     }
 
-    @Test func aServerThatTakesTheUpdateAndSaysNothingMayHaveDoneIt() async throws {
+    @Test func silenceAfterAnUpdateLeavesTheOutcomeUnknown() async throws {
         let server = try await ScriptedServer { _ in .silence }
         var codes: [PortError.Code?] = []
         for timeout in ["200ms", "5s", "60s"] {
@@ -50,7 +50,7 @@ import Testing
         try await server.stop()
     }
 
-    @Test func aServerThatClosesAfterTheUpdateMayHaveDoneIt() async throws {
+    @Test func disconnectAfterAnUpdateLeavesTheOutcomeUnknown() async throws {
         let server = try await ScriptedServer { _ in .close }
         #expect(try await codes(port: server.port) == [.unavailable, .outcomeUnknown])
         try await server.stop()
@@ -73,7 +73,7 @@ import Testing
         try await server.stop()
     }
 
-    @Test func forgedDatagramsBeforeTheTrueAnswerArePassedOver() async throws {
+    @Test func forgedDatagramsBeforeTheRealResponseAreIgnored() async throws {
         let real = try await NameServer(.bind, "www IN A 192.0.2.1")
         defer { real.stop() }
         let port = real.port
@@ -110,7 +110,7 @@ import Testing
         #expect(again?.code == .conditionFailed)
     }
 
-    @Test func anUpdateThatIsCancelledOnItsWayMayHaveBeenDone() async throws {
+    @Test func updateCancelledInFlightHasAnUnknownOutcome() async throws {
         let (arrivals, arrived) = AsyncStream<Void>.makeStream()
         let server = try await ScriptedServer { _ in
             arrived.yield()

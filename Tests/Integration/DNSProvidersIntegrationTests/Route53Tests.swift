@@ -251,7 +251,7 @@ import Testing
         #expect(found.map { $0.values.isEmpty ? "nothing" : "\($0.values[0]) \($0.token ?? "")" } == expected)
     }
 
-    @Test func refusedCredentialsAreAnErrorThatCanPass() async throws {
+    @Test func rejectedCredentialsAreATransientError() async throws {
         let zone = try zone()
         let provider = try zone.provider(secret: "x")
         let reading = await failure { () async throws(PortError) in _ = try await provider.read([key]) }

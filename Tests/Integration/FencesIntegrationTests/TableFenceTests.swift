@@ -315,7 +315,7 @@ import Testing
     }
 
     /// Only then is it certain that nothing is written there any more.
-    @Test func fenceOfAServerThatIsAwayIsClosedWhenItsPermissionHasEnded() async throws {
+    @Test func unreachableServerCountsAsFencedOnceItsPermissionExpires() async throws {
         let (server, fence) = try guarded(limit: "500ms")
         let end = clock.instant + .seconds(5)
         #expect(await fence.open(until: end))
@@ -356,7 +356,7 @@ import Testing
         try server.execute("INSERT INTO orders VALUES (1)")
     }
 
-    /// What `postgres.fence` tells of an instance of RDS.
+    /// What `postgres.fence` reports for an RDS instance.
     @Test func theEndOfWritesIsReportedOnlyBehindAClosedFence() async throws {
         let (server, fence) = try guarded()
         func end() throws -> LogPosition? {

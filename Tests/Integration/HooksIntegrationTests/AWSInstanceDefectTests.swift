@@ -7,7 +7,7 @@ import Testing
 @testable import AgentFile
 @testable import Hooks
 
-/// What a step on Amazon RDS would meet is known before it is needed.
+/// Preflight checks find what would fail a step on Amazon RDS.
 struct AWSInstanceDefectTests {
     @Test func aMissingSourceIsKnownBeforeTheRejoin() async throws {
         let (aws, scratch) = (try LocalAWS(), try Scratch())

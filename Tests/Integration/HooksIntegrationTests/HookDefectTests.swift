@@ -7,7 +7,7 @@ import Testing
 @testable import Hooks
 @testable import PostgresFixtures
 
-/// What a step would meet is known before it is needed.
+/// Preflight checks find what would fail a step.
 @Suite(aFewAtOnce) struct HookDefectTests {
     @Test func aMissingRightIsKnownBeforeThePromotion() async throws {
         let scratch = try Scratch()

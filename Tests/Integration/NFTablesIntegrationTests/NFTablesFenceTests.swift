@@ -84,7 +84,7 @@ import Testing
         hosts.onClient([python, "-c", NetworkScripts.talk, "192.0.2.1", "\(port)"])
     }
 
-    /// When it said what was answered last, and when it noticed that it was cut off.
+    /// When it sent the last acknowledged message, and when it noticed the disconnect.
     private func cut(_ talk: Background) async throws -> (last: Instant, end: Instant) {
         let line = try #require(await talk.line("cut"))
         let times = line.split(separator: " ").compactMap { Int($0) }.map { Instant(sinceBoot: .milliseconds($0)) }

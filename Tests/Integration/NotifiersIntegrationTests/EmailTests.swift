@@ -106,7 +106,7 @@ struct EmailTests {
         #expect(parts[0].split(separator: "\r\n").allSatisfy { $0.utf8.count <= 78 })
     }
 
-    @Test func aLoginIsSentOnlyInPrivate() async throws {
+    @Test func credentialsAreSentOnlyOverASecureConnection() async throws {
         let server = try await MailServer(isSecure: true)
         defer { server.stop() }
         try server.scratch.write("login", "\(Self.login)\n")
@@ -132,7 +132,7 @@ struct EmailTests {
     }
 
     /// As greylisting does with strangers.
-    @Test func aReceiverWhomTheServerPutsOffGetsItLater() async throws {
+    @Test func aDeferredRecipientGetsTheMessageLater() async throws {
         let server = try await MailServer()
         defer { server.stop() }
         let to: Parameter = ["soon@example.com", "ada@example.com"]

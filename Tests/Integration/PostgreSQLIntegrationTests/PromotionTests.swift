@@ -69,7 +69,7 @@ import Testing
         #expect(try await promotion(of: server, user: "looker").run(wasRequested: false).timeline == 2)
     }
 
-    /// As after a crash of the process that had ordered it: a server is promoted only once.
+    /// As after a crash of the requesting process: a server is promoted only once.
     @Test func promotedServerIsNotPromotedAgain() async throws {
         let server = try PostgresServer()
         let outcome = try await promotion(of: server).run(wasRequested: true)

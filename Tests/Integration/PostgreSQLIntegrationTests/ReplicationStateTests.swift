@@ -6,7 +6,7 @@ import Testing
 
 @testable import PostgresFixtures
 
-/// What a real primary and a real standby of it tell.
+/// The replication state that a real primary and its standby report.
 @Suite(aFewAtOnce) struct ReplicationStateTests {
     private func standby(_ server: PostgresServer) throws -> ReplicationState.Standby? {
         guard case .standby(let standby) = try ReplicationState(of: server.place(), within: .seconds(20)) else {
@@ -68,7 +68,7 @@ import Testing
         #expect(try await eventually { try standby(server)?.receiver?.status == "streaming" })
         try source.execute("CREATE TABLE orders (id int)")
         let end = try #require(try primary(source)?.end)
-        // The server writes into its log by itself too.
+        // The server also writes WAL in the background.
         #expect(try await eventually { try standby(server)?.received.map { $0 >= end } == true })
         source.remove()
         #expect(try await eventually { try standby(server)?.receiver == nil })

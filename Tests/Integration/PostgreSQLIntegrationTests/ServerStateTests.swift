@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test func checkWithoutWritesWritesNothing() async throws {
-        // No other client writes there. The server itself writes to its log, but in no transaction.
+        // No other client writes there. The server writes WAL itself, but outside any transaction.
         let server = try PostgresServer(settings: ["autovacuum": "off"])
         let transactions = "SELECT pg_snapshot_xmax(pg_current_snapshot())"
         let before = try server.execute(transactions)
@@ -76,7 +76,7 @@ import Testing
         _ = try ReplicationState(of: server.place(user: "looker"), within: .seconds(20))
     }
 
-    @Test func aShortTimeoutOfTheAgentsRoleEndsNoQuestion() throws {
+    @Test func shortTimeoutOfTheAgentsRoleCancelsNoQuery() throws {
         let server = try Self.server.get()
         try server.execute(
             "DROP ROLE IF EXISTS hasty",

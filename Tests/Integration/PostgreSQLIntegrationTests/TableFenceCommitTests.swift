@@ -90,7 +90,7 @@ import Testing
     private let readOnly = PostgresFailure.Kind.refused(state: "25006")
 
     /// Rule S1, by the server's clock alone.
-    @Test(arguments: [true, false]) func noWayLeadsAroundTheEndOfTheLease(ends: Bool) throws {
+    @Test(arguments: [true, false]) func noClientCanCommitAfterTheLeaseExpires(ends: Bool) throws {
         let (server, fence) = try guarded()
         try server.execute(
             "CREATE VIEW seen AS SELECT * FROM orders",
@@ -130,7 +130,7 @@ import Testing
     }
 
     /// It could be committed at any time.
-    @Test func whatHasWrittenCannotBePrepared() throws {
+    @Test func aTransactionThatWroteCannotBePrepared() throws {
         let (server, fence) = try guarded(settings: ["max_prepared_transactions": "2"])
         #expect(try permit(fence) == .done)
         #expect(refusal { try send(["BEGIN", Self.row, "PREPARE TRANSACTION 'a'"], to: server) } != nil)
@@ -199,7 +199,7 @@ import Testing
         #expect(refusal { try server.execute(Self.row) } == readOnly)
     }
 
-    /// It is in the log already, and a standby may be away for hours.
+    /// The commit is already in the WAL, and a standby may be down for hours.
     @Test func aCommitThatWaitsForAStandbyDoesNotHoldUpTheFence() async throws {
         let (server, fence) = try guarded(settings: [
             "synchronous_standby_names": "away", "synchronous_commit": "local",

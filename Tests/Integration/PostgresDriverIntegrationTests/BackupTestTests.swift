@@ -10,7 +10,7 @@ import Testing
 @testable import PostgresDriver
 @testable import PostgresFixtures
 
-/// Backups of a real server are restored, asked, and gone again.
+/// Backups of a real server are restored, queried and cleaned up.
 @Suite(aFewAtOnce) struct BackupTestTests {
     private static let asPostgres = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
     private let bin: String
@@ -52,7 +52,7 @@ import Testing
         try age()
     }
 
-    /// What has just been changed would not be taken for whole.
+    /// Recently modified files would count as incomplete.
     private func age() throws {
         try asPostgres("find", place("backups/one"), "-exec", "touch", "-h", "-d", "10 minutes ago", "{}", "+")
     }
@@ -90,7 +90,7 @@ import Testing
         #expect(try Program("sh", "-c", running).output.isEmpty)
     }
 
-    @Test func aBackupIsRestoredWithTheLogThatCameAfterIt() async throws {
+    @Test func aBackupIsRestoredWithItsSubsequentWAL() async throws {
         try back()
         try server.execute("INSERT INTO orders SELECT generate_series(101, 150)")
         let last = try server.execute("SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)")
@@ -123,8 +123,8 @@ import Testing
         try expectNothingLeft()
     }
 
-    /// Applying the log that has a tablespace made removes what is there, and that is the living server's.
-    @Test func restoredLogCannotChangeOtherFilesOfTheHost() async throws {
+    /// Replaying CREATE TABLESPACE deletes the files at that location, which belong to the production server.
+    @Test func walReplayCannotChangeOtherFilesOnTheHost() async throws {
         try back()
         try asPostgres("mkdir", place("space"))
         try server.execute("CREATE TABLESPACE space LOCATION '\(place("space"))'")
@@ -151,7 +151,7 @@ import Testing
         try await expectFailure("permission denied", of: test("SELECT pg_read_file('/etc/passwd')"))
     }
 
-    @Test func logWithAGapOrDamageFailsTheTest() async throws {
+    @Test func missingOrCorruptWALFailsTheTest() async throws {
         try back()
         for number in 1...3 {
             try server.execute("INSERT INTO orders VALUES (\(1000 + number))")

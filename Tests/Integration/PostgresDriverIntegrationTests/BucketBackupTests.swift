@@ -12,7 +12,7 @@ import Testing
 @testable import PostgresDriver
 @testable import PostgresFixtures
 
-/// Backups in a store that speaks as S3 does, and verifies who asks.
+/// Backups in an S3-compatible store that authenticates requests.
 @Suite(aFewAtOnce) struct BucketBackupTests {
     /// One for all tests, each of which has a bucket of its own.
     private static let store = Result { try LocalAWS() }
@@ -123,7 +123,7 @@ import Testing
     }
 
     /// One agent repeatedly checks an archive whose already checked part changes.
-    @Test func theArchivedLogIsFollowed() async throws {
+    @Test func checkTracksChangesInTheWALArchive() async throws {
         func archive(_ number: Int, minutesAgo: Int) throws {
             let name = "0000000100000000000000" + String(format: "%02X", number)
             try upload("log/\(name)", bytes: 1 << 20, minutesAgo: minutesAgo)
@@ -157,7 +157,7 @@ import Testing
         #expect(seen.outcome == .passed && seen.figures["backups"] == 1, "\(seen.summary)")
     }
 
-    /// The store tells 20 keys at a time.
+    /// The store lists 20 keys per page.
     @Test func onlyPartsOfTheArchiveThatMayHaveChangedAreReadAgain() async throws {
         try uploadBase("one", begun: 600, at: "0/100028")
         try Data(count: 1 << 20).write(to: URL(fileURLWithPath: scratch.file("segment")))
@@ -194,7 +194,7 @@ import Testing
     // MARK: Restores
 
     @Test(arguments: [["--format=tar", "--gzip"], []])
-    func aBackupIsFetchedAndRestoredWithItsLog(options: [String]) async throws {
+    func aBackupIsFetchedAndRestoredWithItsWAL(options: [String]) async throws {
         let bin = try #require(PostgresServer.programs)
         let server = try PostgresServer(settings: [
             "archive_mode": "on", "archive_command": #"'mkdir -p "$PWD.archive" && cp %p "$PWD.archive/%f"'"#,

@@ -23,7 +23,7 @@ import Testing
         DatabaseFence(try host.operation(on: server, by: execution), stops: stops)
     }
 
-    /// It may take longer than anybody waits to apply the log of before its crash.
+    /// WAL replay after a crash may take longer than any caller waits.
     @Test func aFencedServerMayStillBeRecovering() async throws {
         let server = try primary()
         let recovering = #""$real" "$@" | sed 's/in archive recovery/in crash recovery/'"#
@@ -49,7 +49,7 @@ import Testing
 
     @Test func fencedPrimaryIsReadOnlyAfterAnyRestart() async throws {
         let server = try primary()
-        // Of an earlier life as a standby, and with an archive in which others go on.
+        // Left over from its time as a standby, with an archive that other servers still write to.
         try server.execute("ALTER SYSTEM SET primary_conninfo = 'host=127.0.0.1 port=1'")
         try server.execute("ALTER SYSTEM SET restore_command = 'cp /nowhere/%f %p'")
         #expect(try await fence(server).isDone() == false)
@@ -86,7 +86,7 @@ import Testing
         #expect(try await eventually { try standby.execute("SELECT pg_last_wal_replay_lsn()") == end })
     }
 
-    /// The first process neither answers nor ends, and its sessions go on.
+    /// The postmaster neither responds nor exits, and its sessions continue.
     @Test func hangingServerIsFenced() async throws {
         let server = try primary()
         try server.signal(SIGSTOP)
@@ -98,7 +98,7 @@ import Testing
         try await expectReadOnly(server)
     }
 
-    /// A session that is busy does not notice the death of the server's first process, and goes on writing.
+    /// A busy session does not notice the postmaster's death, and keeps writing.
     @Test func aSessionThatOutlivesItsServerIsEndedToo() async throws {
         let server = try primary()
         let session = try host.session(on: server, doing: "DO $$ BEGIN LOOP PERFORM 1; END LOOP; END $$")
@@ -133,7 +133,7 @@ import Testing
         #expect(!ServerProcesses(data: outsider.directory).isEmpty, "its data are found by any path")
     }
 
-    /// After a crash the number of its first process may be another server's.
+    /// After a crash, the postmaster's PID may belong to another server.
     @Test func processWithTheIDOfADeadServerIsLeftAlone() async throws {
         let (server, outsider) = (try primary(), try PostgresServer(isUnrelated: true))
         let own = "\(server.directory)/postmaster.pid"

@@ -76,7 +76,7 @@ import Testing
     }
 
     /// Such a connection begins and ends at once, over and over.
-    @Test func standbyWhoseNextLogIsGoneMustRejoin() async throws {
+    @Test func standbyWhoseNextWALSegmentIsGoneMustRejoin() async throws {
         let (_, new, further) = try await servers()
         try new.execute("SELECT pg_promote()")
         try host.dropLog(of: new, behind: further)

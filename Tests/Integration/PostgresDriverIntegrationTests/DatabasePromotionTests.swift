@@ -111,7 +111,7 @@ import Testing
     }
 
     /// It was replaced long ago, and is not a standby yet.
-    @Test func anOldPrimaryHoldsNoPromotion() async throws {
+    @Test func anOldPrimaryDoesNotBlockAPromotion() async throws {
         let old = try PostgresServer()
         let source = try PostgresServer(following: old)
         try source.execute("SELECT pg_promote()", "CHECKPOINT")

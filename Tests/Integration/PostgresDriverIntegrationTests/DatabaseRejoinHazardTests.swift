@@ -51,8 +51,8 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
-    /// A program that was killed has not seen that there is nothing.
-    @Test func unreadableLogIsNotTakenForEmpty() async throws {
+    /// Empty output from a killed program does not prove that the WAL is empty.
+    @Test func unreadableWALIsNotTreatedAsEmpty() async throws {
         let (old, new) = try await host.diverged()
         let programs = try host.programs(with: "pg_waldump", being: "kill -9 $$")
         try await expectRefusal("pg_waldump", try host.operation(on: old, source: new, programs: programs))
@@ -181,7 +181,7 @@ import Testing
     }
 
     /// The fence starts it as a standby, which must not promote itself either.
-    @Test func targetsThatARestoreHasLeftDoNotKeepItFromFollowing() async throws {
+    @Test func leftoverRecoveryTargetsDoNotPreventReplication() async throws {
         let (old, new) = try await host.diverged()
         let left =
             "recovery_target = 'immediate'\nrecovery_target_action = 'promote'\nrecovery_target_timeline = 'current'\n"
@@ -205,7 +205,7 @@ import Testing
         )
     }
 
-    // MARK: Where the data lie
+    // MARK: Data directory locations
 
     /// As in `/srv/pgdata`.
     @Test func dataInADirectoryOfRootAreReplacedToo() async throws {
@@ -274,7 +274,7 @@ import Testing
         )
     }
 
-    // MARK: Looking
+    // MARK: Inspection
 
     @Test func inspectShowsWhatOnlyThisServerHasAndChangesNothing() async throws {
         let (old, new) = try await host.diverged()

@@ -97,7 +97,7 @@ import Testing
     }
 
     /// `pg_wal` is a link, as after `initdb --waldir`.
-    @Test(arguments: ["rewind", "copy"]) func theLogStaysOnItsOwnDisk(method: String) async throws {
+    @Test(arguments: ["rewind", "copy"]) func theWALStaysOnItsOwnDisk(method: String) async throws {
         let settings = method == "copy" ? ["autovacuum": "off"] : ServerHost.hints
         let (old, new) = try await host.diverged(settings: settings)
         try host.control(old, "stop").expectSuccess()
@@ -113,7 +113,7 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
-    // MARK: What is looked at before
+    // MARK: Preflight checks
 
     private func expectRefusal(_ message: String, _ operation: ServerOperation, of old: PostgresServer) async throws {
         let refusal = await #expect(throws: PortError.self) { try await DatabaseRejoin(operation, keeping: "7").run() }
@@ -122,7 +122,7 @@ import Testing
         #expect(try old.execute("SELECT pg_is_in_recovery()") == "f", "it is as it was")
     }
 
-    /// The file is as large as no disk, and has no contents.
+    /// A sparse file larger than any disk.
     @Test(arguments: [ServerHost.hints, ["autovacuum": "off"]])
     func withoutDiskSpaceNothingIsChanged(settings: [String: String]) async throws {
         let (old, new) = try await host.diverged(settings: settings)

@@ -48,7 +48,9 @@ import Testing
     }
 
     /// The number makes sure that no more has come since an operator read it.
-    @Test(arguments: [nil, "app-7"]) func nothingThatOnlyItHasIsReplacedUnasked(execution: String?) async throws {
+    @Test(arguments: [nil, "app-7"]) func divergedTransactionsAreNotOverwrittenWithoutConfirmation(execution: String?)
+        async throws
+    {
         let (old, new) = try await host.diverged()
         for answer in [nil, "6", "unknown"] {
             let refusal = try #require(try await rejoin(old, to: new, keeping: answer, by: execution).run())
@@ -61,8 +63,8 @@ import Testing
         #expect(!FileManager.default.fileExists(atPath: "\(old.directory).rejoin"))
     }
 
-    /// A cut-off primary that nobody can reach any more goes on looking after itself.
-    @Test func theServersOwnUpkeepIsNoLoss() async throws {
+    /// An isolated primary still runs its own maintenance.
+    @Test func backgroundMaintenanceDoesNotCountAsDataLoss() async throws {
         let (old, new) = try await host.diverged(alone: 0)
         // As every 15 s: what runs at that moment.
         try old.execute("CHECKPOINT", "ANALYZE orders", "VACUUM orders")
@@ -81,7 +83,7 @@ import Testing
         #expect(printed.output("lone_commits") == "7", "\(printed.text)")
     }
 
-    @Test func withoutTheLogItsOwnCommitsAreUnknown() async throws {
+    @Test func divergedTransactionsAreUnknownWithoutTheWAL() async throws {
         let (old, new) = try await host.diverged(settings: ["autovacuum": "off"])
         for _ in 0..<3 { try old.execute("SELECT pg_switch_wal()", "CHECKPOINT") }
         let refusal = try #require(try await rejoin(old, to: new).run())
@@ -91,7 +93,7 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
-    @Test func withoutOwnCommitsNoLogIsKept() async throws {
+    @Test func noWALIsKeptWithoutDivergedTransactions() async throws {
         let (old, new) = try await host.diverged(alone: 0)
         try await rejoin(old, to: new).mustRun()
         #expect(printed.output("lone_commits") == "0" && printed.output("kept") == nil, "\(printed.text)")
@@ -112,7 +114,7 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
-    @Test func standbyWhoseNextLogIsGoneIsCopied() async throws {
+    @Test func standbyWhoseNextWALSegmentIsGoneIsCopied() async throws {
         let source = try await host.diverged().new
         let server = try PostgresServer(following: source)
         try host.dropLog(of: source, behind: server)
@@ -122,7 +124,7 @@ import Testing
     }
 
     /// A server that was rewound to before what the source still has never gets as far as taking connections.
-    @Test func anOldPrimaryWhoseSourceHasDroppedItsLogIsCopied() async throws {
+    @Test func oldPrimaryIsCopiedIfItsSourceRemovedTheWAL() async throws {
         let (old, new) = try await host.diverged()
         try new.execute("ALTER SYSTEM SET wal_keep_size = 0", "SELECT pg_reload_conf()")
         for _ in 0..<3 { try new.execute("SELECT txid_current()", "SELECT pg_switch_wal()", "CHECKPOINT") }
@@ -283,7 +285,7 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
-    @Test func noRequestIsCarriedOutUnderAnEpochThatIsOver() async throws {
+    @Test func noRequestRunsUnderAStaleEpoch() async throws {
         let (old, new) = try await host.diverged()
         try host.see(epoch: 3)
         try await expectRefusal("epoch 3 has begun", of: old, try rejoin(old, to: new, by: "app-7"))
@@ -291,7 +293,7 @@ import Testing
 
     @Test func theNewerServerIsNotReplacedByTheOlderUnasked() async throws {
         let (old, new) = try await host.diverged()
-        // Until then its files tell the timeline before.
+        // Until then its files show the previous timeline.
         try new.execute("CHECKPOINT")
         let refusal = try await rejoin(new, to: old, keeping: nil).run()
         #expect(refusal?.reason.contains("this server was promoted") == true, "\(printed.text)")

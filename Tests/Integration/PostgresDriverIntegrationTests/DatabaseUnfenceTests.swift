@@ -86,7 +86,7 @@ import Testing
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
     }
 
-    /// One operator takes the fence back, and another one puts it up.
+    /// One operator unfences the server while another fences it.
     @Test func serverFencedDuringAnUnfenceStaysFenced() async throws {
         let server = try PostgresServer(settings: ServerHost.hints)
         try server.execute(ServerHost.role)
@@ -102,7 +102,7 @@ import Testing
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
     }
 
-    /// The server was promoted, and then the process that had ordered it was killed.
+    /// The server was promoted, and then the requesting process was killed.
     @Test func interruptedRunIsFinished() async throws {
         let (server, standby) = try await fenced()
         try host.holdLease()

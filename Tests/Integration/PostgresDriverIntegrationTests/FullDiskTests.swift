@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test func aFullDiskOfTheAgentHoldsNoPromotion() async throws {
+    @Test func aFullAgentDiskDoesNotBlockAPromotion() async throws {
         let source = try PostgresServer()
         let standby = try PostgresServer(following: source)
         let disk = try SmallDisk(at: host.directories.state, size: "64k")

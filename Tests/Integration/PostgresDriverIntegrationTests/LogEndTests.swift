@@ -6,7 +6,7 @@ import Testing
 @testable import PostgresDriver
 @testable import PostgresFixtures
 
-/// Where a server's log ends, however the server did: its spare has to get all of it.
+/// Where a server's WAL ends, however the server stopped: its spare must receive all of it.
 @Suite(aFewAtOnce) struct LogEndTests {
     private let host: ServerHost
     private let server: PostgresServer
@@ -21,8 +21,8 @@ import Testing
 
     private var segments: String { "\(server.directory)/pg_wal" }
 
-    /// It died while it wrote much: half of a record is there, and after it a page of a segment that is used again.
-    @Test func truncatedRecordIsNotPartOfTheLog() async throws {
+    /// It crashed during a large write: half a record is followed by a page of a recycled segment.
+    @Test func truncatedRecordIsNotPartOfTheWAL() async throws {
         let written = try #require(LogPosition(try server.execute("SELECT pg_current_wal_flush_lsn()")))
         try host.control(server, "stop", "-m", "immediate").expectSuccess()
         let control = try await files.control()
@@ -38,7 +38,7 @@ import Testing
         #expect(try await !files.hasRecord(after: end, on: 1, control))
     }
 
-    @Test func logMayEndWithASegment() async throws {
+    @Test func walMayEndAtASegmentBoundary() async throws {
         try server.execute("SELECT pg_switch_wal()")
         try host.control(server, "stop", "-m", "immediate").expectSuccess()
         let control = try await files.control()
@@ -50,8 +50,8 @@ import Testing
         #expect(end.bytes == (control.start.bytes / control.segmentBytes + 1) * control.segmentBytes)
     }
 
-    /// The last checkpoint is one of the timeline before, on which the log does not go on.
-    @Test func logEndIsKnownJustAfterAPromotion() async throws {
+    /// The last checkpoint is on the previous timeline, where the WAL does not continue.
+    @Test func walEndIsKnownJustAfterAPromotion() async throws {
         let standby = try PostgresServer(following: server)
         try standby.execute("SELECT pg_promote()")
         try standby.signal(SIGKILL)

@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test(arguments: ["us-east-1", "us-west-2"])
-    func latestMomentIsRestoredAskedAndDeleted(region: String) async throws {
+    func latestRecoveryPointIsRestoredQueriedAndDeleted(region: String) async throws {
         try await test("SELECT count(*) = 100 FROM orders", in: region).run()
         let outputs = rds.printed
         #expect(outputs.contains("backup=\(instance)") && outputs.contains("bytes=21474836480"), "\(outputs)")

@@ -57,7 +57,7 @@ struct AWSContentManifestTests {
         return await LocalCheckRunner(services: ["assets": service]).run(check)
     }
 
-    @Test func whatIsMissingOrDamagedIsFoundAndComesBack() async throws {
+    @Test func missingOrDamagedObjectsAreDetectedAndRestored() async throws {
         let service = assets()
         // More than a page of the list, and keys whose byte order is not alphabetical.
         let keys = (0..<30).map { "img/\($0)" } + ["\u{E9}", "e\u{301}", "Z", "a b+%", "\u{1F600}", "\u{FF21}"]

@@ -8,7 +8,7 @@ import Testing
 
 @testable import StoreFixtures
 
-/// Rule 8: what was backed up while a controller ran comes back whole, above every number of before, and held.
+/// Rule 8: an online backup is restored completely, with every counter above its earlier values, and on hold.
 @Suite struct RestoreTests {
     private static let time = Timestamp(milliseconds: 1_795_000_000_000)
     private static let terms = LeaseTerms(ttl: .seconds(40), fenceTimeout: .seconds(3))
@@ -116,7 +116,7 @@ import Testing
         }
     }
 
-    @Test func aBackupWithOneOtherByteIsRefused() async throws {
+    @Test func aBackupWithOneCorruptByteIsRefused() async throws {
         try await Self.withBackup { path in
             let whole = try Data(contentsOf: URL(fileURLWithPath: path))
             let lines = whole.split(separator: 10)

@@ -12,7 +12,7 @@ import Testing
         HostResource(subject: "the disk", percentLeft: percent, enough: enough, advice: "make room")
     }
 
-    @Test func operatorsAreNotifiedInAFewStepsThatDoNotComeAndGo() {
+    @Test func operatorsAreNotifiedAtFewThresholdsWithoutFlapping() {
         var watch = ResourceTracker()
         let polls: [(Double, String?)] = [
             (40, nil), (10.1, nil), (9.9, "less than 10 % is left"), (10.5, "less than 10 % is left"),

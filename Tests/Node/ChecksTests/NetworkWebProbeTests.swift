@@ -95,7 +95,7 @@ struct NetworkWebProbeTests {
     }
 
     /// A smoke test of a runbook is not passed by it: the step tries again.
-    @Test func aServerThatLimitsTheAgentsIsNotDown() async throws {
+    @Test func aServerThatRateLimitsAgentsIsNotDown() async throws {
         try await WebServer.with { port in
             let check = AssignedCheck(
                 application: "shop",

@@ -14,7 +14,7 @@ struct CommandFenceTests {
 
     init() throws { scratch = try Scratch() }
 
-    /// How long a command may take that is to hang.
+    /// The timeout for a command that is meant to hang.
     private static let short = Duration.milliseconds(300)
 
     /// A fence around the file `door`: writes are possible while it is there.
@@ -95,7 +95,7 @@ struct CommandFenceTests {
         #expect(hardStops == 2)
     }
 
-    @Test func aCommandAtWorkIsNotRunTwice() async throws {
+    @Test func aRunningCommandIsNotStartedTwice() async throws {
         let (runs, end) = (scratch.file("runs"), scratch.file("end"))
         let fence = try fence(close: "echo x >>\(runs); until test -e \(end); do sleep 0.02; done")
         await withTaskGroup(of: Void.self) { group in
@@ -144,7 +144,7 @@ struct CommandFenceTests {
         #expect(!isOpen)
     }
 
-    @Test func aCloseOvertakesAnOpeningAtWorkAndHasTheLastWord() async throws {
+    @Test func closingOverridesAnOpeningInProgress() async throws {
         let pids = ["opening", "helper"].map(scratch.file)
         let open = "touch DOOR; sleep 600 & echo $! >\(pids[1]); echo $$ >\(pids[0]); wait; touch DOOR"
         let fence = try fence(open: open)

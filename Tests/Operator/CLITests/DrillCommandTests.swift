@@ -38,7 +38,7 @@ struct DrillCommandTests {
         #expect(controller.asked.first == .drill("restore", application: "printapp", reason: "audit"))
     }
 
-    @Test func oneThatMovesTheApplicationIsFollowedLikeAMove() async throws {
+    @Test func drillThatMovesTheApplicationIsFollowedLikeAMove() async throws {
         let controller = FollowTests.controller([FollowTests.good]) { command in
             guard case .status = command else {
                 guard case .drill = command else { return nil }

@@ -174,7 +174,9 @@ struct FollowTests {
 
     /// All steps are done when a gate denies the move: that is a refusal, not a failure.
     @Test(arguments: [(StepView.State.succeeded, "refused", Int32(3)), (.failed, "error", 1)])
-    func aPreparationInVainSaysWhereTheApplicationIs(step: StepView.State, word: String, code: Int32) async throws {
+    func anAbandonedPreparationReportsWhereTheApplicationRuns(step: StepView.State, word: String, code: Int32)
+        async throws
+    {
         var end = Samples.preparation(.ended, outcome: .aborted, reason: "denied: freeze: frozen by ann")
         end.steps[0].state = step
         let controller = Self.controller([end]) { command in

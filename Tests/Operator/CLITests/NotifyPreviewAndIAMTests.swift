@@ -45,7 +45,7 @@ struct NotifyPreviewAndIAMTests {
             "agent.yaml:2: this is a plan; write the agent.yaml of an agent after --agent"
         ),
     ])
-    func whatIsNoAgentsFileIsNamed(text: String, problem: String) async throws {
+    func anInvalidAgentFileIsNamed(text: String, problem: String) async throws {
         let bench = try Bench()
         try bench.write(text, to: "agent.yaml")
         let run = await bench.run(["plan", "iam", Self.plan, "--agent", bench.path("agent.yaml")])

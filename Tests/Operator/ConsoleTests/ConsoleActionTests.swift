@@ -6,12 +6,12 @@ import Testing
 @testable import OperatorFixtures
 @testable import Reports
 
-/// A button does what stands beside it: once, and at the cost that was read.
+/// A button runs the command shown beside it: once, and at the cost that was displayed.
 struct ConsoleActionTests {
     private let pending = PendingApproval()
     private static let yes = OperatorCommand.answer("Q-7", isApproved: true, reason: "pressed in the console")
 
-    @Test func aFormThatIsSentAgainAndAgainIsCarriedOutOnce() async throws {
+    @Test func aResubmittedFormIsExecutedOnlyOnce() async throws {
         let controller = pending.controller()
         let visit = try await Visit(controller)
         let form = try await visit.form("approve Q-7")
@@ -25,7 +25,7 @@ struct ConsoleActionTests {
         (.seconds(43), nil),
         (.seconds(3), nil),
     ])
-    func aYesCountsOnlyForTheLossThatWasRead(loss: Duration?, objection: String?) async throws {
+    func anApprovalCoversOnlyTheDisplayedDataLoss(loss: Duration?, objection: String?) async throws {
         let controller = pending.controller()
         let visit = try await Visit(controller)
         let form = try await visit.form("approve Q-7")
@@ -38,7 +38,7 @@ struct ConsoleActionTests {
         #expect(controller.commands == (objection == nil ? [Self.yes] : []))
     }
 
-    @Test func aChoiceThatIsOverIsNotSent() async throws {
+    @Test func aStaleChoiceIsNotSent() async throws {
         let controller = pending.controller()
         let visit = try await Visit(controller)
         let form = try await visit.form("approve Q-7")
@@ -46,7 +46,7 @@ struct ConsoleActionTests {
         #expect(await visit.press(form).status == 409 && controller.commands.isEmpty)
     }
 
-    @Test func aYesIsNotSentWhileItsCostCannotBeAskedFor() async throws {
+    @Test func approvalIsNotSentWhileItsCostIsUnavailable() async throws {
         let visit = try await Visit(pending.controller())
         let form = try await visit.form("approve Q-7")
         pending.status.withLock { $0 = nil }
@@ -85,7 +85,7 @@ struct ConsoleActionTests {
     }
 
     @Test(arguments: ["backup /tmp/x", "init", "console", "plan apply x.yaml", "--help", "nonsense", ""])
-    func whatIsNoCommandForTheControllersIsNotRun(command: String) async throws {
+    func onlyControllerCommandsCanBeRun(command: String) async throws {
         let controller = pending.controller()
         let visit = try await Visit(controller)
         var form = try await visit.form("approve Q-7")
@@ -105,7 +105,7 @@ struct ConsoleActionTests {
     }
 
     @Test(arguments: [(60, false, "has become 1m"), (2, true, "has moved since")])
-    func aMoveThatIsNoLongerThatOfItsDryRunIsNotSent(loss: Int, hasMoved: Bool, objection: String) async throws {
+    func moveThatDiffersFromItsDryRunIsNotSent(loss: Int, hasMoved: Bool, objection: String) async throws {
         let controller = pending.controller()
         let visit = try await Visit(controller)
         var form = try await visit.form("failover printapp --to us-west-2", on: "confirm?order=failover+printapp")
@@ -124,7 +124,7 @@ struct ConsoleActionTests {
         #expect(page.contains("it is allowed, with warnings") && page.contains("no hook deploy"))
     }
 
-    @Test func aDeniedMoveOffersWhatItsDenialsNameWhereThatWouldLetItGo() async throws {
+    @Test func deniedMoveOffersOverridesOnlyIfTheyWouldUnblockIt() async throws {
         let visit = try await Visit(pending.controller())
         pending.move.withLock { $0.denials = [Denial(.dataLoss, "the loss is unknown", override: .unknownLoss)] }
         let page = await visit.get("confirm?order=failover+printapp").body

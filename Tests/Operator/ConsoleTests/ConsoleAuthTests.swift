@@ -13,7 +13,7 @@ struct ConsoleAuthTests {
     private let controller = PendingApproval().controller()
 
     @Test(arguments: ["evil.example", "evil.example:7000", "localhost:7000", "127.0.0.1:7001", ""])
-    func anotherNameForTheMachineGetsNothing(host: String) async throws {
+    func requestForAnotherHostNameIsRejected(host: String) async throws {
         let reply = try await Visit(controller).get(headers: ["host": host])
         #expect(reply.status == 421 && controller.asked.isEmpty)
     }
@@ -82,7 +82,7 @@ struct ConsoleAuthTests {
     }
 
     @Test(arguments: ["//evil.example/", "http://evil.example/", "FOLDER\r\nset-cookie: a=b", "FOLDER?x=\\"])
-    func aFormLeadsBackToTheConsoleAlone(back: String) async throws {
+    func aFormRedirectsOnlyToTheConsole(back: String) async throws {
         let visit = try await Visit(controller)
         var form = try await visit.form("approve Q-7")
         form["back"] = back.replacing("FOLDER", with: visit.folder)

@@ -20,7 +20,7 @@ struct ConsolePageTests {
         return status
     }
 
-    @Test func allPagesShareOneQuestionASecond() async throws {
+    @Test func allPagesShareOneQueryPerSecond() async throws {
         let controller = pending.controller()
         let visit = try await Visit(controller)
         for _ in 1...5 {
@@ -58,7 +58,7 @@ struct ConsolePageTests {
         answer.fulfil(())
     }
 
-    @Test func afterAPauseThePageWaitsForNewsInsteadOfBeginningWithAnAlarm() async throws {
+    @Test func pageAwaitsFreshStatusAfterAPauseWithoutAlarming() async throws {
         let (visit, _) = try await visitOfSlowController()
         visit.time.advance(by: .seconds(3600))
         pending.status.withLock { $0 = Samples.briefed([Samples.well]) }
@@ -102,7 +102,7 @@ struct ConsolePageTests {
         #expect(page.matches(of: /order=(\w+)%20printapp%20--to/).map { String($0.1) } == kinds)
     }
 
-    @Test func aQuestionWithoutItsCostIsNoSinglePress() async throws {
+    @Test func approvalWithUnknownCostTakesMoreThanOneClick() async throws {
         let second = QuestionView(id: "Q-8", application: "printapp", text: "Promote it?", askedAt: Samples.now)
         pending.status.withLock { $0?.questions.append(second) }
         let visit = try await Visit(pending.controller())
@@ -156,7 +156,7 @@ struct ConsolePageTests {
         #expect(await eventually { controller.asked.count == 2 })
     }
 
-    @Test func aLostQuorumIsSaidAndOverWhenItIsBack() async throws {
+    @Test func quorumLossIsShownUntilTheQuorumRecovers() async throws {
         let visit = try await Visit(pending.controller())
         _ = await visit.get()
         pending.status.withLock { $0 = Self.withoutQuorum }
@@ -169,7 +169,7 @@ struct ConsolePageTests {
         #expect(await visit.get().body.contains("<button>Yes"))
     }
 
-    @Test func beforeAnyAnswerNothingIsSaidToBeWell() async throws {
+    @Test func nothingIsShownHealthyBeforeTheFirstResponse() async throws {
         pending.status.withLock { $0 = nil }
         let page = try await Visit(pending.controller()).get()
         #expect(page.status == 503 && page.body.contains("a:7420 refuses"))
@@ -212,7 +212,7 @@ struct ConsolePageTests {
         #expect(page.status == 404 && page.body.contains("printapp"))
     }
 
-    @Test func stepsLieOnOneClock() {
+    @Test func stepsAreDrawnOnOneTimeAxis() {
         let view = RenderContext(
             places: ConsolePaths(folder: "f"),
             token: "",

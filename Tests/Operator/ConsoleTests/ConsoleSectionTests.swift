@@ -71,7 +71,7 @@ struct ConsoleSectionTests {
             "plans/printapp", "objectives/printapp", "plans/printapp?from=1&version=1",
         ]
     )
-    func noPageSendsACommandOrFailsOnWhatStandsInItsAddress(page: String) async throws {
+    func noURLMakesAPageSendACommandOrFail(page: String) async throws {
         let controller = Day.controller()
         let visit = try await Visit(controller)
         for value in ["", "0", "-1", "18446744073709551615", "9999-99", "%3Cscript%3E"] {

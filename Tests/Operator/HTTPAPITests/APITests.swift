@@ -10,7 +10,7 @@ import Testing
 @testable import HTTPAPI
 @testable import OperatorFixtures
 
-/// A program at an API whose time stands still but for its pauses.
+/// An API client whose clock advances only during pauses.
 private struct Caller {
     let time = FastForwardTime()
     let token = Token()
@@ -222,7 +222,7 @@ struct APITests {
         #expect(await throttle.delay(for: Token(), from: "proxy") == .zero)
     }
 
-    @Test func aYesDoesNotGoOutAfterItsCallerMayHaveBeenAnswered() async throws {
+    @Test func approvalIsNotSentOnceItsCallerMayHaveAResponse() async throws {
         let clock = Mutex<FastForwardTime?>(nil)
         let controller = FakeController { command in
             clock.withLock { $0?.advance(by: .seconds(20)) }
@@ -235,7 +235,7 @@ struct APITests {
     }
 
     @Test(arguments: [("41s", 200), ("10s", 409)])
-    func aYesThatWouldCostMoreThanWasSeenIsNotSent(seen: String, status: Int) async throws {
+    func approvalIsNotSentIfItsCostHasGrown(seen: String, status: Int) async throws {
         let controller = Day.controller()
         let reply = try await Caller(controller).ask(
             "/questions/Q-7/answer",
@@ -263,7 +263,7 @@ struct APITests {
     }
 
     @Test(arguments: [(PortError.Code.unavailable, 503), (.outcomeUnknown, 504)])
-    func whatIsNotKnownIsNeverCalledUndone(first: PortError.Code, status: Int) async throws {
+    func anUnknownOutcomeIsNeverReportedAsNotApplied(first: PortError.Code, status: Int) async throws {
         let isFirst = Mutex(true)
         let controller = FakeController { _ throws(PortError) in
             throw PortError(
@@ -307,7 +307,7 @@ struct APITests {
 
     /// A controller rejects the connection of a server whose certificate is revoked.
     @Test(arguments: [(PortError.Code.rejected, true), (.unavailable, false), (.outcomeUnknown, false)])
-    func aStreamOutlastsOnlyAnOutage(code: PortError.Code, ends: Bool) async throws {
+    func aStreamRetriesOnlyDuringAnOutage(code: PortError.Code, ends: Bool) async throws {
         let isWell = Mutex(true)
         let controller = FakeController { command throws(PortError) in
             guard isWell.withLock({ $0 }) else { throw PortError(code, "the reason") }
@@ -355,7 +355,7 @@ struct APITests {
     }
 
     /// Programs rely on it: a change shows here.
-    @Test func theDescriptionIsAsItWas() async throws {
+    @Test func theAPIDescriptionMatchesItsGoldenFile() async throws {
         let reply = try await Caller(Day.controller()).ask("/openapi.json", headers: ["authorization": ""])
         let document = try JSONDecoder().decode(JSON.self, from: Data(reply.body.utf8))
         guard case .object(let paths)? = document["paths"],

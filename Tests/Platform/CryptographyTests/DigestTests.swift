@@ -42,7 +42,7 @@ struct DigestTests {
         }
     }
 
-    @Test func aSecretNeverShowsItself() {
+    @Test func aSecretIsAlwaysPrintedRedacted() {
         let secret = Secret("hunter2")
         var dumped = ""
         dump(secret, to: &dumped)

@@ -4,7 +4,7 @@ import Domain
 import Foundation
 import Testing
 
-/// At the end of a process libcrypto is left alone: threads may still use it.
+/// libcrypto is not cleaned up at process exit: threads may still use it.
 struct ProcessEndTests {
     /// What may be the first use of libcrypto in a process.
     enum FirstUse: String, CaseIterable, Codable {

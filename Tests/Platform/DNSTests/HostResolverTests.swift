@@ -53,7 +53,7 @@ struct HostResolverTests {
         #expect(try await addresses(resolver) == ["192.0.2.1 443"])
     }
 
-    @Test func withoutAMemoryTheSilentNameServerIsNamed() async throws {
+    @Test func withoutCachedAddressesTheSilentNameServerIsNamed() async throws {
         let scratch = try Scratch()
         // Nothing listens there.
         try scratch.write("resolv.conf", "search example.com\nnameserver 127.0.0.201\nnameserver 127.0.0.202 # spare\n")
@@ -66,7 +66,7 @@ struct HostResolverTests {
         #expect(failure?.isOurs == true)
     }
 
-    @Test func oldAddressesCountOnlyAsLongAsTheyMay() async throws {
+    @Test func cachedAddressesAreUsedOnlyUntilTheyExpire() async throws {
         let resolver = system.resolver(memory: .zero)
         try system.answer("192.0.2.1")
         #expect(try await addresses(resolver) == ["192.0.2.1 443"])

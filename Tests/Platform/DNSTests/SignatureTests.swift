@@ -57,7 +57,7 @@ import Testing
         #expect(update.updates == theirs.updates[..<2] + [clearing] + theirs.updates[2...])
     }
 
-    @Test func aSignatureIsWorthSomethingInItsTimeOnly() throws {
+    @Test func aSignatureIsValidOnlyWithinItsTimeWindow() throws {
         let octets = try bytes(Self.update)
         for (seconds, isValid) in [(300, true), (301, false), (-300, true), (-301, false)] {
             let verdict = try Self.key.verify(octets, answering: nil, at: UInt64(Int(signedAt) + seconds))

@@ -17,7 +17,7 @@ struct WebClientTests {
         return String(decoding: try await client.ask(request, within: Self.timeLimit).body, as: UTF8.self)
     }
 
-    @Test func aKeptConnectionServesTheNextQuestion() async throws {
+    @Test func aKeepAliveConnectionServesTheNextRequest() async throws {
         try await WebServer.with { port in
             let client = WebClient()
             defer { client.close() }

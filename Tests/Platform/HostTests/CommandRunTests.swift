@@ -31,8 +31,8 @@ struct CommandRunTests {
         #expect(!reason.isEmpty)
     }
 
-    /// Who is to know of a process knows it before anything is done; also if the one who starts it dies in between.
-    @Test func aCommandThatIsAdmittedDoesNothingBefore() async throws {
+    /// A process is registered before it does anything, even if its parent dies in between.
+    @Test func aCommandDoesNothingUntilItIsAdmitted() async throws {
         let scratch = try Scratch()
         let mark = scratch.file("mark")
         let held = Mutex<(command: String, mark: Bool)?>(nil)

@@ -35,7 +35,7 @@ struct EmbeddedTests {
             return all
         }
 
-        /// Closes the channel, with the time that the wait for the peer's farewell takes.
+        /// Closes the channel, allowing time for the wait for the peer's close_notify.
         func end() {
             channel.close(promise: nil)
             channel.embeddedEventLoop.advanceTime(by: .seconds(1))

@@ -99,7 +99,7 @@ final class Loopback {
 final class ConnectionCutter: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
 
-    /// The order to cut, sent down the pipeline.
+    /// The disconnect command, sent down the pipeline.
     struct Cut: Sendable {}
 
     func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {

@@ -34,7 +34,7 @@ struct OpenSSLProgramTests {
         return (program, try #require(Int(digits)))
     }
 
-    @Test func anOpenSSLClientTalksToOurServerAndBothSayFarewell() async throws {
+    @Test func openSSLClientAndOurServerExchangeDataAndCloseNotify() async throws {
         let context = try cluster.context("c1")
         let listening = try await loopback.listen({ context }, echoes: true)
         let program = try client("a1", port: listening.port)
@@ -86,7 +86,7 @@ struct OpenSSLProgramTests {
         try await listening.channel.close()
     }
 
-    @Test func ourClientTalksToAnOpenSSLServerAndBothSayFarewell() async throws {
+    @Test func ourClientAndOpenSSLServerExchangeDataAndCloseNotify() async throws {
         let (program, port) = try await server("c1", "-Verify", "1", "-tls1_3")
         let (channel, side) = try await loopback.connect(
             try cluster.context("a1"),
@@ -100,12 +100,12 @@ struct OpenSSLProgramTests {
         #expect(try await side.received(6, on: channel.eventLoop).get() == Array("world\n".utf8))
         try await channel.close()
         #expect(try await side.end.futureResult.get().errors.isEmpty)
-        // It says DONE after a farewell, and ERROR when the connection just ends.
+        // It prints DONE after a close_notify, and ERROR when the connection just ends.
         let output = try await program.output { $0.contains("DONE") || $0.contains("ERROR") }
         #expect(!output.contains("ERROR"), "\(output)")
     }
 
-    @Test func anOpenSSLServerThatSaysFarewellFirstIsNoTruncation() async throws {
+    @Test func closeNotifyFromAnOpenSSLServerIsNotATruncation() async throws {
         let (program, port) = try await server("c1", "-www")
         let (channel, side) = try await loopback.connect(try cluster.context("a1"), port: port)
         try await channel.writeAndFlush(ByteBuffer(string: "GET / HTTP/1.0\r\n\r\n"))
@@ -132,7 +132,7 @@ struct OpenSSLProgramTests {
         #expect(try await side.end.futureResult.get().errors.isEmpty)
     }
 
-    @Test func anOpenSSLServerKilledWithoutFarewellIsATruncation() async throws {
+    @Test func openSSLServerKilledWithoutCloseNotifyIsATruncation() async throws {
         let (program, port) = try await server("c1")
         let (_, side) = try await loopback.connect(try cluster.context("a1"), port: port)
         _ = try await side.handshake.futureResult.get()

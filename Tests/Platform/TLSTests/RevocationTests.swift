@@ -20,7 +20,7 @@ struct RevocationTests {
         return completed
     }
 
-    @Test func anOverdueListWarnsAndLetsPass() async throws {
+    @Test func anOverdueListWarnsButAllowsTheConnection() async throws {
         let list = try cluster.revoke([], from: .seconds(-3600), to: .seconds(-60))
         let server = try cluster.context("c1", revocationListFile: list)
         let warning = TLSWarning.revocationListOverdue(
@@ -32,7 +32,7 @@ struct RevocationTests {
         #expect(try await handshake(try cluster.context("a1"), server).warnings == [warning])
     }
 
-    @Test func aListFromTheFutureWarnsAndLetsPass() async throws {
+    @Test func aFutureDatedListWarnsButAllowsTheConnection() async throws {
         let list = try cluster.revoke([], from: .seconds(600))
         let server = try cluster.context("c1", revocationListFile: list)
         let warning = TLSWarning.revocationListEarly(
@@ -45,7 +45,7 @@ struct RevocationTests {
     }
 
     @Test(arguments: ["second authority", "test authority"])
-    func anAuthorityWithoutAListWarnsAndLetsPass(name: String) async throws {
+    func authorityWithoutAListWarnsButAllowsTheConnection(name: String) async throws {
         // A change of authorities: both are trusted, and only the old one has a list. A new key may bear the old name.
         let list = try cluster.revoke([])
         let second = try TestCluster(name: name)

@@ -18,7 +18,7 @@ func sh(_ argv: [String], sourceLocation: SourceLocation = #_sourceLocation) asy
     return output
 }
 
-/// A program beside a test: its lines as they come, its end with the test's body.
+/// A background program whose output is read line by line. It ends with the test's body.
 final class Background: Sendable {
     private let texts = Mutex("")
     private let run: CommandRun

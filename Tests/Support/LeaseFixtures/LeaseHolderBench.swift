@@ -101,7 +101,7 @@ struct LeaseHolderBench {
 }
 
 extension [LeaseHolder.Effect] {
-    /// The orders to the fence, without what is kept on disk and without wakes.
+    /// The fence commands, excluding persistence and wake-ups.
     var actions: [LeaseHolder.Effect] {
         filter {
             switch $0 {

@@ -2,7 +2,7 @@ import Foundation
 import Synchronization
 import TestSupport
 
-/// What speaks as services of AWS do (moto): S3, the Parameter Store, Route 53, CloudWatch, RDS, Lambda, CloudFront, the token service,
+/// A mock of AWS (moto): S3, the Parameter Store, Route 53, CloudWatch, RDS, Lambda, CloudFront, the token service,
 /// and an instance's metadata.
 ///
 /// One user, the instance's role and ``role`` have the rights that the guide names (aws.md). It verifies signatures, refuses what the service models of AWS do not allow, and goes with
@@ -11,7 +11,7 @@ package final class LocalAWS: Sendable {
     package let endpoint: String
     package let accessKey: String
     package let secretKey: String
-    /// It is lent to those who know the external id `external-1`, or have the web identity `web-identity-1`.
+    /// It can be assumed with the external id `external-1` or the web identity `web-identity-1`.
     package static let role = "arn:aws:iam::123456789012:role/lent"
     private let process: Process
     private let input: FileHandle
@@ -19,7 +19,7 @@ package final class LocalAWS: Sendable {
     /// Held from a command until its response, so that there is only one at a time.
     private let turn = Mutex(())
 
-    /// - Throws: what it says instead of starting.
+    /// - Throws: the server's startup error.
     package init() throws {
         let script = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appending(path: "Server/aws.py")
         let port = freePort()
@@ -78,10 +78,10 @@ package final class LocalAWS: Sendable {
     /// Makes a bucket that keeps the versions of its objects.
     package func makeBucketWithVersions(_ name: String) throws { try control("KEEP", name) }
 
-    /// Lets all that is in a bucket be so much older.
+    /// Backdates every object in a bucket.
     package func age(_ bucket: String, minutes: Int) throws { try control("AGE", bucket, "\(minutes)") }
 
-    /// How many uploads in parts a bucket has that are not completed.
+    /// The number of incomplete multipart uploads in a bucket.
     package func uploads(to bucket: String) throws -> Int { try control("UPLOADS", bucket) }
 
     /// What an object contains now; `nothing` where there is none.

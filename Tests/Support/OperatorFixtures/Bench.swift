@@ -6,7 +6,7 @@ import Ports
 @testable import CLI
 @testable import Client
 
-/// Runs the command line with everything around it made up, except files: those are in a folder of the test's own.
+/// Runs the CLI in a fake environment. Only files are real, in a temporary directory.
 final class Bench: Sendable {
     struct Run: Sendable {
         var code: Int32

@@ -288,7 +288,7 @@ enum Samples {
         ]
     )
 
-    /// The execution of the steps before the fence, and the answer to the order that began it.
+    /// The execution of the steps before the fence, and the response to the command that started it.
     static func preparation(
         _ state: ExecutionView.State = .running,
         outcome: ExecutionOutcome? = nil,

@@ -49,7 +49,7 @@ struct Visit {
 
     func signIn(_ code: String) async -> PageReply { await post("sign-in", ["code": code]) }
 
-    /// The hidden fields of the form on that page that gives the order.
+    /// The hidden fields of the form on that page that sends the command.
     func form(_ request: String, on page: String = "") async throws -> [String: String] {
         let body = await get(page).body
         let forms = body.matches(of: /(?s)<form.*?<\/form>/).map { form in

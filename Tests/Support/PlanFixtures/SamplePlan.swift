@@ -6,7 +6,7 @@ import Testing
 
 @testable import PlanFile
 
-/// A small plan that has nothing wrong, to be made wrong in one place.
+/// A small valid plan, into which a test introduces one error.
 enum SamplePlan {
     static let text = """
         version: 1

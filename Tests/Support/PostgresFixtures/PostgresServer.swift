@@ -32,7 +32,7 @@ final class PostgresServer: Sendable {
     ///   - source: the server that it follows; `nil` for one of its own.
     ///   - isUnrelated: whether it has nothing in common with other clusters.
     ///   - settings: what `postgresql.conf` says besides.
-    /// - Throws: what the server says instead of starting.
+    /// - Throws: the server's startup error.
     init(
         following source: PostgresServer? = nil,
         isUnrelated: Bool = false,
@@ -134,7 +134,7 @@ final class PostgresServer: Sendable {
         return answers.joined(separator: "\n")
     }
 
-    /// Sends a signal to the server's first process.
+    /// Sends a signal to the postmaster.
     func signal(_ number: Int32) throws {
         let file = try String(contentsOfFile: directory + "/postmaster.pid", encoding: .utf8)
         guard let pid = file.split(separator: "\n").first.flatMap({ Int32($0) }), pid > 1 else { return }

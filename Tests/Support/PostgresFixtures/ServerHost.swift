@@ -195,7 +195,7 @@ struct ServerHost {
         return (old, new)
     }
 
-    /// A standby is away for so long that its source does not have the log any more with which it could go on.
+    /// Keeps a standby down until its source has removed the WAL that it needs to resume.
     func dropLog(of source: PostgresServer, behind standby: PostgresServer) throws {
         try control(standby, "stop").expectSuccess()
         try source.execute("ALTER SYSTEM SET wal_keep_size = 0", "SELECT pg_reload_conf()")
@@ -203,7 +203,7 @@ struct ServerHost {
         try control(standby, "start").expectSuccess()
     }
 
-    /// The server has all that its source takes, and takes nothing itself.
+    /// The server replicates every write from its source, and accepts none itself.
     func requireEqual(_ server: PostgresServer, _ source: PostgresServer) async throws {
         try source.execute("INSERT INTO orders VALUES (5000)")
         let sum = "SELECT count(*) || ' ' || sum(number) FROM orders"

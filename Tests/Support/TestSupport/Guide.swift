@@ -2,7 +2,7 @@ import Foundation
 
 /// The pages for operators, README.md among them.
 package struct Guide {
-    /// A page without its blocks of code, and these.
+    /// A page's prose and its code blocks, separately.
     package struct Page: Sendable {
         package let file: URL
         package private(set) var text = ""

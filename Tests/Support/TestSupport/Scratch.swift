@@ -1,6 +1,6 @@
 import Foundation
 
-/// A directory of a test's own that goes with it.
+/// A temporary directory that is removed when the test ends.
 package final class Scratch: Sendable {
     package let path: String
 

@@ -2,7 +2,7 @@ import Domain
 import Foundation
 import Ports
 
-/// The system's clocks, the wall's wrong by a given time.
+/// The system's clocks, with the wall clock skewed by a given offset.
 package struct WallClock: TimeSource {
     package var error: Duration
 

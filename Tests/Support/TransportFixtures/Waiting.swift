@@ -11,7 +11,7 @@ struct StandingClock: TimeSource {
     func sleep(until instant: Instant) async throws { throw CancellationError() }
 }
 
-/// A clock whose wall a test sets.
+/// A clock whose wall time the test sets.
 final class WallClock: TimeSource {
     private let wall: Mutex<Timestamp>
 

@@ -163,7 +163,7 @@ struct ReportMemoryTests {
         }
     }
 
-    @Test mutating func aControllerGetsMoreChecksAsSoonAsItSaysThatItTakesThem() throws {
+    @Test mutating func controllerGetsMoreChecksOnceItAnnouncesSupport() throws {
         var many = report(1)
         many.checks = (1...100).map { number in
             var check = many.checks[0]
@@ -178,7 +178,7 @@ struct ReportMemoryTests {
         #expect(try received(many) == many)
     }
 
-    @Test mutating func anAgentGetsLongerLinesAsSoonAsItSaysThatItReadsThem() throws {
+    @Test mutating func agentGetsLongerLinesOnceItAnnouncesSupport() throws {
         let check = FrameExamples.assignment.checks[0]
         var long = CheckAssignment(version: 1, reportEvery: .seconds(1), checks: [])
         long.checks = (1...400).map { number in

@@ -98,7 +98,7 @@ struct AgentClientTests {
         }
     }
 
-    @Test func theAgentComesBackToAControllerThatRestarts() async throws {
+    @Test func theAgentReconnectsToARestartedController() async throws {
         // An address of its own: at the usual one, other tests may take the port between two rounds.
         let host = "127.0.0.2"
         let port = Mutex(0)
@@ -119,7 +119,7 @@ struct AgentClientTests {
         }
     }
 
-    @Test func theAgentComesBackWhileTheNameServerIsSilent() async throws {
+    @Test func theAgentReconnectsWhileTheNameServerIsSilent() async throws {
         let host = "127.0.0.3"
         let port = Mutex(0)
         try await TestServer.run(in: cluster, host: host) { test in port.withLock { $0 = test.server.port } }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import LineTransport
 
-/// Who waits for a TLS handshake, and who has to go.
+/// Which sockets wait for a TLS handshake, and which are evicted.
 struct HandshakeQueueTests {
     private func room(waiting: Int, admitted: Int) -> HandshakeQueue {
         var configuration = AgentServer.Configuration(cluster: "test", host: "127.0.0.1")

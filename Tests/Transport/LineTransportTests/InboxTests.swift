@@ -31,7 +31,7 @@ struct InboxTests {
         one.passTime()
     }
 
-    @Test func aFullInboxLetsItsSourcesReadOnWhenItIsRead() async {
+    @Test func drainingAFullInboxResumesItsSources() async {
         #expect(push(1, from: one))
         #expect(!push(2, from: one))
         one.passTime()

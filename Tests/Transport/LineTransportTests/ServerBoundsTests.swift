@@ -112,7 +112,7 @@ struct ServerBoundsTests {
         }
     }
 
-    @Test func aCertificateThatEndsWhileItsConnectionIsOpenEndsItToo() async throws {
+    @Test func aConnectionClosesWhenItsCertificateExpires() async throws {
         let configuration = try cluster.issue(.agent)
         let end = try #require(try TLSContext(configuration).certificate?.notAfter)
         let clock = WallClock(end + .milliseconds(-200))
@@ -121,7 +121,7 @@ struct ServerBoundsTests {
             agent.send(Line.hello)
             _ = try await test.events.first("connected") { if case .connected = $0 { true } else { false } }
             clock.set(end)
-            // Its last instant is a good one: looked at again and again, it is let alone.
+            // The certificate is still valid at its last instant: repeated checks leave the connection open.
             for number in 1...100 { try await agent.roundTrip(number) }
             #expect(!agent.hasEnded)
             clock.set(end + .milliseconds(1))

@@ -47,7 +47,7 @@ struct ShownCertificateTests {
         }
     }
 
-    @Test func aCertificateThatEndsSoonIsReportedAfterItsAgentIsIn() async throws {
+    @Test func expiringCertificateIsReportedAfterItsAgentConnects() async throws {
         let cluster = try TestCluster()
         let configuration = try cluster.issue(.agent)
         let end = try #require(try TLSContext(configuration).certificate?.notAfter)

@@ -56,7 +56,7 @@ final class Testbed: Sendable {
 
     private func end() {
         launched.finish()
-        // Twice: one that is being born while the first round is made is found by the second.
+        // Two passes: the second finds processes spawned during the first.
         for _ in 0..<2 { killAll(marked: "\(mark.name)=\(mark.value)") }
     }
 
@@ -144,7 +144,7 @@ final class Testbed: Sendable {
         supervisor.signalAgent(SIGHUP)
     }
 
-    /// What the agent tells of its leases.
+    /// The lease status that the agent reports.
     func leasePage() async -> String {
         let page = "http://127.0.0.1:\(statusPort)/lease"
         return await sh([python, "-c", "import urllib.request as web; print(web.urlopen('\(page)').read().decode())"])

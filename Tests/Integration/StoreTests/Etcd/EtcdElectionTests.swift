@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func aFollowerReportsHowOldItsAnswerIsAndAsksBeforeItGetsTooOld() async throws {
+    @Test func followerReportsItsStalenessAndRefreshesInTime() async throws {
         try await withTwo { first, _, _ throws in
             let one = try await first.register("c1", at: .somewhere).process
             #expect(try await first.campaign(one) == 1)
@@ -83,7 +83,7 @@ import Testing
         }
     }
 
-    @Test func everyBeatAndEveryRecordKeepsTheLeadership() async throws {
+    @Test func everyHeartbeatAndRecordRenewsTheLeadership() async throws {
         try await withTwo { first, second, clock throws in
             let one = try await first.register("c1", at: .somewhere).process
             let two = try await second.register("c2", at: .somewhere).process
@@ -102,7 +102,7 @@ import Testing
     }
 
     /// The challenger has not heard of the beat, and etcd has: the condition on it holds the leadership.
-    @Test func aBeatThatTheChallengerHasNotSeenStillKeepsTheLeadership() async throws {
+    @Test func heartbeatUnseenByTheChallengerStillRenewsTheLeadership() async throws {
         try await withTwo { first, _, _ throws in
             let one = try await first.register("c1", at: .somewhere).process
             #expect(try await first.campaign(one) == 1)

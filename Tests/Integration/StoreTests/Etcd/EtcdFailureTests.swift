@@ -233,7 +233,7 @@ import Testing
 
     /// The vote is stored and counted while its voter waits for an answer. To tell it that nothing was written would let it
     /// grant the old epoch again (S1).
-    @Test func aVoteThatWasCountedWhileItsAnswerWasLostIsNotCalledRefused() async throws {
+    @Test func countedVoteWithALostResponseIsNotReportedRefused() async throws {
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
         let proxies = [try LosingProxy(to: server.port), try LosingProxy(to: server.port)]

@@ -3,14 +3,14 @@ import Ports
 import StoreEtcd
 import Synchronization
 
-/// What successful operations of several stores answered, to be done again one by one in the order of etcd's revisions.
+/// The results of several stores' successful operations, for serial replay in etcd revision order.
 final class EtcdHistory: Sendable {
     private struct Entry: Sendable {
         var revision: Int64
         var isChange: Bool
         var name: String
         var answer: String
-        /// Does it on a state, and says what that answers.
+        /// Applies the operation to a state and returns the result.
         var replay: @Sendable (inout CoordinationState) -> String
     }
 

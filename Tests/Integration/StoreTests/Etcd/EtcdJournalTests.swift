@@ -66,7 +66,7 @@ import Testing
         #expect(error?.code == .damaged)
     }
 
-    /// etcd refuses more than 128 acts, and a region may be lost for hundreds of applications.
+    /// etcd refuses more than 128 operations per transaction, and a region outage may affect hundreds of applications.
     @Test(arguments: [50, 100, 300]) func manyApplicationsAreDecidedOnAtOnce(count: Int) async throws {
         let copy = MemoryJournalCopy()
         try await withEtcdStores(1, settings(), controllers: ["c1"], copies: [copy]) { stores throws in

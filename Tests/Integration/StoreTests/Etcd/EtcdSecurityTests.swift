@@ -169,7 +169,7 @@ import Testing
         }
     }
 
-    @Test func aUserWithAPasswordGoesOnWhenItsTokenHasEnded() async throws {
+    @Test func passwordUserReauthenticatesWhenItsTokenExpires() async throws {
         try await withGuardedEtcd { server, files, arguments throws in
             try demandUsers(server, files)
             let anonymous = await problem(of: try settings(server, files))
@@ -203,7 +203,7 @@ import Testing
         }
     }
 
-    @Test func aTokenThatEndsIsAskedForOnceByAll() async throws {
+    @Test func anExpiredTokenIsRenewedOnceForAllCallers() async throws {
         try await withGuardedEtcd { server, files, _ throws in
             try demandUsers(server, files)
             let settings = try settings(server, files, password: "sesam")
@@ -260,7 +260,7 @@ import Testing
         }
     }
 
-    /// How many passwords an etcd has found right since it started.
+    /// The number of successful authentications since etcd started.
     private func authentications(_ server: EtcdServer, _ files: Scratch) throws -> Int {
         let script = """
             printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' | openssl s_client -quiet -connect 127.0.0.1:"$0" -CAfile "$1/ca.crt" \

@@ -20,7 +20,7 @@ struct Weakness: Sendable, CustomStringConvertible {
     }
 }
 
-/// A controller that does what it likes, as long as it may be right.
+/// A controller that performs random but plausible operations.
 struct RandomController {
     let store: EtcdCoordinationStore
     let id: ControllerID
