@@ -124,7 +124,7 @@ import Testing
     }
 }
 
-/// Keeps what a call came to, for a test that waits for it.
+/// Stores the result of a call, for a test that waits for it.
 private final class OutcomeWatch: Sendable {
     private let state = Mutex<Result<Void, PortError>?>(nil)
 

@@ -8,7 +8,7 @@ import Testing
 /// Safety contract, 3.1 rule 6: a process ends when a newer one of its controller has registered.
 @Suite struct RegistrationTests {
     @Test(arguments: [true, false])
-    func aProcessThatALateStartReplacedEnds(isLeader: Bool) async throws {
+    func processReplacedByALateStartExits(isLeader: Bool) async throws {
         let bench = ControllerBench(members: ["c1", "c2", "c3"])
         if !isLeader { bench.memory.moveLeadership(to: "c2") }
         let ending = try await bench.run {

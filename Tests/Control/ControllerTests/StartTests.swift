@@ -4,7 +4,7 @@ import Testing
 
 @testable import Controller
 
-/// Without a store a controller is there all the same, says what it waits for, and goes on by itself.
+/// Without a store a controller still starts, reports what it waits for, and resumes automatically.
 @Suite struct StartTests {
     private static let refusals = 40
 

@@ -171,7 +171,7 @@ import Testing
     @Test func pagerDutyGetsAnAlertItsEndAndAChange() async throws {
         let receiver = try await WebhookReceiver { _ in (.accepted, [:], #"{"status": "success"}"#) }
         let scratch = try Scratch()
-        // As it is copied from a page, by an editor of Windows.
+        // As pasted from a web page and saved by a Windows editor.
         try scratch.write("key", "\u{FEFF}0123456789abcdef0123456789abcdef \r\n \r\n")
         let parameters: Parameters = [
             "key_file": .text(scratch.file("key")), "url": .text("http://127.0.0.1:\(receiver.port)/"),

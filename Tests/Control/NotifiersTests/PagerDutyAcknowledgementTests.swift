@@ -109,7 +109,7 @@ struct PagerDutyAcknowledgementTests {
         #expect(error.map { codes.contains($0.code) } == true && error?.retryAfter == pause, "\(error?.message ?? "")")
     }
 
-    /// The page is worth more than the answer to it.
+    /// Delivering the page matters more than reading its acknowledgement.
     @Test func aLostKeyDoesNotStopPages() throws {
         let scratch = try Scratch()
         try scratch.write("key", "0123456789abcdef0123456789abcdef\n")

@@ -152,7 +152,7 @@ struct ClosingAgainTests {
         #expect(closings(machine.handle(.ticked, at: .at(36))) == 1)
     }
 
-    @Test func theEndOfAClosingThatALeaseOvertookChangesNothing() {
+    @Test func closingSupersededByALeaseHasNoEffect() {
         var machine = fencedAgent()
         _ = machine.handle(.ticked, at: .at(15))
         _ = grantLease(&machine, at: .at(15))

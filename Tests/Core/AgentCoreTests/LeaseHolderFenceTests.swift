@@ -130,7 +130,7 @@ struct LeaseHolderFenceTests {
         #expect(bench.leaseHolder.handle(.fenceOpened(until: nil), at: .at(11)) == fence)
     }
 
-    @Test func rule2_aHostThatStoodStillFencesAndForgets() {
+    @Test func rule2_stalledHostFencesAndDiscardsItsGrants() {
         var bench = LeaseHolderBench.open()
         bench.report(at: 11)
         #expect(bench.leaseHolder.handle(.hostPaused, at: .at(11)) == fence)
@@ -138,7 +138,7 @@ struct LeaseHolderFenceTests {
         for controller in Sample.controllers { #expect(bench.grant(by: controller, at: 11).actions == []) }
     }
 
-    @Test func rule2_aHostThatStoodStillWhileFencedForgetsWhatItWasGrantedBefore() {
+    @Test func rule2_hostStalledWhileFencedDiscardsEarlierGrants() {
         var bench = LeaseHolderBench.fenced()
         bench.report(at: 10)
         bench.grant(by: "a", at: 10)
@@ -149,7 +149,7 @@ struct LeaseHolderFenceTests {
         #expect(bench.grant(by: "c", at: 11).actions == [.open(until: .at(14))])
     }
 
-    @Test func rule2_aHostThatStoodStillWhileClosingIsNotClosedTwice() {
+    @Test func rule2_hostStalledWhileClosingIsNotClosedTwice() {
         var bench = LeaseHolderBench.open()
         _ = bench.leaseHolder.handle(.woken, at: .at(13))
         #expect(bench.leaseHolder.handle(.hostPaused, at: .at(13)).actions == [])

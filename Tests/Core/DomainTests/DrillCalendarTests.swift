@@ -45,11 +45,11 @@ struct DrillCalendarTests {
     func aWindowIsWrittenAsItIsRead(text: String) { #expect(WeeklyWindow(text)?.description == text) }
 
     @Test(arguments: ["", "Sat", "Sat 2:00-5:00", "Sat 02:00", "Sat 24:00-25:00", "Caturday 02:00-05:00"])
-    func otherWordsAreNoWindow(text: String) { #expect(WeeklyWindow(text) == nil) }
+    func invalidTextIsNotParsedAsAWindow(text: String) { #expect(WeeklyWindow(text) == nil) }
 
     @Test(arguments: ["2026-12-20..2027-01-02", "2026-12-24"])
     func daysAreWrittenAsTheyAreRead(text: String) { #expect(DayRange(text)?.description == text) }
 
     @Test(arguments: ["", "2026-12-24..2026-12-20", "2026-13-01", "2026-12-20.2026-12-24", "2026-12-20.."])
-    func otherWordsAreNoDays(text: String) { #expect(DayRange(text) == nil) }
+    func invalidTextIsNotParsedAsDays(text: String) { #expect(DayRange(text) == nil) }
 }

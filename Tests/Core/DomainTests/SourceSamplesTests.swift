@@ -39,7 +39,7 @@ struct SourceSamplesTests {
         #expect(samples.complete(with: end(600)) == moment(2))
     }
 
-    /// A gauge that shows less and less exactly must err on the side of a greater loss.
+    /// A gauge that loses precision must err on the side of a greater loss.
     @Test func aStandbyThatFallsFarBehindIsNeverTakenForNearer() {
         var samples = SourceSamples()
         for second in 1...10_000 {

@@ -147,7 +147,7 @@ struct LeaseStateFilesTests {
     }
 
     /// Somebody's log fills the disk. Leases are renewed all the time, and an epoch begins just then.
-    @Test func aFullDiskKeepsNoAgentFromItsWork() async throws {
+    @Test func agentKeepsWorkingOnAFullDisk() async throws {
         for directory in [directories.state, directories.runtime] {
             try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         }
@@ -196,7 +196,7 @@ struct LeaseStateFilesTests {
         #expect(try await memory().recall().seen.map(\.epoch) == [7])
     }
 
-    /// Directories in the way of new files, as good as a disk that takes nothing.
+    /// Directories at the paths of new files simulate an unwritable disk.
     private func block(_ path: String) throws {
         try FileManager.default.removeItem(atPath: path + ".spare")
         for name in [".new", ".spare"] {

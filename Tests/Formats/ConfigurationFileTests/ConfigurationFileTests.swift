@@ -90,7 +90,7 @@ struct ConfigurationFileTests {
     }
 
     @Test(arguments: ["[\"80\"]", "[-1]", "[8.0]", "[0x]", "[1 0]", "[~]", "[[80]]"])
-    func whatIsNoNumberIsRefused(written: String) {
+    func valueThatIsNotANumberIsRefused(written: String) {
         let error = #expect(throws: PortError.self) { try read("cluster: 12\n\(Self.tls)}\nports: \(written)\n") }
         #expect(
             error?.message.contains(":3: error: ports[0] must be a whole number") == true,

@@ -63,7 +63,7 @@ import Testing
         #expect(error?.message.contains("newer version") == true)
     }
 
-    @Test func fieldsOfANewerVersionArePassedOver() throws {
+    @Test func fieldsFromANewerVersionAreIgnored() throws {
         let entry = Self.entry(
             #"{"at":"2026-09-21T14:13:20.000Z","controller":"c1","event":{"incident":{"noted":{"id":"i1","text":"a","mood":1}}},"#
                 + #""position":1,"term":1,"weather":"fair"}"#

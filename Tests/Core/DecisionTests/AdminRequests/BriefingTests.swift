@@ -5,7 +5,7 @@ import OperatorAPI
 import TestSupport
 import Testing
 
-/// Whoever is woken reads whether customers are served, why not, and what to type.
+/// The on-call reads whether customers are served, why not, and what to type.
 @Suite struct BriefingTests {
     @Test(arguments: IncidentCase.all)
     func pagesAndStatusSayWhatWasReviewed(incident: IncidentCase) throws {
@@ -94,7 +94,7 @@ import Testing
         }
     }
 
-    /// The writes of the old region end before its verdict changes, and those of the new one begin before names lead there.
+    /// The writes of the old region end before its verdict changes, and those of the new one begin before DNS points there.
     @Test func customersAreNeverSaidToBeServedDuringAMove() throws {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))

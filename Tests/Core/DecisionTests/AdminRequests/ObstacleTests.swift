@@ -60,7 +60,7 @@ import Testing
             cluster.ask(.move(MoveRequest(kind: kind, application: "app", target: "b", reason: "test", dryRun: true)))
         }
         #expect(submit(.switchover)?.outcome == .done)
-        // Without power it ends no connection.
+        // A host that loses power does not close its connections.
         for agent in cluster.agents.values where agent.region == "a" { agent.kill() }
         cluster.serving.remove("a")
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.verdict("a") == .failed })

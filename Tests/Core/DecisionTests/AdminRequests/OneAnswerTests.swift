@@ -63,7 +63,7 @@ import Testing
         )
     }
 
-    /// A yes would be followed by a refusal: the first sample of the new source is ahead of the one that there is of its standby.
+    /// A yes would be followed by a refusal: the first sample of the new source is ahead of its standby's latest sample.
     @Test func readyIsNotKnownUntilBothSidesOfAMoveWereMeasured() throws {
         let cluster = Cluster.healthy(.measured())
         cluster.gauges = ["a": 0, "b": 0]

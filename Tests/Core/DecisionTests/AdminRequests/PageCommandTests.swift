@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// Whoever is woken reads what to type.
+/// The on-call reads what to type.
 @Suite struct PageCommandTests {
     private static func held(_ cluster: Cluster) throws -> [String] {
         cluster.kill("a")

@@ -90,7 +90,7 @@ import Testing
         #expect(bench.pages.count == 2 && bench.ask(promise)?.outcome == .done)
     }
 
-    /// The channel fails at the leader, so the others are the other way.
+    /// The channel fails at the leader, so the other controllers are the fallback.
     @Test func anotherControllerNotifiesOperatorsIfTheLeaderCannot() {
         var bench = LeaderBench()
         bench.answer(for: .seconds(1), leader: "c2")

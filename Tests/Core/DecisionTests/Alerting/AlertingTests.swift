@@ -35,7 +35,7 @@ import TestSupport
         return cluster
     }
 
-    /// Only clocks on the wall go on: nothing else happens in that time.
+    /// Only wall clocks advance: nothing else happens in that time.
     private static func pass(_ minutes: Int, in cluster: Cluster) {
         for _ in 0..<minutes {
             cluster.clockAhead += .seconds(59)
@@ -87,7 +87,7 @@ import TestSupport
         #expect(cluster.answers.last?.message.contains("notify test") == false)
     }
 
-    @Test func noOneIsEscalatedToWhereTheApplicationRunsElsewhereAgain() {
+    @Test func escalationStopsOnceTheApplicationRunsElsewhere() {
         var plan = Self.plan { $0.escalation = [Escalation(to: ["cto"], after: .seconds(300))] }
         for index in plan.scenarios.indices { plan.scenarios[index].mode = .automatic }
         let cluster = Cluster.healthy(plan)

@@ -70,7 +70,7 @@ import Testing
         #expect(day.watched > .hour * 4 - .seconds(20) && day.watched <= .hour * 4)
     }
 
-    /// One that was off does not know what was then, and does not guess.
+    /// A controller that was down has no samples for that period, and does not guess.
     @Test func timeWithoutASampleIsNeitherGoodNorBad() throws {
         var memory = Memory(["app"])
         memory.look(for: .seconds(1200)) { _ in .seconds(2) }

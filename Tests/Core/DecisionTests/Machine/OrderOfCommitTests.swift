@@ -36,7 +36,7 @@ import Testing
         #expect(!assigned.isEmpty && !assigned.contains("db"))
     }
 
-    /// The order to run may wait for its record yet: an agent that is asked before it gets the order knows nothing of it.
+    /// The request may still await its record: an agent queried before it gets the request knows nothing of it.
     @Test func anAgentIsAskedAboutAHookOnlyAfterItWasGivenIt() throws {
         let cluster = Cluster.healthy()
         cluster.kill("a")

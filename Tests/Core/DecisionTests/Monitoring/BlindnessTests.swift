@@ -20,7 +20,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(5)) { Self.page(in: cluster, .resolved) != nil })
     }
 
-    @Test func aShortSilenceIsNothing() {
+    @Test func briefSilenceOfOtherRegionsIsIgnored() {
         let cluster = Cluster.healthy()
         cluster.restartController()
         cluster.run(for: .seconds(30))
@@ -31,7 +31,7 @@ import Testing
     @Test func agentsHaveTimeToComeBackToAControllerThatBegins() {
         let cluster = Cluster.healthy()
         for region in ["a", "b", "c"] as [RegionID] { cluster.deafen(to: region) }
-        // What is under way still comes.
+        // Messages in flight still arrive.
         cluster.run(for: .milliseconds(100))
         cluster.restartController()
         cluster.run(for: .milliseconds(200))
@@ -45,7 +45,7 @@ import Testing
         #expect(!isDoubted)
     }
 
-    /// Nothing was heard of anybody: that was the controller, and when it is over every region gets its time again.
+    /// Total silence was the controller's own fault, so every region's timeout restarts afterwards.
     @Test func silenceDuringItsOwnFaultCountsAgainstNoRegion() throws {
         let cluster = Cluster.healthy()
         for region in ["a", "b", "c"] as [RegionID] { cluster.deafen(to: region) }

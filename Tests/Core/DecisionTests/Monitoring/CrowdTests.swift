@@ -16,7 +16,7 @@ import Testing
     }
 
     /// It hears agents of its own region only, as when the others have died or its uplink has.
-    @Test func aBlindControllerRestsAndExcusesSilenceInPlace() {
+    @Test func blindControllerIdlesAndExcusesSilenceInPlace() {
         var crowd = Crowd(of: 999, in: ["c"])
         let places = (0..<50).map { _ in
             crowd.tick()
@@ -128,7 +128,7 @@ private struct Crowd {
 
     var isIdle: Bool { machine.idle != nil }
 
-    /// A copy of the table would stand elsewhere. Their number is odd, so that a copy for each agent does not end where it began.
+    /// A copy of the table would have another address. Their number is odd, so that a copy for each agent does not end where it began.
     var placeOfTable: UnsafePointer<AgentView>? {
         machine.layers.monitoring.agents.values.withUnsafeBufferPointer { $0.baseAddress }
     }

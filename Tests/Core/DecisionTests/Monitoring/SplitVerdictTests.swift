@@ -69,7 +69,7 @@ import Testing
         #expect(!bench.hasProposed)
     }
 
-    @Test func aSplitThatIsOverBeforeConfirmIsNothing() {
+    @Test func splitThatEndsBeforeConfirmIsIgnored() {
         var bench = LeaderBench()
         for _ in 0..<4 {
             bench.say(["c1": .failed, "c2": .healthy])

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Decision
 
-/// Regions that are built on the day (safety contract, 3.6).
+/// Regions that are provisioned during the failover (safety contract, 3.6).
 @Suite struct ColdStandbyTests {
     /// Region b is cold; its address is the output of `deploy`.
     private static func plan(rehearsed: Bool = false) -> Plan {

@@ -56,7 +56,7 @@ import Testing
         )
     }
 
-    @Test func anotherTTLIsRepairedWithoutAWord() {
+    @Test func changedTTLIsRepairedWithoutANotification() {
         let cluster = Self.adopted()
         (cluster.dns, cluster.repairedDNS) = (.otherTTL(["300 s"]), .asWanted)
         cluster.run(for: .seconds(10))
@@ -76,7 +76,7 @@ import Testing
         cluster.run(for: .seconds(10))
         #expect(cluster.dns == .asWanted)
         #expect(cluster.pages.isEmpty)
-        // What a stranger changes afterwards is news.
+        // A later external change is reported.
         cluster.dns = Self.drifted
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.first?.severity == .page)

@@ -38,7 +38,7 @@ import Testing
         #expect(Set(cluster.drills.prefix(3).map(\.header.application)).count == 3)
     }
 
-    @Test func duringAnIncidentNoneBegins() throws {
+    @Test func noDrillStartsDuringAnIncident() throws {
         let cluster = Cluster.drilled(isKnownHealthy: false)
         cluster.run(for: .seconds(60))
         #expect(cluster.verdict("a") == .degraded && cluster.drills.isEmpty)
@@ -50,7 +50,7 @@ import Testing
     }
 
     /// A possible failure takes precedence over a drill, even before there is a verdict.
-    @Test func noneBeginsWhileTheActiveRegionIsSuspected() {
+    @Test func noDrillStartsWhileTheActiveRegionIsSuspected() {
         let cluster = Cluster.drilled()
         cluster.unready = ["a"]
         cluster.run(for: .seconds(2))
@@ -160,7 +160,7 @@ import Testing
         #expect(cluster.outcomes == [.aborted])
     }
 
-    /// Adopting and setting right wait for the end of a move, which a drill is none of.
+    /// Adoption and repair wait for a move to end, but this drill is not a move.
     @Test func dnsRecordsAreMaintainedDuringADrill() throws {
         var plan = Plan.drilled()
         plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: [:], records: [])]

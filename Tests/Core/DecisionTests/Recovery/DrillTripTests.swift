@@ -35,14 +35,14 @@ import Testing
         #expect(cluster.epoch == 3, "once is enough")
     }
 
-    @Test func noneBeginsOnABlockedDay() throws {
+    @Test func noDrillStartsOnABlockedDay() throws {
         let cluster = Cluster.healthy(.trip(window: "22:35-23:30", blocked: "2023-11-14..2023-11-15"))
         cluster.run(for: .seconds(600))
         #expect(cluster.moves.isEmpty)
         #expect(cluster.drillView?.dueAt == Timestamp("2023-11-16T22:35:00.000Z"))
     }
 
-    @Test func noneBeginsWhenTooLittleOfItsWindowIsLeft() {
+    @Test func noDrillStartsTooLateInItsWindow() {
         let cluster = Cluster.healthy(.trip(window: "Tue 22:00-22:40"))
         cluster.run(for: .seconds(600))
         #expect(cluster.moves.isEmpty)

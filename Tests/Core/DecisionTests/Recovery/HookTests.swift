@@ -20,7 +20,7 @@ import Testing
         cluster.kill(agent: "b2")
         cluster.restartController()
         let execution = { cluster.controller.cluster.executions["app-1"] }
-        // Whether a database of the missing one takes writes is waited for.
+        // The controller waits to learn whether the missing agent's database accepts writes.
         _ = try #require(cluster.run(atMost: .seconds(10)) { execution()?.ending == .succeeded })
         #expect(
             cluster.deeds.filter { $0.contains("hook") }.map { String($0.prefix(26)) } == [
@@ -44,7 +44,7 @@ import Testing
         try Self.crashDuringHook(cluster)
         cluster.restartController()
         let execution = { cluster.controller.cluster.executions["app-1"] }
-        // Whether a database of the missing one takes writes is waited for.
+        // The controller waits to learn whether the missing agent's database accepts writes.
         _ = try #require(cluster.run(atMost: .seconds(10)) { execution()?.ending == .succeeded })
         #expect(Self.output(cluster) == ["deploy 1: two", "deploy 1: three"], "the agent that ran it has told again")
         cluster.restartController()
@@ -122,7 +122,7 @@ import Testing
         let execution = { cluster.controller.cluster.executions["app-1"] }
         #expect(execution()?.ending == nil)
         agent.openHook = nil
-        // Whether a database of the missing one takes writes is waited for.
+        // The controller waits to learn whether the missing agent's database accepts writes.
         _ = try #require(cluster.run(atMost: .seconds(10)) { execution()?.ending == .succeeded })
         #expect(cluster.deeds.count { $0.hasPrefix("run hook") } == 1)
     }
@@ -154,7 +154,7 @@ import Testing
         #expect(!cluster.pages.contains { $0.title.contains("needs an operator") })
         agent.openHook = nil
         let execution = { cluster.controller.cluster.executions["app-1"] }
-        // Whether a database of the missing one takes writes is waited for.
+        // The controller waits to learn whether the missing agent's database accepts writes.
         _ = try #require(cluster.run(atMost: .seconds(10)) { execution()?.ending == .succeeded })
     }
 

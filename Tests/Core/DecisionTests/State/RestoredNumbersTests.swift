@@ -3,7 +3,7 @@ import Testing
 
 @testable import Decision
 
-/// Rule 8: after a restore nothing goes on with a number that the outside may remember.
+/// Rule 8: after a restore no number is reused that other systems may remember.
 @Suite struct RestoredNumbersTests {
     @Test func restoredCountersContinueAboveAllIssuedValues() throws {
         var cluster = ClusterState()

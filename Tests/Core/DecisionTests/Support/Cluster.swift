@@ -65,7 +65,7 @@ final class Cluster {
     var dnsNeighbours: [DNSNeighbour] = []
     /// What is seen of the DNS records, regardless of changes to them.
     var dns = DNSObservation.asWanted
-    /// What a repair makes of it, if it makes anything of it.
+    /// The state after a repair, if the repair has any effect.
     var repairedDNS: DNSObservation?
     var rotaReads: [Instant] = []
     var dnsReads: [(application: ApplicationID, at: Instant)] = []
@@ -261,7 +261,7 @@ final class Cluster {
     private static let checksIdling = ProcessInfo.processInfo.environment["HOLDFAST_LONG_TESTS"] == "1"
 
     private func expectTheSameOfTheSleepless(_ event: ControllerMachine.Event, _ outcome: ControllerMachine.Outcome) {
-        // Means nothing, and ends every rest.
+        // A no-op that wakes an idle controller.
         _ = sleepless.handle(.agentDisconnected("nobody"), at: moment)
         let whole = sleepless.handle(event, at: moment)
         #expect(outcome.records == whole.records)

@@ -23,7 +23,7 @@ final class SimulatedAgent {
     /// Why hooks would fail, and the databases of its host.
     var hookDefects: [HookName: String] = [:]
     var databases: [DatabaseDescription] = []
-    /// What runs out on its host.
+    /// The resources that are low on its host.
     var shortages: [Shortage] = []
     var configurationDefect: String?
     var fenceKind = "test"

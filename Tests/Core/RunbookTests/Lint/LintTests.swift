@@ -64,7 +64,7 @@ import Testing
         }
     }
 
-    /// How long a failed region waits is nothing to a move that leaves a region that is well.
+    /// How long a failed region waits is irrelevant to a move from a healthy region.
     @Test(arguments: [("switchover", false), ("by-hand", true)])
     func onlyWhatRecoversHasABound(name: String, hasBound: Bool) throws {
         let scenario = "  \(name): {failover: true, runbook: [{id: d, uses: dns.failover}]}\ncommunications:"

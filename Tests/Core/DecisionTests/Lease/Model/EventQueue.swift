@@ -1,4 +1,4 @@
-/// What is going to happen, in order of time; of what happens at one time, first what was put in first.
+/// Pending events in time order; simultaneous events in insertion order.
 struct EventQueue {
     private struct Entry {
         var time: TrueTime

@@ -93,7 +93,7 @@ struct FlappingTests {
         #expect(bench.judge.assessment?.failingChecks == ["api"])
     }
 
-    @Test func aShortFailureWithItsWholeRecoveryIsNothing() {
+    @Test func briefFailureAndItsRecoveryChangeNoVerdict() {
         var bench = healthy()
         for visibility: AgentConduct.Visibility in [.down(since: 10), .down(since: 10), .recovering, .recovering, .up] {
             for region in [east, west, eu] { bench.see(visibility, of: east, from: region) }

@@ -65,7 +65,7 @@ import Testing
         #expect(Gates.denials(inputs).map { $0.reason.contains("b warns: its source does not answer") } == [true])
     }
 
-    /// A drill is no emergency, and nobody stands beside it.
+    /// A drill is not an emergency, and it runs unattended.
     @Test func aDrillKeepsItsDistanceFromFailovers() {
         var inputs = Self.open(.switchover(Attribution(by: "holdfast", reason: "", drill: "yearly")))
         (inputs.mode, inputs.sourceVerdict) = (.approval, .healthy)
@@ -189,7 +189,7 @@ import Testing
         #expect(Gates.denials(inputs).map(\.gate) == (passed.contains(blocker.gate) ? [] : [blocker.gate]))
     }
 
-    /// Freeze, plan and open executions are never passed over; each other gate by its own word only.
+    /// Freeze, plan and open executions are never overridden; every other gate only by its own option.
     @Test(arguments: hindrances, GateOverride.allCases)
     func anOverridePassesWhatItNames(blocker: GateBlocker, override: GateOverride) {
         var inputs = Self.open(Self.makeRequest([override]))
@@ -280,7 +280,7 @@ import Testing
         #expect(Gates.denials(inputs).isEmpty)
     }
 
-    @Test func anApprovedMoveNeedsNoOtherWord() {
+    @Test func approvedMoveNeedsNoFurtherConfirmation() {
         var inputs = Self.open()
         (inputs.mode, inputs.isApproved) = (.approval, true)
         #expect(Gates.denials(inputs).isEmpty)

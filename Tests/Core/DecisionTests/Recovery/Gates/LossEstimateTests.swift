@@ -4,7 +4,7 @@ import Testing
 @testable import Decision
 @testable import LeaseFixtures
 
-/// What a failover would lose, from where the source's log was known to end and what the standby has of it
+/// What a failover would lose, from where the source's WAL was known to end and what the standby has of it
 /// (safety contract, 3.2).
 @Suite struct LossEstimateTests {
     /// The active region `a` with its primary, and `b` with a standby.
@@ -16,7 +16,7 @@ import Testing
         private var reports: ReportNumber = 0
         private var assignment: UInt64 = 0
 
-        /// The primary's log ends there. The report comes so much later than it was sent, and goes by the answer to the one before.
+        /// The primary's WAL ends there. The report comes so much later than it was sent, and goes by the answer to the one before.
         mutating func primary(
             endsAt end: UInt64?,
             second: Double,
@@ -110,7 +110,7 @@ import Testing
         return databases
     }
 
-    /// A standby hears of its source's log only what got through to it.
+    /// A standby hears of its source's WAL only what got through to it.
     @Test func sourceReportTakesPrecedenceOverTheStandbysView() throws {
         var databases = databases(until: 60)
         databases.standby(has: 2000, lag: 0, second: 60)
@@ -134,7 +134,7 @@ import Testing
         )
     }
 
-    /// A report that was long under way says what was so then, not what is so when it comes.
+    /// A delayed report describes the state when it was sent, not when it arrives.
     @Test func aLateReportDoesNotCountAsANewOne() throws {
         var databases = databases(until: 20)
         databases.primary(endsAt: 2100, second: 21, late: 30)
@@ -149,7 +149,7 @@ import Testing
         #expect(try #require(databases.loss(at: 20)).loss == .seconds(3))
     }
 
-    @Test func placesOnAnotherTimelineAreNotCompared() throws {
+    @Test func walPositionsOnAnotherTimelineAreNotCompared() throws {
         var databases = databases(until: 20)
         databases.standby(has: 99_999, lag: 7, second: 20, timeline: 2)
         #expect(try #require(databases.loss(at: 20)).loss == .seconds(7))
@@ -198,7 +198,7 @@ import Testing
     }
 
     /// Otherwise a move that a dry run has just allowed is given up, with its region fenced already.
-    @Test func theSourcesFirstWordDoesNotMakeAKnownLossUnknown() throws {
+    @Test func firstSourceReportDoesNotMakeAKnownLossUnknown() throws {
         var databases = Databases()
         databases.standby(has: 100, lag: 0, second: 1)
         for second in 2...3 { databases.primary(endsAt: 200, second: Double(second)) }
@@ -215,7 +215,7 @@ import Testing
         #expect(databases.loss(at: 20, by: []) != nil, "a report counts, regardless of which check asked for it")
     }
 
-    /// It was taken away by plan; another may tell more.
+    /// The agent was drained; another may report more.
     @Test func reportsOfADrainedAgentDoNotCount() {
         var databases = databases(until: 20)
         databases.standby(has: 2000, second: 20)
