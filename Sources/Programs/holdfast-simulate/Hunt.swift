@@ -17,7 +17,8 @@ struct Hunt {
         self.bug = bug
     }
 
-    func run(from first: UInt64, seeds: UInt64, isTraced: Bool) throws {
+    func run(from first: UInt64?, seeds: UInt64, isTraced: Bool) throws {
+        let first: UInt64 = first ?? bug.seed
         for seed in first..<(first + seeds) {
             let simulation = Simulation(
                 .drawn(seed: seed, for: bug),

@@ -15,7 +15,8 @@ import Simulation
         version: ProgramVersion.text
     )
 
-    @Option(help: "The first seed.") var seed: UInt64 = 1
+    @Option(name: .customLong("seed"), help: "The first seed. (default: 1; with --bug, one that exposes it)")
+    var firstSeed: UInt64?
     @Option(help: "How many seeds; with --minutes, the maximum.") var seeds: UInt64?
     @Option(help: "How many minutes to run.") var minutes: Int?
     @Option(help: "How many seeds or cases run at the same time.") var jobs = 1
@@ -33,6 +34,8 @@ import Simulation
     @Option(help: "Test the diagnosis instead: all, singles, list, or a case such as agent/a1:stopped+region/c:down.")
     var failures: String?
 
+    private var seed: UInt64 { firstSeed ?? 1 }
+
     func validate() throws {
         guard let cluster, !cluster.isEverDrawn else { return }
         throw ValidationError("no seed draws \(cluster.controllers) controllers and \(cluster.agents) agents")
@@ -40,7 +43,7 @@ import Simulation
 
     func run() throws {
         if listBugs { return PlantedBug.allCases.forEach { print($0.rawValue) } }
-        if let bug { return try Hunt(bug, isControl: control).run(from: seed, seeds: seeds ?? 1, isTraced: trace) }
+        if let bug { return try Hunt(bug, isControl: control).run(from: firstSeed, seeds: seeds ?? 1, isTraced: trace) }
         if let failures { return try FailureCampaign(failures).run(jobs: max(1, jobs), isTraced: trace) }
         if let scenario {
             guard try ScenarioFile(scenario, in: scenarios).play(isTraced: trace) else { throw ExitCode.failure }
