@@ -16,6 +16,8 @@ let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swif
 let isProgramsOnly = Context.environment["HOLDFAST_PROGRAMS_ONLY"] != nil
 // `deploy/test --quick` names its targets here, and the package then has only those and their dependencies.
 let onlyTargets: [String]? = Context.environment["HOLDFAST_TARGETS"]?.split(separator: " ").map(String.init)
+// It also leaves out the files that a single test does not need.
+let excludedFiles: [Substring] = Context.environment["HOLDFAST_EXCLUDED"]?.split(separator: "\n") ?? []
 
 // The simulator and the tests compute in these for minutes. Optimising them takes minutes too, which only a full test run repays.
 let optimized: [SwiftSetting] =
@@ -59,7 +61,9 @@ func program(_ name: String, _ imports: [Target.Dependency], _ settings: [SwiftS
 
 /// A test target is named after its folder, `Tests/LAYER/NAME`. It may also import what its dependencies import.
 func suite(_ path: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: targetName(path), dependencies: imports, path: "Tests/\(path)", exclude: exclude)
+    let folder: String = "Tests/\(path)/"
+    let unneeded: [String] = excludedFiles.filter { $0.hasPrefix(folder) }.map { String($0.dropFirst(folder.count)) }
+    return .testTarget(name: targetName(path), dependencies: imports, path: folder, exclude: exclude + unneeded)
 }
 
 // Values in, values out: no clock, no socket, no Foundation.

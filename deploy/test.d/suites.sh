@@ -58,7 +58,7 @@ run_suite() {
     fi
     count=$(awk '/Test run with [0-9]+ test/ { sum += $5 } END { print sum + 0 }' "$log")
     [ "$count" -ge "$(wc -l <<<"$tests")" ] || result=FAILED
-    printf '%-8s%4d s  %s (%d of %d tests)\n' "$result" $((SECONDS - began)) "$1" "$count" "$(tests_of "${1%%/*}" '^$' | wc -l)"
+    printf '%-8s%4d s  %s (%d run, %d left out as slow)\n' "$result" $((SECONDS - began)) "$1" "$count" "$(tests_of "$1" '^$' | grep -cE "$2")"
     sed -n 's/^➜ /SKIPPED /p' "$log"
     [ "$result" = ok ] && return
     grep -m 60 -E '✘|error:|Fatal|recorded an issue' -A 2 --no-group-separator "$log" | grep -vE '^(◇|✔)' || tail -n 60 "$log"
