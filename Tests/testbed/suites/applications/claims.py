@@ -14,7 +14,7 @@ from testbed.clients import dns
 from testbed.clusters.systemd import DESK, EAST
 from testbed.hosts.systemd import Machine
 from testbed.suites.applications.cluster import ApplicationCluster, make_image, wait_for
-from testbed.suites.applications.load import Load, Write
+from testbed.suites.applications.load import Load, Write, writers
 from testbed.support.answer import DONE, expect
 from testbed.support.claims import prove
 from testbed.support.programs import Failure, Program, run
@@ -150,8 +150,8 @@ class Trial:
 
     def expect_one_writer(self) -> None:
         for load, route in self.route.items():
-            writers = load.writers()
-            expect(writers == route, f"{load.application.name} changes its writer only by moves: {[one.address for one in writers]}")
+            seen = writers(load.writes.copy())
+            expect(seen == route, f"{load.application.name} changes its writer only by moves: {[one.address for one in seen]}")
 
 
 AnyTrial = TypeVar("AnyTrial", bound=Trial)

@@ -47,7 +47,18 @@ class Load:
     def confirmed(self, host: Machine, since: float = 0) -> list[Write]:
         return [one for one in self.sent_to(host, since) if one.is_confirmed]
 
-    def writers(self) -> list[Machine]:
-        """The hosts in the order in which they acknowledged writes, with one entry per change of writer."""
-        confirmed = sorted((one for one in self.writes.copy() if one.is_confirmed), key=lambda one: one.sent)
-        return [one.host for index, one in enumerate(confirmed) if index == 0 or confirmed[index - 1].host is not one.host]
+
+def writers(writes: list[Write]) -> list[Machine]:
+    """The shortest succession of single writers that explains the confirmed writes.
+
+    A write commits at some instant between its request and its response: a server that is starting holds a request for seconds.
+    """
+    succession: list[Machine] = []
+    replaced_at: dict[str, float] = {}
+    for write in sorted((one for one in writes if one.is_confirmed), key=lambda one: one.answered):
+        if succession:
+            if write.host is succession[-1] or write.sent < replaced_at.get(write.host.address, 0):
+                continue
+            replaced_at[succession[-1].address] = write.answered
+        succession.append(write.host)
+    return succession
