@@ -104,9 +104,9 @@ def run(suite: Table, parts: list[Part], slots: int) -> int:
 
 def main() -> int:
     options = arguments()
-    for number in signal.SIGTERM, signal.SIGHUP:
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         # Under nohup, SIGHUP stays ignored.
-        if signal.getsignal(number) != signal.SIG_IGN:
+        if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, signal.default_int_handler)
     try:
         suite = table.read()

@@ -43,9 +43,10 @@ class Job:
         return self.log.read_text(errors="replace")
 
     def stop(self) -> None:
+        """As Ctrl-C does, after which every suite removes its clusters."""
         deadline = time.monotonic() + GRACE_SECONDS
         with suppress(ProcessLookupError):
-            os.killpg(self.process.pid, signal.SIGTERM)
+            os.killpg(self.process.pid, signal.SIGINT)
             while time.monotonic() < deadline:
                 self.process.poll()
                 os.killpg(self.process.pid, 0)
