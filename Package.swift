@@ -450,7 +450,7 @@ let unitSuites: [Target] = [
     suite("Node/HooksTests", ["Hooks", "HostFixtures"]),
     suite("Node/StatusEndpointTests", ["StatusEndpoint", "HostFixtures"]),
     suite("Control/ControllerTests", ["Controller", "InMemoryPorts", "TestSupport"]),
-    suite("Control/DNSProvidersTests", ["DNSProviders", "TestSupport"]),
+    suite("Control/DNSProvidersTests", ["DNSProviders", "NetworkFixtures"]),
     suite("Control/EndpointsTests", ["Endpoints", "Notifiers", "TestSupport"]),
     suite("Control/NotifiersTests", ["Notifiers", "NetworkFixtures"]),
     suite("Control/OnCallCalendarsTests", ["OnCallCalendars", "TestSupport"]),

@@ -182,7 +182,7 @@ import Testing
     /// Reading ends for any input, and a message that was read can be written and read again.
     @Test(arguments: 0..<8) func anyOctetsAreReadOrRefused(_ seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
-        let seeds = [try bytes(Self.answer), try bytes(SignatureTests.update)]
+        let seeds = [try bytes(Self.answer), try bytes(nsupdateMessage)]
         var understood = 0
         for _ in 0..<1000 {
             var octets = seeds[Int(random.next() % 2)]
@@ -202,5 +202,3 @@ import Testing
         #expect(understood > 25)
     }
 }
-
-func bytes(_ hex: String) throws -> [UInt8] { try #require(Hex.decode(hex.filter { !$0.isWhitespace })) }

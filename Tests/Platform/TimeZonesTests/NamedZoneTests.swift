@@ -19,7 +19,7 @@ struct NamedZoneTests {
     ])
     func offsetChangesAtTheExactSecond(name: String, time: String, before: Int, after: Int) throws {
         let zone = try #require(NamedZone(name))
-        let instant = try #require(Timestamp(written: time)).seconds
+        let instant = try #require(Timestamp(written: time)).milliseconds / 1000
         #expect(Int(zone.offset(at: instant - 1)) == before * 60)
         #expect(Int(zone.offset(at: instant)) == after * 60)
     }
