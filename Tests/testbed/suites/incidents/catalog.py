@@ -31,7 +31,7 @@ def the_regions_cannot_see_each_other(incident: Incident) -> None:
     incident.expect_page(CAN, "gets no writes", "cannot reach each other", "does not answer")
     incident.expect_status(CAN, "cannot reach each other", "transactions")
     incident.type_last_line()
-    incident.mend_link()
+    incident.restore_link()
     incident.expect_well()
 
 
@@ -42,6 +42,8 @@ def a_region_dies_with_orders_of_its_own(incident: Incident) -> None:
     incident.cut_link()
     cut = time.monotonic()
     incident.cluster.wait("the loss to be too large", lambda: "would lose" in incident.cluster.holdfast("ready", is_noted=False).text)
+    # Transactions are counted only if most of the loss was observed. With this plan, up to 19 s follow the last sample.
+    incident.cluster.wait("30 s of unreplicated writes", lambda: any(one.is_taken and one.asked > cut + 30 for one in writes(incident.home)))
     incident.lose(incident.cluster.east)
     incident.expect_page(CANNOT, "failover held", "nothing is lost", "transactions", "--accept-loss")
     incident.expect_status(CANNOT, "held", "transactions", command="holdfast failover shop --accept-loss")

@@ -65,7 +65,7 @@ class Incident:
                    "iifname east oifname west drop; iifname west oifname east drop; }; }")
 
     @staticmethod
-    def mend_link() -> None:
+    def restore_link() -> None:
         run("nft", "delete table inet link")
 
     # On-call actions
