@@ -29,22 +29,21 @@ extension Alerting {
     /// 3.1 rule 8).
     mutating func pageAboutLaterEpochs() {
         for application in monitoring.leases.grantors.keys {
-            guard let grantor = monitoring.leases.grantors[application],
-                let region = cluster.applications[application]?.assignment.region,
-                leaseHolders.pagedClaims[application, default: []] != grantor.leaseHoldersAhead
+            let claims: [EpochClaim] = monitoring.unknownEpochs(of: application)
+            guard let assignment = cluster.applications[application]?.assignment,
+                leaseHolders.pagedClaims[application, default: []] != claims
             else { continue }
-            leaseHolders.pagedClaims[application] = grantor.leaseHoldersAhead
-            guard !grantor.leaseHoldersAhead.isEmpty else { continue }
-            let epoch = grantor.snapshot.assignment.epoch
+            leaseHolders.pagedClaims[application] = claims
+            guard !claims.isEmpty else { continue }
             raise(
-                about: region,
+                about: assignment.region,
                 of: application,
                 "an agent knows a later epoch than the store; no leases are granted",
-                details: grantor.leaseHoldersAhead.map { claim in
-                    "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(epoch)"
+                details: claims.map { claim in
+                    "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(assignment.epoch)"
                 } + [
                     "if the store was set back to an older state: stop the controllers and run holdfast restore with the last backup",
-                    "if an agent is wrong: holdfast agents drain \(grantor.leaseHoldersAhead[0].agent) --reason …",
+                    "if an agent is wrong: holdfast agents drain \(claims[0].agent) --reason …",
                 ]
             )
         }

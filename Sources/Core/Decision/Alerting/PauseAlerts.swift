@@ -6,7 +6,7 @@ extension Alerting {
     func isMuted(_ incident: Incident) -> Bool {
         incident.subject.isExpectedInMaintenance && incident.pagedChannels.isEmpty
             && cluster.areMuted(incident.applications, at: now.wall)
-            && incident.applications.allSatisfy { monitoring.leases.grantors[$0]?.leaseHoldersAhead.isEmpty ?? true }
+            && incident.applications.allSatisfy { monitoring.unknownEpochs(of: $0).isEmpty }
     }
 
     var pauseDues: [Timestamp] {

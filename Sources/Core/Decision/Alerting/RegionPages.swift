@@ -30,7 +30,7 @@ extension Alerting {
         guard cluster.openIncident(about: subject) != nil,
             cluster.applications[pair.application]?.openProposal == nil,
             !cluster.isBeingRecovered(pair.application),
-            monitoring.leases.grantors[pair.application]?.leaseHoldersAhead.isEmpty ?? true
+            monitoring.unknownEpochs(of: pair.application).isEmpty
         else { return }
         settle(subject, "\(pair.region) is healthy again")
     }

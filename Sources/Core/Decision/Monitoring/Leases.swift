@@ -26,6 +26,15 @@ struct Leases: Sendable {
 
 // Feeds snapshots to the grantors, and decides which proposals this controller agrees to.
 extension Monitoring {
+    /// The claims of epochs that the journal does not have (safety contract, 3.1 rule 8).
+    ///
+    /// An agent can learn of a commit from another controller before this one's snapshot has it. That only delays this
+    /// controller's grants, and is no sign of a rollback.
+    func unknownEpochs(of application: ApplicationID) -> [EpochClaim] {
+        let claims: [EpochClaim] = leases.grantors[application]?.leaseHoldersAhead ?? []
+        return claims.filter { $0.epoch > cluster.applications[application]?.assignment.epoch ?? 0 }
+    }
+
     mutating func learn(_ snapshot: CoordinationSnapshot) {
         // A controller that comes back learns of the drains only now.
         if !context.isMajorityOnline { leases.drainedSince = [:] }

@@ -253,6 +253,22 @@ struct FailoverTests {
         #expect(cluster.epoch == 1)
     }
 
+    @Test func anAgentThatLearnsOfACommitFirstPagesNoOne() throws {
+        let cluster = Cluster.healthy()
+        cluster.isWithheld = { $0.applications["app"]?.assignment.epoch == 2 }
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: "b", reason: "planned")))
+        try #require(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 } != nil)
+        let lease = LeaseReport(application: "app", highestEpoch: 2, fencedSince: 1, remaining: nil, margin: 0)
+        let report = AgentReport(process: 99, number: 1, checks: [], leases: [lease], host: HostReport())
+        cluster.handle(.agentMessageReceived("c1", "c", .report(report)))
+        cluster.run(for: .seconds(2))
+        cluster.isWithheld = { _ in false }
+        cluster.handle(.snapshotChanged(cluster.store.snapshot))
+        cluster.run(for: .seconds(20))
+        #expect(cluster.writableRegions == ["b"])
+        #expect(!cluster.pages.contains { $0.title.contains("later epoch") })
+    }
+
     @Test func aDryRunChangesNothingAndReportsWhatDenies() {
         let cluster = Cluster.healthy()
         let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)

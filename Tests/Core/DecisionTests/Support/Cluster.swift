@@ -96,6 +96,8 @@ final class Cluster {
     var stepResults: [StepID: Execution.TryResult] = [:]
     /// The controller dies just before it carries out the effects that follow its n-th commit.
     var crashAfterCommit: Int?
+    /// Selects the snapshots that do not reach the controller, as when its watch lags.
+    var isWithheld: (CoordinationSnapshot) -> Bool = { _ in false }
     private(set) var commits = 0
 
     init(settings: ControllerSettings = ControllerSettings(id: "c1", region: "c")) {
@@ -248,6 +250,7 @@ final class Cluster {
 
     func handle(_ event: ControllerMachine.Event) {
         guard isControllerUp else { return }
+        if case .snapshotChanged(let snapshot) = event, isWithheld(snapshot) { return }
         let outcome = controller.handle(event, at: moment)
         if Self.checksIdling { expectTheSameOfTheSleepless(event, outcome) }
         for effect in outcome.immediate { carryOut(effect) }

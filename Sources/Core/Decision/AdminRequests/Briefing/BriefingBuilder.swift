@@ -92,7 +92,7 @@ struct BriefingBuilder {
     }
 
     private func behindAgents() -> Briefing? {
-        guard let claim = monitoring.leases.grantors[application]?.leaseHoldersAhead.first else { return nil }
+        guard let claim = monitoring.unknownEpochs(of: application).first else { return nil }
         let next = Briefing.Next("to see which agents know which epoch", "holdfast agents")
         var briefing = make(.action, "no leases are granted", next: next)
         briefing.wrong.insert(

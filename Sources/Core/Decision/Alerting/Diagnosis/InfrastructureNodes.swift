@@ -307,6 +307,6 @@ extension GraphBuilder {
     /// Whether controllers mean to grant leases there.
     private func mustBeOpen(in region: RegionID) -> Bool {
         region == active && move == nil && state.assignment.isActivated && !state.isHeld && !state.plan.isWatchOnly
-            && monitoring.leases.grantors[application]?.leaseHoldersAhead.isEmpty ?? true
+            && monitoring.unknownEpochs(of: application).isEmpty
     }
 }

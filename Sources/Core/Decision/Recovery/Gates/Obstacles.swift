@@ -349,7 +349,7 @@ extension Recovery {
 
     /// The target would get no lease either (safety contract, 3.1 rule 8).
     private func laterEpoch(_ state: ApplicationState) -> [FoundObstacle] {
-        guard let claim = monitoring.leases.grantors[state.plan.application]?.leaseHoldersAhead.first else { return [] }
+        guard let claim = monitoring.unknownEpochs(of: state.plan.application).first else { return [] }
         let reason =
             "no leases are granted: agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)"
         return [FoundObstacle(.store, .init(reason, code: .epochAhead, remedy: .inspect("holdfast agents")))]
