@@ -403,6 +403,7 @@ let testSupport: [Target] = [
     suite("Support/HostFixtures", ["Host", "TestSupport", logging]),
     suite("Support/LeaseFixtures", ["AgentCore"]),
     suite("Support/MockAWS", ["TestSupport"], exclude: ["Server"]),
+    suite("Support/NameServerFixtures", ["DNSProviders", "TestSupport"]),
     suite("Support/NetworkFixtures", ["DNS", "Host", "TestSupport", nioHTTP1]),
     suite("Support/OperatorFixtures", ["CLI", "TestSupport"]),
     suite("Support/PlanFixtures", ["PlanFile", "TestSupport"]),
@@ -431,7 +432,6 @@ let unitSuites: [Target] = [
     suite("Platform/SQLiteTests", ["SQLite"]),
     suite("Platform/TLSTests", ["TLS", "TestSupport", nioEmbedded, nioPosix]),
     suite("Platform/TimeZonesTests", ["TimeZones"]),
-    suite("Formats/AgentFileTests", ["AgentFile", "HostFixtures"]),
     suite("Formats/AgentStateTests", ["AgentState", "TestSupport"], exclude: ["Released"]),
     suite("Formats/ConfigurationFileTests", ["ConfigurationFile", "TestSupport"]),
     suite("Formats/JournalFormatTests", ["JournalFormat", "StoreFixtures"]),
@@ -443,8 +443,9 @@ let unitSuites: [Target] = [
         ["LineTransport", "NetworkFixtures", "TransportFixtures", nioEmbedded],
         exclude: ["python_agent.py"]
     ),
+    suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures"]),
     suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),
-    suite("Drivers/PostgresDriverTests", ["PostgresDriver"]),
+    suite("Drivers/PostgresDriverTests", ["PostgresDriver", "TestSupport"]),
     suite("Node/ChecksTests", ["Checks", "HostFixtures", "NetworkFixtures", "Runbook"]),
     suite("Node/FencesTests", ["Fences", "HostFixtures"]),
     suite("Node/HooksTests", ["Hooks", "HostFixtures"]),
@@ -474,11 +475,14 @@ let integrationSuites: [Target] = [
         ["MockAWS", "RDSDriver"],
         exclude: ["ServiceSteps", "supervisor.py", "writer.py"]
     ),
-    suite("Integration/ChecksIntegrationTests", ["Checks", "MockAWS", "NetworkFixtures", "PostgresFixtures"]),
+    suite(
+        "Integration/ChecksIntegrationTests",
+        ["Checks", "MockAWS", "NameServerFixtures", "NetworkFixtures", "PostgresFixtures"]
+    ),
     suite("Integration/CloudNativePGDriverIntegrationTests", ["CloudNativePGDriver", "PostgresFixtures"]),
     suite(
         "Integration/DNSProvidersIntegrationTests",
-        ["DNSProviders", "Decision", "InMemoryPorts", "MockAWS", "NetworkFixtures"]
+        ["DNSProviders", "Decision", "InMemoryPorts", "MockAWS", "NameServerFixtures", "NetworkFixtures"]
     ),
     suite("Integration/DriverIntegrationTests", ["Driver", "DriverFixtures"]),
     suite("Integration/FencesIntegrationTests", ["Fences", "PostgresFixtures"]),

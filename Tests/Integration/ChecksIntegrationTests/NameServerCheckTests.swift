@@ -3,6 +3,7 @@ import Domain
 import TestSupport
 import Testing
 
+@testable import NameServerFixtures
 @testable import NetworkFixtures
 
 /// The check `dns` at real name servers.

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import DNS
+@testable import NameServerFixtures
 @testable import NetworkFixtures
 
 /// An unknown outcome is never mistaken for a definite failure, or vice versa.

@@ -5,6 +5,7 @@ import Ports
 import TestSupport
 import Testing
 
+@testable import NameServerFixtures
 @testable import NetworkFixtures
 
 /// What only real primaries can show; `dig` is the witness. What every provider promises is in ``DNSContractTests``.

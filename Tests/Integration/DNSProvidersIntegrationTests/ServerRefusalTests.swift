@@ -4,6 +4,7 @@ import Ports
 import TestSupport
 import Testing
 
+@testable import NameServerFixtures
 @testable import NetworkFixtures
 
 /// What real servers refuse, and how it is reported.

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import DNSProviders
+@testable import NameServerFixtures
 @testable import NetworkFixtures
 
 /// What must never be sent is refused before it is.

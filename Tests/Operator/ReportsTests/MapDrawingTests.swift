@@ -1,6 +1,7 @@
 import Domain
 import Testing
 
+@testable import OperatorFixtures
 @testable import Reports
 
 struct MapDrawingTests {

@@ -5,6 +5,7 @@ import Ports
 import Testing
 
 @testable import LineTransport
+@testable import TransportFixtures
 
 /// Which connection stands for an agent.
 struct GatewayHubTests {

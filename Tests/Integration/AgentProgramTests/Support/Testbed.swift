@@ -13,7 +13,7 @@ import Testing
 final class Testbed: Sendable {
     /// What agent.yaml promises.
     static let fenceTimeout = Duration.seconds(7)
-    static let unit = root + "/deploy/systemd/holdfast-agent.service"
+    static let unit = repositoryFile("deploy/systemd/holdfast-agent.service").path
 
     let scratch: Scratch
     let clock = SystemTime()

@@ -5,6 +5,7 @@ import Ports
 import TestSupport
 import Testing
 
+@testable import NameServerFixtures
 @testable import NetworkFixtures
 
 /// The providers that keep the contract of the port.

@@ -7,6 +7,7 @@ import Testing
 @testable import AgentFile
 @testable import Host
 @testable import HostFixtures
+@testable import ParameterDriver
 
 /// What an application reads is changed as a whole, and stays readable for it.
 struct ParameterFileTests {

@@ -5,8 +5,6 @@ import Foundation
 import Ports
 import TestSupport
 
-@testable import NetworkFixtures
-
 extension NameServer {
     /// A provider as the plan would make it, key file included.
     func provider(

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import AgentFile
+@testable import PostgresDriver
 
 /// A mistake in the agent's file is reported when the agent starts, and not when a region is lost.
 @Suite struct DatabaseDefinitionTests {
