@@ -18,9 +18,17 @@ def an_operator_rolls_back_what_no_check_has_seen(testbed: World, shop: Shop) ->
 
 
 def a_bad_release_is_rolled_back(testbed: World, shop: Shop) -> None:
-    since = time.time()
-    # Only a minute that begins after the fences opened counts, and the check reads it a minute after its end.
-    measure(shop.aws, EAST, "AWS/ApiGateway/5XXError", 50, -1, ApiName="printapp")
+    since, published = time.time(), set[int]()
+
+    def fails_until_rolled_back() -> bool:
+        # The check reads a minute one minute after its end.
+        if (minute := int(time.time()) // 60) not in published:
+            published.add(minute)
+            measure(shop.aws, EAST, "AWS/ApiGateway/5XXError", 50, 2, ApiName="printapp")
+        return bool(testbed.journal.first("execution.started", since))
+
+    # Only a minute that begins after the fences opened and the controller started counts, so each restart costs up to three.
+    testbed.wait("the errors to start a scenario", 600, fails_until_rolled_back)
     expect_runbook(testbed, "application-failure", since)
     measure(shop.aws, EAST, "AWS/ApiGateway/5XXError", 0, 1, ApiName="printapp")
     expect(version(shop, "printapp-api") == "1", "the alias leads to the version before, and no further")
