@@ -11,6 +11,8 @@ from pathlib import Path
 from testbed.paths import ROOT
 from testbed.support.claims import wait_for
 
+#: In a Git hook, its variables would point these tests at the real repository.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
 TABLE = """
 [paths]
 binaries = ["src"]
@@ -38,6 +40,7 @@ class ProveTests(unittest.TestCase):
         self.out = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.root = self.out / "a clone"
         shutil.copytree(ROOT / "Tests/prove", self.root / "Tests/prove")
+        self.environment = ENVIRONMENT | {"OUT": str(self.out)}
         self.behave(first="", second="")
         self.git("init")
         self.commit({"deploy/prove": (ROOT / "deploy/prove").read_text(), "deploy/prove.d/parts.toml": TABLE, "deploy/package": PACKAGE,
@@ -45,7 +48,7 @@ class ProveTests(unittest.TestCase):
 
     def git(self, *words):
         command = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", *words]
-        return subprocess.run(command, cwd=self.root, check=True, capture_output=True, text=True).stdout.strip()
+        return subprocess.run(command, cwd=self.root, env=ENVIRONMENT, check=True, capture_output=True, text=True).stdout.strip()
 
     def write(self, files):
         for name, text in files.items():
@@ -63,7 +66,7 @@ class ProveTests(unittest.TestCase):
             (self.out / part).write_text(script)
 
     def start(self, *words):
-        return subprocess.Popen([self.root / "deploy/prove", "--at-once", "1", *words], env=os.environ | {"OUT": str(self.out)},
+        return subprocess.Popen([self.root / "deploy/prove", "--at-once", "1", *words], env=self.environment,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def prove(self, *words, status=0):
@@ -80,6 +83,7 @@ class ProveTests(unittest.TestCase):
 
     def test_a_pass_is_recorded_with_its_commit(self):
         self.assertEqual(self.prove("f*"), ["first"])
+        self.assertIn("still stale: second", self.output)
         self.assertRegex(self.state("first"), self.git("rev-parse", "--short", "HEAD") + ".*up to date")
         self.assertIn("stale: never run", self.state("second"))
 
@@ -134,8 +138,16 @@ class ProveTests(unittest.TestCase):
         self.assertEqual(self.prove("first", status=2), [])
         process.send_signal(signal.SIGTERM)
         process.communicate(timeout=120)
+        self.assertIn("incomplete", self.state("second"))
         self.behave(second="flock --nonblock $OUT/lock true")
         self.assertEqual(self.prove("--resume"), ["second"])
+
+    def test_a_run_from_a_git_hook_keeps_staged_changes(self):
+        self.write({"notes": "staged"})
+        self.git("add", "notes")
+        self.environment |= {"GIT_DIR": f"{self.root}/.git", "GIT_INDEX_FILE": f"{self.root}/.git/index"}
+        self.prove("first")
+        self.assertEqual(self.git("show", ":notes"), "staged")
 
     def test_a_time_budget_goes_to_the_stalest_parts(self):
         self.assertEqual(self.prove("--for", "12m"), ["first"])

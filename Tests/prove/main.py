@@ -97,6 +97,10 @@ def run(suite: Table, parts: list[Part], slots: int) -> int:
             workspace.build_binaries(suite.binary_inputs)
         runner.run()
     print(f"{len(parts) - len(runner.pending)} of {len(parts)} parts passed; commit deploy/prove.d/results.tsv to keep the results")
+    changes_since.cache_clear()
+    last = results.read()
+    if stale := [name for name, part in suite.parts.items() if staleness(part, last.get(name))]:
+        print(f"still stale: {', '.join(stale)}")
     if runner.pending:
         print(f"deploy/prove --resume repeats {', '.join(runner.pending)}")
     return 1 if runner.pending else 0

@@ -17,7 +17,7 @@ NEVER: str = "-"
 class Outcome(StrEnum):
     PASSED = "passed"
     FAILED = "failed"
-    #: Nothing failed, but tests were skipped because this machine lacks a tool.
+    #: It was interrupted, or skipped tests because this machine lacks a tool.
     INCOMPLETE = "incomplete"
 
 
@@ -37,7 +37,8 @@ def digest(part: Part) -> str:
 def read() -> dict[str, Result]:
     results: dict[str, Result] = {}
     for number, line in enumerate(RESULTS.read_text().splitlines() if RESULTS.exists() else [], 1):
-        if not line.strip() or line.startswith("#"):
+        # A merge conflict during a run must not lose its results. Both sides' lines are true, so either may stay.
+        if not line.strip() or line[0] in "#<|=>":
             continue
         try:
             name, outcome, commit, ended, duration, commands = line.split()

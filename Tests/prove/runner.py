@@ -1,6 +1,7 @@
 """Runs parts side by side, as far as the machine has capacity."""
 
 import re
+import signal
 import time
 
 from prove import results
@@ -38,8 +39,11 @@ class Runner:
                         job.stop()
                         self.finish(job, self.running.pop(job))
         finally:
-            for job in self.running:
+            # A second Ctrl-C must not leave clusters behind.
+            signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGTERM, signal.SIGHUP})
+            for job, part in self.running.items():
                 job.stop()
+                results.record(part, Outcome.INCOMPLETE, self.commit, results.NEVER)
 
     def fits(self, part: Part) -> bool:
         others = self.running.values()

@@ -28,11 +28,11 @@ class Job:
     def __init__(self, name: str, commands: list[str]) -> None:
         self.log: Path = WORKSPACE / "logs" / f"{name}.log"
         self.began: float = time.monotonic()
-        script = 'status=0; for command; do echo "+ $command"; bash -ec "$command" || status=1; done; exit $status'
+        script = 'status=0; for command; do echo "+ $command"; bash -eo pipefail -c "$command" || status=1; done; exit $status'
         with self.log.open("w") as log:
             self.process: subprocess.Popen[bytes] = subprocess.Popen(
                 ["bash", "-c", script, name, *commands], cwd=CHECKOUT, env=os.environ | {"binaries": str(BINARIES)},
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0)
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0, close_fds=False)
 
     @property
     def seconds(self) -> int:
@@ -67,6 +67,8 @@ def lock() -> TextIO:
         fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError as error:
         raise UsageError(f"another run is using {WORKSPACE}: wait for it, or use a second clone") from error
+    # Jobs inherit it, so that it also holds while those of a killed run are left.
+    os.set_inheritable(file.fileno(), True)
     return file
 
 
