@@ -112,15 +112,18 @@ def us_east_1_is_left_without_route_53(testbed: World, shop: Shop) -> None:
 
 
 # Each starts from the state that the previous one left.
-STORIES = [
+REPAIRS = [
     an_operator_rolls_back_what_no_check_has_seen,
     a_bad_release_is_rolled_back,
     lost_objects_come_back,
     what_is_delivered_wrongly_is_fetched_again,
     a_spare_distribution_takes_the_name_over,
+]
+MOVES = [
     the_replica_takes_over_for_a_lost_database,
     the_failback_is_a_planned_move,
     us_east_1_is_left_without_route_53,
 ]
+STORIES = REPAIRS + MOVES
 # In these an operator sends a command, which fails if the controller dies before it responds.
 WITH_COMMANDS = [an_operator_rolls_back_what_no_check_has_seen, the_failback_is_a_planned_move]

@@ -1,37 +1,11 @@
-"""The example plan for AWS has the same outcome if agents crash whenever they persist a step's state."""
+"""The repairs of the example plan for AWS have the same outcome if agents crash whenever they persist a step's state."""
 
-import re
-import threading
-import time
-
-from testbed.clusters.printshop.aws_incidents import STORIES, us_east_1_is_left_without_route_53
-from testbed.clusters.printshop.deaths import Deaths
-from testbed.clusters.printshop.print_on_demand import begin
+from testbed.clusters.printshop.agent_crashes import run_with_crashing_agents
+from testbed.clusters.printshop.aws_incidents import REPAIRS
 from testbed.clusters.printshop.world import World
-from testbed.hosts.regions import EAST, SERVING
 
-SECONDS = 400
+SECONDS = 350
 
 
 def run(testbed: World) -> None:
-    shop = begin(testbed)
-    agents = [agent for region in SERVING for agent in region.agents]
-    threading.Thread(target=retry_steps_in_doubt, args=[testbed], daemon=True).start()
-    count = 0
-    for story in STORIES:
-        # In a lost region, agents stay dead.
-        mortal = EAST.agents if story is us_east_1_is_left_without_route_53 else agents
-        with Deaths(testbed.cluster, mortal, "/hooks", 8, lambda: len(testbed.journal.records)) as deaths:
-            testbed.prove(story, shop)
-        count += deaths.count
-    testbed.wait_for("a controller to lead", lambda: set(testbed.verdicts().values()) - {None})
-    print(f"agents died {count} times")
-
-
-def retry_steps_in_doubt(testbed: World) -> None:
-    """Holdfast never repeats an interrupted hook; the operator knows that this plan's hooks are safe to repeat."""
-    while True:
-        status = testbed.cluster.tool.try_once("status").text
-        if "is in doubt" in status and (retry := re.search(r"holdfast (executions retry \S+ \S+)", status)):
-            testbed.order(*retry[1].split())
-        time.sleep(1)
+    run_with_crashing_agents(testbed, REPAIRS)
