@@ -5,7 +5,8 @@
 longest=(PostgresDriverIntegrationTests DecisionTests SimulationTests StoreTests AgentProgramTests)
 # These block threads while they wait for servers, and would starve concurrent tests.
 serial='^((Postgres?(SQL|Driver)|(RDS|CloudNativePG|Service)?Driver|Checks|Fences|Hooks)IntegrationTests\.|StoreTests\.EtcdProbe)'
-slow="^($(grep '^[^#]' deploy/test.d/slow | paste -sd '|'))"
+# shellcheck disable=SC2034 # deploy/test uses it.
+slow="^(?!$(sed -n 's/^!//p' deploy/test.d/slow | paste -sd '|'))($(grep '^[^#!]' deploy/test.d/slow | paste -sd '|'))"
 # With all tests of a suite started at once, those that block hold up the others until etcd sessions and HTTP requests time out.
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=8
 
@@ -41,24 +42,24 @@ test_program() {
 list_tests() { test_program --list-tests >"${work:?}/tests"; }
 
 # tests_of SUITE[/TEST] SKIPPED: prints the IDs of its tests, without those that match the pattern SKIPPED.
-tests_of() { grep -E "$(id_pattern "$1")" "$work/tests" | grep -vE "$2"; }
+tests_of() { grep -E "$(id_pattern "$1")" "$work/tests" | grep -vP "$2"; }
 
 # run_suite SUITE[/TEST] SKIPPED: prints one line, and the failures in full.
 run_suite() {
-    local log=$binaries/logs/${1//\//.}.log began=$SECONDS result=ok tests count
-    local options=(--filter "$(id_pattern "$1")" --skip "$2")
+    local log=$binaries/logs/${1//\//.}.log began=$SECONDS result=ok filter tests count
+    # It matches only functions: a type that matched would bring all of its tests.
+    filter="^(?=$(id_pattern "$1"))(?!$2)(?=.*\\()"
     tests=$(tests_of "$@") || return 0
     : >"$log"
     if grep -qvE "$serial" <<<"$tests"; then
-        test_program "${options[@]}" --skip "$serial" >>"$log" 2>&1 || result=FAILED
-        options+=(--skip "^(?!${serial#^})[^/]+/")
+        test_program --filter "$filter(?!$serial)" >>"$log" 2>&1 || result=FAILED
     fi
     if grep -qE "$serial" <<<"$tests"; then
-        test_program "${options[@]}" --no-parallel >>"$log" 2>&1 || result=FAILED
+        test_program --filter "$filter(?=$serial)" --no-parallel >>"$log" 2>&1 || result=FAILED
     fi
     count=$(awk '/Test run with [0-9]+ test/ { sum += $5 } END { print sum + 0 }' "$log")
-    [ "$count" -ge "$(wc -l <<<"$tests")" ] || result=FAILED
-    printf '%-8s%4d s  %s (%d run, %d left out as slow)\n' "$result" $((SECONDS - began)) "$1" "$count" "$(tests_of "$1" '^$' | grep -cE "$2")"
+    [ "$count" -eq "$(wc -l <<<"$tests")" ] || result=FAILED
+    printf '%-8s%4d s  %s (%d run, %d left out as slow)\n' "$result" $((SECONDS - began)) "$1" "$count" "$(tests_of "$1" '^$' | grep -cP "$2")"
     sed -n 's/^➜ /SKIPPED /p' "$log"
     [ "$result" = ok ] && return
     grep -m 60 -E '✘|error:|Fatal|recorded an issue' -A 2 --no-group-separator "$log" | grep -vE '^(◇|✔)' || tail -n 60 "$log"
@@ -81,10 +82,10 @@ run_suites() {
     printf '%s\n' "${first[@]}" "${@:2}" | awk '!seen[$0]++' | xargs -P 4 -I{} bash -c 'run_suite "$@"' run_suite {} "$1"
 }
 
-# After a rename, an outdated line would put a slow test back into the gate unnoticed.
+# After a rename, an outdated line would change the gate unnoticed.
 check_slow_patterns() {
     local pattern
     while read -r pattern; do
-        grep -qE "^$pattern" "$work/tests" || { echo "deploy/test.d/slow: no test matches $pattern" >&2; return 1; }
+        grep -qE "^${pattern#!}" "$work/tests" || { echo "deploy/test.d/slow: no test matches $pattern" >&2; return 1; }
     done < <(grep '^[^#]' deploy/test.d/slow)
 }
