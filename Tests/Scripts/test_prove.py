@@ -129,6 +129,9 @@ class ProveTests(unittest.TestCase):
         self.behave(first="echo SKIPPED: no tool")
         self.prove("first", status=1)
         self.assertIn("incomplete", self.state("first"))
+        self.write({"deploy/prove.d/parts.toml": TABLE.replace("minutes = 10", 'minutes = 10\nmay_skip = ["no tool"]')})
+        self.prove("first")
+        self.assertIn("SKIPPED: no tool", self.output)
 
     def test_an_interrupted_run_stops_its_parts_and_is_resumed(self):
         self.behave(second="exec 9>$OUT/lock; flock 9; touch $OUT/started; sleep 600")

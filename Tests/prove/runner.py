@@ -56,7 +56,8 @@ class Runner:
             outcome, details = Outcome.FAILED, [*(FAILED.findall(job.output) or job.output.splitlines())[-20:], f"log: {job.log}"]
         else:
             details = SKIPPED.findall(job.output)
-            outcome = Outcome.INCOMPLETE if details else Outcome.PASSED
+            is_complete = all(any(test in line for test in part.may_skip) for line in details)
+            outcome = Outcome.PASSED if is_complete else Outcome.INCOMPLETE
         if job.seconds > TIMEOUT_SECONDS:
             details.append("it timed out")
         elif job.seconds > MAX_MINUTES * 60:

@@ -39,6 +39,7 @@ class Part:
     run: list[str]
     covers: Paths
     install: list[str] = field(default_factory=list)
+    may_skip: list[str] = field(default_factory=list)
     slots: int = 1
     compiles: bool = False
 
