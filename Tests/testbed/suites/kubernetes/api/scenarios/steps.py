@@ -121,7 +121,7 @@ def a_lost_response_repeats_nothing(site):
     assert (site.image(), len(site.items("ReplicaSet")), len(site.items("Job"))) == ("first", 3, 1)
 
 
-def a_restart_of_the_server_is_outlasted(site):
+def steps_retry_through_a_server_restart(site):
     prepare(site)
     relay = Relay(site)
 
@@ -260,7 +260,7 @@ CLAIMS = [
     a_rollback_never_restores_the_bad_release, a_stuck_rollout_fails_and_can_be_rolled_back, only_a_failed_job_runs_again,
     a_lost_response_repeats_nothing, a_late_copy_is_refused, an_older_epoch_is_refused, a_standalone_run_undoes_its_steps,
     ready_changes_nothing_and_warns_of_gitops, ready_finds_missing_rights_typos_and_dead_webhooks, kubeconfigs_work_or_say_why_not,
-    a_restart_of_the_server_is_outlasted, scaling_yields_to_a_later_change]
+    steps_retry_through_a_server_restart, scaling_yields_to_a_later_change]
 
 
 def run(case):
