@@ -13,6 +13,16 @@ from testbed.support.programs import run
 SOURCE = Path(__file__).with_name("dies.c")
 
 
+def crash(cluster: Cluster, name: str) -> None:
+    """Kills a program once. It is restarted here only if no supervisor does that: both together would start two."""
+    unit = cluster.units.named(name)
+    if unit.restart_after is None:
+        cluster.units.kill(name)
+        cluster.units.start(name)
+    elif program := unit.program:
+        program.process.kill()
+
+
 class Deaths:
     """During the block, each process is killed right after a randomly chosen one of its first writes to certain files.
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from testbed.clusters.printshop.cluster import PLAN
-from testbed.clusters.printshop.deaths import Deaths
+from testbed.clusters.printshop.deaths import Deaths, crash
 from testbed.clusters.printshop.plans import changed
 from testbed.clusters.printshop.postgres import Postgres
 from testbed.clusters.printshop.rds import RDS
@@ -172,8 +172,7 @@ def expect_runbook(testbed: World, scenario: str, since: float, is_disturbed: bo
     started = testbed.record("execution.started", 2 * DEADLINE, since, lambda one: one["scenario"] == scenario and "preparing" not in one)
     if is_disturbed:
         step = testbed.record("execution.stepStarted", matches=lambda fields: fields["execution"] == started["id"] and "agent" in fields)
-        testbed.cluster.units.kill(step["agent"])
-        testbed.cluster.start_agent(step["agent"])
+        crash(testbed.cluster, step["agent"])
     # A hook that a crash interrupts is inspected for 30 s before the operator is asked.
     seconds = 2 * DEADLINE + 30 * Deaths.MOST
     ended = testbed.record("execution.ended", seconds, since, lambda fields: fields["execution"] == started["id"])
