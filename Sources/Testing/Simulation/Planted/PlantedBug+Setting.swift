@@ -11,7 +11,11 @@ extension PlantedBug {
     }
 
     /// A seed with which its fault schedule exposes it.
-    package var seed: UInt64 { 1 }
+    package var seed: UInt64 { Self.laterSeeds[self] ?? 1 }
+
+    private static let laterSeeds: [PlantedBug: UInt64] = [
+        .anybodyWritesTheJournal: 5, .executionsAreNotResumed: 2, .placesAreNotKept: 2,
+    ]
 
     /// The duration of its fault schedule.
     package var span: Duration { .seconds(self == .waitsWithoutDrift ? 64 : 100) }
