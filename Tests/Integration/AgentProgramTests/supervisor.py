@@ -20,7 +20,7 @@ import time
 import uuid
 from pathlib import Path
 
-# How often it checks that the service is alive.
+# How often it looks whether the service lives.
 LOOK = 0.002
 
 

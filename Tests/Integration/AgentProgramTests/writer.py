@@ -14,7 +14,7 @@ with open(pid_file, "w") as file:
     file.write(str(os.getpid()))
 was_open = False
 while True:
-    # Taken before the check: the gate was open at this time or later, however slow the machine is.
+    # Before it looks: the door was open then or later, however long the machine takes for the rest.
     now = time.clock_gettime(time.CLOCK_BOOTTIME)
     is_open = os.path.exists(door)
     if is_open:
