@@ -31,7 +31,7 @@ extension Controller {
             begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).observe(), isAfterRepair: false)) }
         case .repairDNS(let task): begin { await $0.repair(task) }
         case .adoptDNS(let number, let name, let adoption): begin { await $0.adopt(adoption, by: name, for: number) }
-        case .measureDNSClock(let task): begin { await $0.measureClock(task) }
+        case .measureDNSClock(let task): begin { await $0.preflight(task) }
         case .tryChannel(let application, let channel):
             begin { $0.handle(.channelTried(application, channel, failure: await $0.obstacle(to: channel))) }
         case .readRota(let application, let rota, let contacts):
@@ -62,8 +62,14 @@ extension Controller {
         let work = await dnsWork(adoption.task)
         let failure = await work.adopt(override: adoption.override, isFallback: adoption.isFallback)
         // The response lists the neighbouring records.
-        if failure == nil { await probeNeighbours(adoption.task, work) }
+        if failure == nil, let neighbours = await work.neighbours() {
+            handle(.dnsNeighboursSeen(adoption.task, neighbours))
+        }
         handle(.dnsAdopted(number, by: name, adoption, failure: failure))
+        // The new token shows which secondaries follow the primary.
+        if failure == nil, let findings = await work.findings(), case .ahead(let skew, _) = await work.clock() {
+            handle(.dnsClockMeasured(adoption.task, .ahead(skew, findings: findings)))
+        }
     }
 
     private func repair(_ task: DNSTask) async {
@@ -79,19 +85,14 @@ extension Controller {
             && state.assignment.isActivated && state.openProposal == nil && !state.isHeld
     }
 
-    private func measureClock(_ task: DNSTask) async {
-        let work = await dnsWork(task)
-        let reading = await work.clock()
-        handle(.dnsClockMeasured(task, reading))
-        if case .ahead = reading { await probeNeighbours(task, work) }
+    private func preflight(_ task: DNSTask) async {
+        let preflight: DNSPreflight = await dnsWork(task).preflight()
+        handle(.dnsClockMeasured(task, preflight.clock))
+        if let neighbours = preflight.neighbours { handle(.dnsNeighboursSeen(task, neighbours)) }
     }
 
     /// Reads the key file. Like all external files it is read off the actor, which must stay responsive to agents.
     private nonisolated func dnsWork(_ task: DNSTask) async -> DNSWork { DNSWork(ports.dns, task) }
-
-    private func probeNeighbours(_ task: DNSTask, _ work: DNSWork) async {
-        if let neighbours = await work.neighbours() { handle(.dnsNeighboursSeen(task, neighbours)) }
-    }
 
     private nonisolated func obstacle(to channel: Channel) async -> String? { ports.notifiers.obstacle(to: channel) }
 

@@ -12,6 +12,6 @@ extension Controller {
     package nonisolated func ownership(of group: DNSGroup, _ state: ApplicationState) async -> DNSOwnership {
         var task: DNSTask = state.dnsTask(for: group)
         task.token.epoch = DNSToken.standaloneEpoch
-        return await DNSWork(ports.dns, task).ownership()
+        return await DNSWork(ports.dns, task).ownership(state)
     }
 }

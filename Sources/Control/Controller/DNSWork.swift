@@ -5,6 +5,7 @@ import Ports
 
 /// Reads and changes the records of one group under a token (safety contract, 3.4).
 struct DNSWork: Sendable {
+    private let factory: any DNSProviderFactory
     private let provider: Result<any DNSProvider, PortError>
     /// `nil` unless the records are steered.
     private var steering: (any DNSSteering)?
@@ -12,7 +13,7 @@ struct DNSWork: Sendable {
     private let task: DNSTask
 
     init(_ factory: any DNSProviderFactory, _ task: DNSTask) {
-        self.task = task
+        (self.factory, self.task) = (factory, task)
         wanted = task.group.wantedRecords(whileActive: task.token.region)
         do throws(PortError) {
             let (plain, steered) = (
@@ -69,6 +70,36 @@ struct DNSWork: Sendable {
         }
     }
 
+    // MARK: Preflight
+
+    /// The checks of every controller, and of every standalone run. They change nothing.
+    func preflight() async -> DNSPreflight {
+        let clock: DNSClockReading = await clock()
+        guard case .ahead(let skew, _) = clock else { return DNSPreflight(clock: clock, neighbours: nil) }
+        let neighbours: [DNSNeighbour]? = await neighbours()
+        var findings: DNSFindings? = await findings()
+        if neighbours == nil {
+            findings?.warnings.append("other records at its names, such as AAAA, could not be read")
+        }
+        return DNSPreflight(clock: .ahead(skew, findings: findings), neighbours: neighbours)
+    }
+
+    /// What would keep a change of the whole group from reaching every name server.
+    func findings() async -> DNSFindings? {
+        let changes: [DNSChange] = wanted.filter { !$0.canonicalValues.isEmpty }.map { record in
+            let present = DNSRecordSnapshot(
+                key: record.key,
+                values: record.canonicalValues,
+                ttl: record.ttl,
+                token: "\(task.token)"
+            )
+            return DNSChange(expected: present, values: present.values, ttl: record.ttl, token: task.token)
+        }
+        return await factory.preflight(changes, in: task.group).map {
+            DNSFindings(obstacles: $0.obstacles, warnings: $0.warnings)
+        }
+    }
+
     /// The clock of the primary.
     func clock() async -> DNSClockReading {
         do throws(PortError) {
@@ -84,31 +115,45 @@ struct DNSWork: Sendable {
     /// Unmanaged records that also route clients at the group's names; `nil` if the primary does not report them.
     func neighbours() async -> [DNSNeighbour]? { try? await provider.get().neighbours(of: wanted.map(\.key)) }
 
-    func ownership() async -> DNSOwnership {
-        guard steering == nil else { return .guarded(evidence: "its records are steered by agents") }
+    // MARK: Standalone runs
+
+    func ownership(_ state: ApplicationState) async -> DNSOwnership {
+        guard !task.group.isSteered else { return .guarded(evidence: "its records are steered by agents") }
+        let outcome: Result<DNSChangeDecision.Outcome, PortError>
+        let tokens: [(name: String, text: String)]
         do throws(PortError) {
-            let (outcome, snapshots) = try await decide(.change)
-            for snapshot in snapshots {
-                guard let text = snapshot.token, DNSToken(text)?.isStandalone != true else { continue }
-                return .guarded(
-                    evidence: "the TXT record \(DNSToken.recordName(for: snapshot.key.name)) has its token \(text)"
-                )
+            let (decided, snapshots): (DNSChangeDecision.Outcome, [DNSRecordSnapshot]) = try await decide(.change)
+            outcome = .success(decided)
+            tokens = snapshots.compactMap { record in
+                record.token.map { (DNSToken.recordName(for: record.key.name), $0) }
             }
-            if case .refuse(var refusals) = outcome {
-                // A cold region has its values only once it is built.
-                refusals.removeAll { if case .noValues = $0 { true } else { false } }
-                guard refusals.isEmpty else {
-                    return .unusable(reason: refusals.map(\.description).joined(separator: "; "))
-                }
+        } catch {
+            outcome = .failure(error)
+            tokens = await factory.publicTokens(of: task.group).sorted { $0.key < $1.key }.map {
+                ($0.key, "\($0.value)")
             }
-            switch await clock() {
-            case .refused(let reason): return .unusable(reason: reason)
-            case .unseen: return .unusable(reason: "the name server does not answer")
+        }
+        if let token = tokens.first(where: { DNSToken($0.text)?.isStandalone != true }) {
+            return .guarded(evidence: "the TXT record \(token.name) has its token \(token.text)")
+        }
+        let region: RegionID? = tokens.compactMap { DNSToken($0.text) }.first { $0.application == task.application }?
+            .region
+        do throws(PortError) {
+            let drift: [String] = try outcome.get().drift()
+            let preflight: DNSPreflight = await preflight()
+            switch preflight.clock {
+            case .refused(let reason): return .unusable(reason: reason, pointingTo: region)
+            case .unseen: return .unusable(reason: "the name server does not answer", pointingTo: region)
             case .ahead: break
             }
-            return .available(pointingTo: snapshots.compactMap(\.token).first.flatMap { DNSToken($0)?.region })
+            let report: DNSFindings = preflight.report(on: task.group, state)
+            return .available(
+                pointingTo: region,
+                obstacles: report.obstacles,
+                warnings: drift.map(task.group.line) + report.warnings
+            )
         } catch {
-            return .unusable(reason: error.message)
+            return .unusable(reason: error.message, pointingTo: region)
         }
     }
 
@@ -182,11 +227,38 @@ struct DNSWork: Sendable {
     }
 }
 
+extension DNSChangeDecision.Outcome {
+    /// How the values and TTLs differ from the plan. A standalone run needs no token.
+    ///
+    /// - Throws: why the records may not be changed.
+    fileprivate func drift() throws(PortError) -> [String] {
+        switch self {
+        case .alreadyDone: return []
+        case .write(let changes):
+            return changes.compactMap { change in
+                guard change.expected.values == change.values else { return change.drift }
+                return change.expected.ttl ?? change.ttl == change.ttl ? nil : change.driftOfTTL
+            }
+        case .refuse(var refusals):
+            // A cold region has its values only once it is built.
+            refusals.removeAll { if case .noValues = $0 { true } else { false } }
+            guard refusals.isEmpty else {
+                throw PortError(.rejected, refusals.map(\.description).joined(separator: "; "))
+            }
+            return []
+        }
+    }
+}
+
 extension DNSChange {
     fileprivate var isOfTTLOnly: Bool { expected.values == values && expected.token == token.description }
 
+    fileprivate var driftOfTTL: String {
+        "\(expected.key) has the TTL \(expected.ttl?.text ?? "none"), wanted is \(ttl.text)"
+    }
+
     fileprivate var drift: String {
-        if isOfTTLOnly { return "\(expected.key) has the TTL \(expected.ttl?.text ?? "none"), wanted is \(ttl.text)" }
+        if isOfTTLOnly { return driftOfTTL }
         let found = expected.values.isEmpty ? "nothing" : expected.values.joined(separator: ", ")
         return
             "\(expected.key) is \(found) under token \(expected.token ?? "none"), wanted is \(values.joined(separator: ", "))"
@@ -208,7 +280,7 @@ struct DNSPropagation: Hashable, Sendable {
     /// The missing answers, or the servers that were skipped.
     var summary: String {
         let message = isDone ? ["every authoritative server that can be reached answers the new values"] : laggards
-        return (message + silent).joined(separator: "; ")
+        return (message + silent).unique.joined(separator: "; ")
     }
 
     /// Records the answers of every server for one record. A record without any answer is not done, even if the others
@@ -222,7 +294,9 @@ struct DNSPropagation: Hashable, Sendable {
     private mutating func note(_ answer: DNSServerAnswer, wanted: [String]) {
         switch answer.result {
         case .success(wanted): arrived += 1
-        case .success(let other): laggards.append("\(answer.server) still answers \(other.joined(separator: ", "))")
+        case .success(let other):
+            let values: String = other.isEmpty ? "nothing" : other.joined(separator: ", ")
+            laggards.append("\(answer.server) still answers \(values): repair its zone transfers, or stop it")
         case .failure(let error) where error.code == .unavailable: silent.append(error.message)
         case .failure(let error): laggards.append("\(answer.server): \(error.message)")
         }

@@ -29,7 +29,9 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     }
 
     /// - Throws: ``PortError`` `.rejected` that names the parameter, or the file and line.
-    package func provider(for group: DNSGroup) throws(PortError) -> any DNSProvider {
+    package func provider(for group: DNSGroup) throws(PortError) -> any DNSProvider { try makeProvider(for: group) }
+
+    private func makeProvider(for group: DNSGroup) throws(PortError) -> any PreflightProvider {
         switch group.uses.kind {
         case .rfc2136: return try RFC2136Provider(for: group, limiter: limiter, eventLoops: eventLoops, time: time)
         case .route53: return try route53.provider(for: group)
@@ -49,6 +51,24 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
         guard group.isSteered else { return nil }
         let provider = try route53.provider(for: group)
         return try Route53Steering(of: group, for: application, in: cluster, by: provider, asking: client)
+    }
+
+    package func preflight(_ changes: [DNSChange], in group: DNSGroup) async -> (
+        obstacles: [String], warnings: [String]
+    )? {
+        var findings = PreflightFindings()
+        do throws(PortError) {
+            if !changes.isEmpty, !group.isSteered {
+                try await makeProvider(for: group).preflight(changes, into: &findings)
+            }
+        } catch {
+            findings.obstacles.append(error.message)
+        }
+        return (findings.obstacles, findings.warnings)
+    }
+
+    package func publicTokens(of group: DNSGroup) async -> [String: DNSToken] {
+        await PublicTokens(group: group, client: client).read()
     }
 
     private var client: DNSClient { DNSClient(eventLoops: eventLoops, time: time, timeout: .seconds(3)) }

@@ -19,7 +19,8 @@ package protocol DNSProvider: Sendable {
     /// - Throws: ``PortError`` `.unavailable` without an answer, `.rejected` when the server does not accept the key.
     func clockSkew() async throws(PortError) -> Duration
 
-    /// The current answers of every authoritative server of the zone, in the order of the plan.
+    /// The current answers of every authoritative server of the zone. A server that a move skips has the error
+    /// `.unavailable`.
     func answers(for record: DNSRecordKey) async -> [DNSServerAnswer]
 }
 
@@ -29,10 +30,24 @@ package protocol DNSProviderFactory: Sendable {
 
     /// The steering backend of the group if its records are steered; otherwise `nil`.
     func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)?
+
+    /// What would keep changes like these from reaching every name server of the group. It changes nothing.
+    ///
+    /// - Returns: one line for each finding; `nil` if the provider has no such checks.
+    func preflight(_ changes: [DNSChange], in group: DNSGroup) async -> (obstacles: [String], warnings: [String])?
+
+    /// The tokens that DNS shows without credentials, by the name of their record. Finding none proves nothing.
+    func publicTokens(of group: DNSGroup) async -> [String: DNSToken]
 }
 
 extension DNSProviderFactory {
     package func steering(of group: DNSGroup, for application: ApplicationID) -> (any DNSSteering)? { nil }
+
+    package func preflight(_ changes: [DNSChange], in group: DNSGroup) async -> (
+        obstacles: [String], warnings: [String]
+    )? { nil }
+
+    package func publicTokens(of group: DNSGroup) async -> [String: DNSToken] { [:] }
 }
 
 /// Records that a move need not change: their name servers follow the status that each region's agents report (safety

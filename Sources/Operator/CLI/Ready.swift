@@ -76,7 +76,9 @@ struct ReadyCommand: StandaloneCommand {
             if !isProbed {
                 (views[index].isReady, views[index].doubt) = (false, "the probes of the steps have not finished")
             }
-            views[index].notes = (views[index].notes ?? []) + session.lintWarnings.map { "\($0.path): \($0.message)" }
+            views[index].notes =
+                (views[index].notes ?? []) + ownership.dnsWarnings
+                + session.lintWarnings.map { "\($0.path): \($0.message)" }
         }
         try show(views, in: session.environment)
     }

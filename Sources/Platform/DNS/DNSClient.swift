@@ -5,9 +5,9 @@ import Ports
 /// Sends DNS queries and updates, each with a fresh ID and source port.
 package struct DNSClient: Sendable {
     private let eventLoops: any EventLoopGroup
-    private let time: any TimeSource
+    package let time: any TimeSource
     /// The timeout for one query or update, including retries.
-    private let timeout: Duration
+    package let timeout: Duration
 
     /// Datagrams get lost; three lost in a row mean that the network is broken.
     private static let datagramTries = 3
@@ -77,6 +77,19 @@ package struct DNSClient: Sendable {
             }
         }
         return .failure(last)
+    }
+
+    /// The numeric addresses of a server; never empty.
+    ///
+    /// - Throws: ``PortError`` `.unavailable` if its name cannot be resolved.
+    package func addresses(of server: DNSServerAddress) async throws(PortError) -> [DNSServerAddress] {
+        do {
+            return try await HostResolver.shared
+                .resolve(server.host, port: 0, on: eventLoops.next(), timeLimit: timeout / 12, within: timeout).get()
+                .compactMap(\.ipAddress).map(server.at)
+        } catch {
+            throw PortError(.unavailable, "DNS server \(server) cannot be asked: \(DNSExchangeFailure.reason(error))")
+        }
     }
 
     /// Sends an update over TCP, once.
@@ -151,7 +164,7 @@ extension Timestamp {
 
 /// Where a DNS server listens: an address or a name, and a port.
 package struct DNSServerAddress: Hashable, Sendable, CustomStringConvertible {
-    package let host: String
+    package private(set) var host: String
     package let port: UInt16
 
     private static let defaultPort: UInt16 = 53
@@ -161,6 +174,13 @@ package struct DNSServerAddress: Hashable, Sendable, CustomStringConvertible {
         guard let place = HostAndPort(text) else { return nil }
         host = place.host
         port = place.port ?? Self.defaultPort
+    }
+
+    /// The same port at another address.
+    package func at(_ address: String) -> DNSServerAddress {
+        var server: DNSServerAddress = self
+        server.host = address
+        return server
     }
 
     package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }

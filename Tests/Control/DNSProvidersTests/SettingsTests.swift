@@ -13,7 +13,7 @@ import Testing
     @Test func missingSettingsHaveDefaults() throws {
         let settings = try RFC2136Settings(Self.complete, of: "dns.public")
         #expect(settings.server.description == "192.0.2.1:53")
-        #expect(settings.authoritative == [settings.server])
+        #expect(settings.authoritative == nil)
         #expect(settings.zone.description == "example.com.")
         #expect(settings.timeout == .seconds(3))
     }

@@ -15,7 +15,7 @@ OUTSIDE = {"primary": INTERNET, "secondary": INTERNET}
 
 ZONE = """$ORIGIN {name}.
 $TTL 300
-@ IN SOA ns1 hostmaster 1 3600 600 86400 60
+@ IN SOA ns1 hostmaster 1 3600 2 86400 60
 @ IN NS ns1
 @ IN NS ns2
 ns1 IN A {primary}
@@ -44,7 +44,7 @@ def start(directory, units, homes, domain=NAME):
     (directory / KEY_FILE).write_text(f'key "holdfast" {{ algorithm hmac-sha256; secret "{secret}"; }};\n')
     roles = {
         "primary": (PRIMARY, 'type primary; file "zone"; allow-update { key holdfast; };'),
-        "secondary": (SECONDARY, f'type secondary; file "zone"; notify no; primaries {{ {PRIMARY}; }};'),
+        "secondary": (SECONDARY, f'type secondary; file "zone"; notify no; min-retry-time 1; primaries {{ {PRIMARY}; }};'),
     }
     for role, (address, zone) in roles.items():
         (directory / role).mkdir()

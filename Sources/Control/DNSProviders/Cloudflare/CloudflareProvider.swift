@@ -9,9 +9,10 @@ import Synchronization
 /// exist. So every batch that changes a value also deletes the name's token by its id, and creates a new one. A stale
 /// writer names an id that is gone. Contents are compared just before the batch: an edit in place between the two is
 /// overwritten.
-final class CloudflareProvider: DNSProvider {
+final class CloudflareProvider: PreflightProvider {
     private let api: CloudflareAPI
     private let client: DNSClient
+    private let polls = NameServerPollCache()
     /// What this provider last read or wrote. Propagation is checked against it, and so takes no API request.
     private let known: Mutex<[DNSRecordKey: StoredSet]> = Mutex([:])
 
@@ -180,23 +181,32 @@ final class CloudflareProvider: DNSProvider {
         throw failure
     }
 
+    func preflight(_ changes: [DNSChange], into findings: inout PreflightFindings) async throws(PortError) {
+        // A wildcard may answer for a record or a token that does not exist yet.
+        for stored in try await read(changes.map(\.expected.key)) where !stored.values.isEmpty {
+            let answers: [DNSServerAnswer] = await answers(for: stored.key).filter { answer in
+                guard case .failure(let error) = answer.result else { return true }
+                return stored.token != nil || error.code != .conditionFailed
+            }
+            findings.compare(answers, for: "\(stored.key)", with: stored.values)
+        }
+    }
+
     // MARK: Propagation
 
     func answers(for record: DNSRecordKey) async -> [DNSServerAnswer] {
-        let servers: [DNSServerAddress]
         do throws(PortError) {
             if known.withLock({ $0[record] == nil }) { _ = try await read([record]) }
-            servers = try await nameServers()
+            let poll: NameServerPoll = try await polls.poll { () async throws(PortError) in
+                let servers: [AuthoritativeServer] = await AuthoritativeServer.resolving(
+                    try await nameServers(),
+                    by: client
+                )
+                return NameServerPoll(servers, time: client.time, timeout: client.timeout)
+            }
+            return await poll.answers { address, _ throws(PortError) in try await self.values(of: record, at: address) }
         } catch {
             return [DNSServerAnswer(server: "Cloudflare", result: .failure(error))]
-        }
-        return await inParallel(servers) { server in
-            do throws(PortError) {
-                let values: [String] = try await self.values(of: record, at: server)
-                return DNSServerAnswer(server: server.description, result: .success(values))
-            } catch {
-                return DNSServerAnswer(server: server.description, result: .failure(error))
-            }
         }
     }
 

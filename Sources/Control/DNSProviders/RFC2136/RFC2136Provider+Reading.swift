@@ -10,38 +10,6 @@ extension RFC2136Provider {
         return snapshots
     }
 
-    package func answers(for record: DNSRecordKey) async -> [DNSServerAnswer] {
-        await inParallel(settings.authoritative) { server in
-            DNSServerAnswer(server: server.description, result: await answer(of: server, for: record))
-        }
-    }
-
-    /// A server with views may select one by the key, so records are queried with the key they were written with. An
-    /// unsigned query is sent in parallel, for servers that do not know the key or do not sign.
-    private func answer(of server: DNSServerAddress, for record: DNSRecordKey) async -> Result<[String], PortError> {
-        async let plain = answer(of: server, for: record, key: nil)
-        let signed = await answer(of: server, for: record, key: key)
-        if case .success = signed { return signed }
-        return await plain
-    }
-
-    private func answer(
-        of server: DNSServerAddress,
-        for record: DNSRecordKey,
-        key: TSIGKey?
-    ) async -> Result<[String], PortError> {
-        do throws(PortError) {
-            let id = try DNSRecordSetID(record, in: settings.zone)
-            let set = try await recordSet(id.name, id.type, at: server, key: key, transient: .rejected)
-            guard set.aliasInstead == nil else {
-                throw PortError(.rejected, "\(id.name) is a CNAME at DNS server \(server), not what the plan says")
-            }
-            return .success(set.values)
-        } catch {
-            return .failure(error)
-        }
-    }
-
     private func snapshotResult(of key: DNSRecordKey) async -> Result<DNSRecordSnapshot, PortError> {
         do throws(PortError) { return .success(try await snapshot(of: key)) } catch { return .failure(error) }
     }
@@ -114,7 +82,7 @@ extension RFC2136Provider {
     }
 
     /// The server's records of a name and a type. An uncertain answer is an error, never an empty set.
-    private func recordSet(
+    func recordSet(
         _ name: DNSName,
         _ type: DNSTypeCode,
         at server: DNSServerAddress,
@@ -141,6 +109,8 @@ struct DNSRecordSet {
     /// Canonical and sorted; excludes TXT data.
     var values: [String] = []
     var texts: [[[UInt8]]] = []
+    var nameServers: [DNSName] = []
+    var serial: UInt32?
     /// The target of a CNAME that was returned instead of the queried type.
     var aliasInstead: String?
     /// Seconds.
@@ -153,7 +123,9 @@ struct DNSRecordSet {
             case .address(let address): values.append(address.description)
             case .alias(let name): values.append(name.description)
             case .text(let strings): texts.append(strings)
-            case .nameServer, .startOfAuthority, .signature, .opaque: continue
+            case .nameServer(let name): nameServers.append(name)
+            case .startOfAuthority(let authority): serial = authority.serial
+            case .signature, .opaque: continue
             }
         }
         values.sort()

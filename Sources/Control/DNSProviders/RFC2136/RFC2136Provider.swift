@@ -10,6 +10,7 @@ package struct RFC2136Provider: DNSProvider {
     let key: TSIGKey
     let client: DNSClient
     let time: any TimeSource
+    let polls = NameServerPollCache()
     private var limiter = UpdateLimiter()
 
     package init(settings: RFC2136Settings, key: TSIGKey, eventLoops: any EventLoopGroup, time: any TimeSource) {
@@ -37,9 +38,7 @@ package struct RFC2136Provider: DNSProvider {
     package func replace(_ changes: [DNSChange]) async throws(PortError) {
         let update = try DNSUpdate(of: changes, in: settings.zone)
         if changes.contains(where: { $0.expected.token == nil }) { try requireThatTheyCanMove(changes) }
-        let reply: DNSReply = try await limiter.run(at: settings.server) { () async throws(PortError) in
-            try await client.update(update.message, at: settings.server, key: key)
-        }
+        let reply: DNSReply = try await send(update.message)
         guard let error = failure(of: reply, "the update of \(update.subject)") else { return }
         if reply.message.responseCode == .nameExists, let obstacle = await obstacle(toAliasesOf: changes) {
             throw PortError(error.code, obstacle)
@@ -54,9 +53,15 @@ package struct RFC2136Provider: DNSProvider {
         )
     }
 
+    func send(_ update: DNSMessage) async throws(PortError) -> DNSReply {
+        try await limiter.run(at: settings.server) { () async throws(PortError) in
+            try await client.update(update, at: settings.server, key: key)
+        }
+    }
+
     /// A failover update is larger than an adoption, since its prerequisites include tokens. An oversized one must be
     /// detected now, not during a region outage.
-    private func requireThatTheyCanMove(_ changes: [DNSChange]) throws(PortError) {
+    func requireThatTheyCanMove(_ changes: [DNSChange]) throws(PortError) {
         let moves = changes.map { change in
             var change = change
             (change.expected.values, change.expected.token) = (change.values, change.token.description)
@@ -156,8 +161,8 @@ package struct RFC2136Settings: Hashable, Sendable {
     package let zone: DNSName
     /// The file with the TSIG key.
     package let keyFile: String
-    /// The servers that must answer the new value before a change counts as done.
-    package let authoritative: [DNSServerAddress]
+    /// The servers that must answer the new value before a change counts as done; `nil` for those of the zone.
+    package let authoritative: [DNSServerAddress]?
     /// The timeout for one query or update.
     package let timeout: Duration
 
@@ -179,7 +184,7 @@ package struct RFC2136Settings: Hashable, Sendable {
         }
         self.zone = zone
         keyFile = try text("key_file")
-        authoritative = try Self.addresses(parameters["authoritative"], "\(place): with.authoritative") ?? [server]
+        authoritative = try Self.addresses(parameters["authoritative"], "\(place): with.authoritative")
         timeout = try parameters.timeout(usually: Self.defaultTimeout)
     }
 

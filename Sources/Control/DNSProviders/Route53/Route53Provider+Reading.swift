@@ -53,12 +53,12 @@ extension Route53Provider {
             throw PortError(.conditionFailed, onItsWay)
         }
         let isOver = response.isEmpty || Route53.change(in: response)?.isInSync == true
-        try memory.withLock { memory throws(PortError) in
+        memory.withLock { memory in
             // Another change may have been made meanwhile.
             guard memory.change?.id == change.id else { return }
             memory.change = isOver ? nil : SentChange(id: change.id, changes: change.changes, asked: now)
-            guard memory.change == nil else { throw PortError(.conditionFailed, onItsWay) }
         }
+        guard isOver else { throw PortError(.conditionFailed, onItsWay) }
     }
 
     /// All records are read together, since the service limits the number of requests.

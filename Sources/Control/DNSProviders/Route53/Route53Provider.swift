@@ -11,7 +11,7 @@ import Synchronization
 ///
 /// The fence is the change batch itself. It deletes the records and their token exactly as they were read, and creates
 /// the new ones. Route 53 applies the batch atomically, and rejects it if any of them has changed.
-final class Route53Provider: DNSProvider {
+final class Route53Provider: PreflightProvider {
     let settings: Route53Settings
     let service: Route53
     let client: AWSClient
@@ -140,6 +140,11 @@ final class Route53Provider: DNSProvider {
     private struct Batch {
         let old: [RecordSet]
         let new: [RecordSet]
+    }
+
+    /// Route 53 itself tracks whether its name servers have a change.
+    func preflight(_ changes: [DNSChange], into findings: inout PreflightFindings) throws(PortError) {
+        try requireThatTheyCanMove(changes)
     }
 
     /// A failover batch is larger than an adoption, since it also deletes tokens. An oversized one must be detected

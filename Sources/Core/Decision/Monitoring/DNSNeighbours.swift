@@ -7,8 +7,7 @@ extension Monitoring {
         guard let state = cluster.applications[task.application],
             state.builtPlan.dnsGroup(task.group.id) == task.group
         else { return [] }
-        // Another group may manage them.
-        let staying = neighbours.filter { !state.plan.moves($0) }
+        let staying: [DNSNeighbour] = state.plan.unmoved(of: neighbours)
         needs.note(staying, of: .dns(task.application, task.group.id), at: now.instant)
         return [.recordsStay(staying, of: task)]
     }
@@ -23,7 +22,10 @@ extension Monitoring {
 }
 
 extension Plan {
-    fileprivate func moves(_ neighbour: DNSNeighbour) -> Bool {
+    /// Those that no other group manages either.
+    func unmoved(of neighbours: [DNSNeighbour]) -> [DNSNeighbour] { neighbours.filter { !moves($0) } }
+
+    private func moves(_ neighbour: DNSNeighbour) -> Bool {
         dns.contains { group in
             group.records.contains { $0.type.rawValue == neighbour.type && $0.isAt(neighbour.name) }
         }
@@ -56,7 +58,7 @@ extension DNSRecordPlan {
 }
 
 extension DNSGroup {
-    fileprivate func advice(on staying: [DNSNeighbour], _ state: ApplicationState) -> String {
+    func advice(on staying: [DNSNeighbour], _ state: ApplicationState) -> String {
         // They have not moved with the application, so they are the active region's only while that is its home.
         let home = state.assignment.region == state.plan.home ? state.plan.home : nil
         let regions = state.plan.regions.map(\.id)

@@ -31,6 +31,7 @@ extension Monitoring {
             return needs.reschedule(need, to: now.instant + DependencyProbes.intervalWhileFailing)
         }
         needs.note(reading.finding, of: need, at: now.instant)
+        if let findings = reading.findings { needs.note(findings, of: need, at: now.instant) }
     }
 
     mutating func noteRead(_ turn: Turn?, by rota: Rota, of application: ApplicationID, failure: DeliveryFailure?) {
@@ -60,11 +61,21 @@ extension Monitoring {
 }
 
 extension DNSClockReading {
+    var findings: DNSFindings? { if case .ahead(_, let findings) = self { findings } else { nil } }
+
+    /// Why the key cannot be relied on; `nil` if it can.
+    var problem: String? {
+        switch finding {
+        case .works: nil
+        case .fails(let reason), .silent(let reason): reason
+        }
+    }
+
     fileprivate var finding: DependencyProbes.Finding {
         switch self {
         case .refused(let reason): return .fails(reason)
         case .unseen: return .silent("the name server does not answer this controller")
-        case .ahead(let skew):
+        case .ahead(let skew, _):
             let distance = max(skew, .zero - skew)
             guard distance > Self.tolerableSkew else { return .works }
             let side = skew < .zero ? "behind" : "ahead of"
@@ -104,6 +115,11 @@ struct DependencyProbes: Sendable {
         var shortfall: Shortfall?
         /// Of a group of DNS records.
         var neighbours: [DNSNeighbour] = []
+        var findings = DNSFindings()
+        /// Since when every preflight has found an obstacle.
+        var obstructedSince: Instant?
+        /// The obstacles, once they have lasted.
+        var obstruction: Shortfall?
     }
 
     private var probes: SortedDictionary<Need, Probe> = [:]
@@ -116,6 +132,9 @@ struct DependencyProbes: Sendable {
     fileprivate static let intervalWhileFailing = Duration.seconds(30)
     /// A name server that was restarted is back by then.
     private static let gracePeriod = Duration.seconds(60)
+    /// A healthy secondary has a change by then.
+    private static let transferTime: Duration = .seconds(30)
+    private static let intervalWhileObstructed: Duration = .seconds(10)
 
     /// All failures found; `nil` until every dependency has been probed.
     var shortfalls: [Shortfall]? {
@@ -123,7 +142,7 @@ struct DependencyProbes: Sendable {
         return shortfallsSoFar
     }
 
-    var shortfallsSoFar: [Shortfall] { probes.values.compactMap(\.shortfall) }
+    var shortfallsSoFar: [Shortfall] { probes.values.compactMap { $0.shortfall ?? $0.obstruction } }
 
     var dues: [Instant] { probes.values.map(\.due) }
 
@@ -177,6 +196,25 @@ struct DependencyProbes: Sendable {
         }
     }
 
+    /// The findings of a group's last preflight that are not a shortfall, or not yet.
+    func warnings(of group: DNSGroupID, _ application: ApplicationID) -> [String] {
+        guard let probe = probes[.dns(application, group)] else { return [] }
+        return (probe.obstruction == nil ? probe.findings.obstacles : []) + probe.findings.warnings
+    }
+
+    mutating func note(_ findings: DNSFindings, of need: Need, at now: Instant) {
+        probes.change(need) { probe in
+            probe.findings = findings
+            if findings != DNSFindings() { probe.due = min(probe.due, now + Self.intervalWhileFailing) }
+            guard !findings.obstacles.isEmpty else { return (probe.obstructedSince, probe.obstruction) = (nil, nil) }
+            let since: Instant = probe.obstructedSince ?? now
+            (probe.obstructedSince, probe.due) = (since, min(probe.due, now + Self.intervalWhileObstructed))
+            if since + Self.transferTime <= now {
+                probe.obstruction = Shortfall(need, findings.obstacles.joined(separator: "; "))
+            }
+        }
+    }
+
     mutating func note(_ finding: Finding, of need: Need, at now: Instant) {
         probes.change(need) { probe in
             switch finding {
@@ -214,8 +252,8 @@ extension Shortfall {
 
 /// The clock of a group's name server, as this controller measured it.
 package enum DNSClockReading: Hashable, Sendable {
-    /// How far it is ahead of this machine's.
-    case ahead(Duration)
+    /// How far it is ahead of this machine's. It accepts the key, so the rest of the preflight could run.
+    case ahead(Duration, findings: DNSFindings? = nil)
     /// The server does not accept the key at all.
     case refused(String)
     /// The server did not respond.

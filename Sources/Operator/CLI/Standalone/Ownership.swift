@@ -8,6 +8,9 @@ struct Ownership {
     private var guards: [String] = []
     private var otherMoves: [String] = []
     private var doubts: [String] = []
+    /// What would make `dns.failover` fail. As in a cluster, a failover reports that, and proceeds as far as it can.
+    private(set) var dnsObstacles: [String] = []
+    private(set) var dnsWarnings: [String] = []
 
     init(_ state: StandaloneState, _ engine: any StandaloneEngine) async {
         let application: ApplicationID = state.plan.application
@@ -19,20 +22,27 @@ struct Ownership {
             guards.append("a cluster guards \(application): an agent fences it on this host")
         }
         for group in state.plan.dns {
+            var region: RegionID?
             switch await engine.ownership(of: group) {
             case .guarded(let evidence): guards.append("a cluster guards \(application): \(evidence)")
-            case .unusable(let reason): doubts.append("DNS \(group.id): \(reason)")
-            case .available(let region):
-                guard let region, region != state.active, region != move?.source else { continue }
-                otherMoves.append(
-                    "DNS \(group.id) was last moved to \(region), but this journal has \(state.active) active; use the journal of that move"
-                )
+            case .unusable(let reason, let found):
+                region = found
+                doubts.append("DNS \(group.id): \(reason)")
+            case .available(let found, let obstacles, let warnings):
+                region = found
+                dnsObstacles += obstacles
+                dnsWarnings += warnings
             }
+            guard let region, region != state.active, region != move?.source else { continue }
+            otherMoves.append(
+                "DNS \(group.id) was last moved to \(region), but this journal has \(state.active) active; use the journal of that move"
+            )
         }
     }
 
     var obstacles: [ReadinessView.Obstacle] {
         (guards + otherMoves + doubts).map { ReadinessView.Obstacle($0, code: .ownershipUnclear) }
+            + dnsObstacles.map { ReadinessView.Obstacle($0, code: .dependencyUnavailable) }
     }
 
     /// Refuses a runbook that may change production.

@@ -286,10 +286,10 @@ struct StandaloneRun {
         async throws(CommandFailure)
     {
         guard !isInPlace || !runbook.allSatisfy(\.action.sparesProduction) else { return }
-        try await Ownership(state, session.engine).requireOwn(
-            isInPlace: isInPlace,
-            isOverridden: overrides.contains(.readiness)
-        )
+        let ownership = await Ownership(state, session.engine)
+        try ownership.requireOwn(isInPlace: isInPlace, isOverridden: overrides.contains(.readiness))
+        guard runbook.contains(where: { $0.action.controllerStep == .dnsFailover }) else { return }
+        (ownership.dnsObstacles + ownership.dnsWarnings).forEach(session.environment.warn)
     }
 
     /// A restore loses more the later it switches, and may be resumed days later.

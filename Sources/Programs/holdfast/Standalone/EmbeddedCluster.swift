@@ -137,7 +137,7 @@ actor EmbeddedCluster: StandaloneEngine {
 
     func ownership(of group: DNSGroup) async -> DNSOwnership {
         guard let state = try? await committedState().applications[application] else {
-            return .unusable(reason: "the journal cannot be read")
+            return .unusable(reason: "the journal cannot be read", pointingTo: nil)
         }
         return await controller.ownership(of: group, state)
     }

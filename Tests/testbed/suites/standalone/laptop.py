@@ -26,6 +26,8 @@ class Laptop(Host):
         directory.chmod(0o755)
         run("ip", "link", "set", "lo", "up")
         overlay("/etc", directory / "etc", "/etc")
+        self.file("/etc/resolv.conf").unlink(missing_ok=True)
+        self.file("/etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
         self.add_user(USER)
         (directory / "bin").mkdir()
         (directory / "bin/holdfast").touch()

@@ -118,7 +118,7 @@ extension Recovery {
         }
         return [older].compactMap { $0 } + delays(of: state) + steeringNotes(of: state) + fencingNotes(state)
             + [store].compactMap(\.self) + alerting.configurationProblems(of: state)
-            + monitoring.recordsThatStay(of: state) + state.rehearsalNotes + fileWarnings(of: state) + protection
+            + monitoring.dnsWarnings(of: state) + state.rehearsalNotes + fileWarnings(of: state) + protection
     }
 
     /// What would stop a planned move by another scenario, but not a failover.
