@@ -95,11 +95,7 @@ extension RFC2136Provider: PreflightProvider {
         var addresses: [String] = []
         for type in [DNSTypeCode.a, .aaaa] {
             do throws(PortError) {
-                let reply: DNSMessage = try await client.ask(
-                    DNSQuestion(name: name, type: type),
-                    at: settings.server,
-                    key: key
-                ).message
+                let reply: DNSMessage = try await askPrimary(DNSQuestion(name: name, type: type))
                 // For a name in a delegated zone, the primary has only glue.
                 let records: [DNSRecord] = reply.answers + reply.additionals.filter { $0.name == name }
                 addresses += DNSRecordSet(records.filter { $0.type == type }).values
@@ -111,6 +107,14 @@ extension RFC2136Provider: PreflightProvider {
         }
         guard !addresses.isEmpty else { return .success(await AuthoritativeServer.resolving([server], by: client)) }
         return .success(addresses.map { AuthoritativeServer(name: server, address: .success(server.at($0))) })
+    }
+
+    private func askPrimary(_ question: DNSQuestion) async throws(PortError) -> DNSMessage {
+        do throws(PortError) { return try await client.ask(question, at: settings.server, key: key).message } catch {
+            // It does not know the key.
+            guard error.code == .rejected else { throw error }
+            return try await client.ask(question, at: settings.server, key: nil).message
+        }
     }
 
     // MARK: Preflight
