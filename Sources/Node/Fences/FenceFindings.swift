@@ -27,8 +27,11 @@ extension FenceDefinition {
             case .stateless: "stateless, so it stops no writes"
             }
         let bound: String = isStateless ? "" : ", closed within \(fence.description.bound.text)"
-        return [.ok("\(key): \(guarded)\(bound)")]
-            + (await gaps(of: fence.description.application, at: key))
+        var findings: [SetupFinding] = [.ok("\(key): \(guarded)\(bound)")]
+        if let defect: String = await (fence as? LayeredFence)?.ports.tryBackstop() {
+            findings.append(.warning("\(key): a firewall reload can open the fence: \(defect)"))
+        }
+        return findings + (await gaps(of: fence.description.application, at: key))
     }
 
     /// What a fence in a database does not cover.

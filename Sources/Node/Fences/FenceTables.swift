@@ -22,15 +22,19 @@ package struct FenceTables {
     }
 
     package func state() throws -> State {
-        guard try filter.rules(of: ruleset.inet)?.isEmpty == false else { return .absent }
+        guard try filter.rules(of: ruleset.inet)?.isEmpty == false else {
+            // After a firewall reload, the backstop may be all that fences a former primary.
+            return try Backstop(ruleset).isAttached() ? .closed : .absent
+        }
         return try filter.element(TimedSet.tcp, of: NFTablesRuleset.lease, in: ruleset.inet) == nil ? .closed : .open
     }
 
     /// Whether a service may be listening behind the fence. The sockets of a container cannot be seen from here.
     package var mayHideService: Bool { !ruleset.addresses.isEmpty || HostSockets.hasListener(on: ruleset.ports) }
 
-    /// Deletes them, whether they exist or not.
+    /// Deletes them and their backstop, whether they exist or not.
     package func remove() throws {
+        try Backstop(ruleset).remove()
         do throws(FilterFailure) { try filter.commit(ruleset.removal(of: ruleset.bridge)) } catch {
             guard error.isUnsupported else { throw error }
         }

@@ -4,7 +4,7 @@ import NFTables
 
 /// A fence's tables in the kernel: installs them, changes their permission, and reads back what is really there. All of it blocks.
 struct InstalledRuleset: Sendable {
-    private let ruleset: NFTablesRuleset
+    private var ruleset: NFTablesRuleset
     private let clock = SystemTime()
     /// The rules as the kernel printed them right after their installation.
     private var installed: [Table: [String]] = [:]
@@ -35,7 +35,7 @@ struct InstalledRuleset: Sendable {
         within limit: Duration,
         by filter: PacketFilter
     ) throws(FilterFailure) -> Bool? {
-        try restore(by: filter)
+        try restore(by: filter, with: Permission(deadline: deadline, limit: limit))
         if deadline == .never, try failsOpen(by: filter) { return false }
         // Tables that had to be made again were missing, and let everything through.
         let isNew = installedAt.map { clock.instant - $0 < limit } ?? true
@@ -91,19 +91,25 @@ struct InstalledRuleset: Sendable {
 
     // MARK: Rules
 
+    private struct Permission {
+        let deadline: Instant
+        let limit: Duration
+    }
+
     private func isIntact(by filter: PacketFilter) throws(FilterFailure) -> Bool {
         for table in tables where try filter.rules(of: table) != installed[table] { return false }
         return installedAt != nil
     }
 
     /// A renewal changes no rule otherwise: before Linux 6.4 that validates all other tables too.
-    private mutating func restore(by filter: PacketFilter) throws(FilterFailure) {
+    private mutating func restore(by filter: PacketFilter, with permission: Permission? = nil) throws(FilterFailure) {
         guard try !isIntact(by: filter) else { return }
         installedAt = nil
-        try install(ruleset.inet, by: filter)
+        ruleset.adapt(to: filter)
+        try install(ruleset.inet, by: filter, with: permission)
         do throws(FilterFailure) {
             if ruleset.tables.contains(ruleset.bridge) {
-                try install(ruleset.bridge, by: filter)
+                try install(ruleset.bridge, by: filter, with: permission)
             } else if try filter.rules(of: ruleset.bridge) != nil {
                 // From an earlier definition of the fence.
                 try filter.commit(ruleset.removal(of: ruleset.bridge))
@@ -115,11 +121,50 @@ struct InstalledRuleset: Sendable {
         installedAt = clock.instant
     }
 
-    private mutating func install(_ table: Table, by filter: PacketFilter) throws(FilterFailure) {
-        do throws(FilterFailure) { try filter.commit(ruleset.installation(of: table)) } catch {
-            // A table of another structure cannot be repaired in place.
-            try filter.commit(ruleset.removal(of: table) + ruleset.installation(of: table))
+    private mutating func install(_ table: Table, by filter: PacketFilter, with permission: Permission?)
+        throws(FilterFailure)
+    {
+        if permission.map({ installOpen(table, by: filter, with: $0) }) != true {
+            do throws(FilterFailure) { try filter.commit(ruleset.installation(of: table)) } catch {
+                // A table of another structure cannot be repaired in place.
+                try filter.commit(ruleset.removal(of: table) + ruleset.installation(of: table))
+            }
         }
         installed[table] = try filter.rules(of: table) ?? []
+    }
+
+    /// Installs the rules and the permission in one transaction: between two, the active region would reset its clients.
+    ///
+    /// - Returns: whether that has succeeded.
+    private func installOpen(_ table: Table, by filter: PacketFilter, with permission: Permission) -> Bool {
+        for _ in 0..<Self.maxOpenInstallations {
+            do throws(FilterFailure) {
+                try filter.commit(ruleset.preparationOfRenewal + ruleset.beginningOfRenewal(within: permission.limit))
+                let rest: Duration = clock.instant.duration(to: permission.deadline)
+                guard rest >= PacketFilter.tick else { return false }
+                let renewal: [Change] = ruleset.endOfRenewal(
+                    for: permission.deadline == .never ? nil : rest,
+                    of: [table]
+                )
+                try filter.commit(ruleset.installation(of: table) + renewal)
+                return true
+            } catch {
+                guard error.isMissing else { return false }
+            }
+        }
+        return false
+    }
+
+    /// An attempt fails if it is late, or if the ruleset is flushed again meanwhile, as in a restart of the firewall.
+    private static let maxOpenInstallations: Int = 5
+}
+
+extension NFTablesRuleset {
+    /// Leaves out what the kernel forbids: some allow no rule to change a packet within a user namespace.
+    mutating func adapt(to filter: PacketFilter) {
+        let trial: [Change] = [
+            .addTable(inet), .addChain("trial", nil, in: inet), .addRule([.turnIntoReset], to: "trial", in: inet),
+        ]
+        rewritesPackets = (try? filter.check(trial)) != nil
     }
 }

@@ -9,8 +9,8 @@ import Synchronization
 /// A fence in the kernel's packet filter. Its permission expires by itself, even when the agent is dead or hangs.
 ///
 /// It cuts the network only: a server may still carry out what it received before the cut, but no client gets the result. Flushing the
-/// whole ruleset (`systemctl reload nftables`) opens the fence. Every call restores it, so it is open for ``closesAgainEvery`` at most
-/// while it should be closed. Kernel timers stand still while the host is suspended, so call ``close()`` at once on resume.
+/// whole ruleset (`systemctl reload nftables`) removes its tables. Every call restores them, and the ``Backstop`` holds meanwhile.
+/// Kernel timers stand still while the host is suspended, so call ``close()`` at once on resume.
 package actor NFTablesFence: Fence {
     nonisolated let ruleset: NFTablesRuleset
     private nonisolated let filter: FilterThread
@@ -22,14 +22,20 @@ package actor NFTablesFence: Fence {
     private var closings = 0
     /// When the permission that the kernel is known to have expires.
     private var permittedUntil = Instant.boot
+    private var loggedBackstopDefect: String?
 
     private final class Kernel: Sendable {
         /// Only the filter's thread uses it.
         let tables: Mutex<InstalledRuleset>
+        /// Only the filter's thread uses it.
+        let backstop: Mutex<Backstop>
         /// Why the fence cannot be closed.
         let defect = Mutex<String?>(nil)
 
-        init(_ ruleset: NFTablesRuleset) { tables = Mutex(InstalledRuleset(ruleset)) }
+        init(_ ruleset: NFTablesRuleset) {
+            tables = Mutex(InstalledRuleset(ruleset))
+            backstop = Mutex(Backstop(ruleset))
+        }
     }
 
     /// - Parameters:
@@ -73,7 +79,7 @@ package actor NFTablesFence: Fence {
 
     // MARK: Closing
 
-    /// Removes the permission at once, restores the table if it is gone, and tries until that succeeds.
+    /// Removes the permission at once, restores the table if it is gone, and tries until that succeeds. Then disconnects the clients.
     package func close() async {
         var failures = 0
         while case .failure(let failure) = await cut() {
@@ -85,6 +91,7 @@ package actor NFTablesFence: Fence {
             await filter.pause(Self.pauseBetweenTries)
         }
         kernel.defect.withLock { $0 = nil }
+        await disconnectClients()
     }
 
     package nonisolated var closesAgainEvery: Duration { .seconds(5) }
@@ -92,7 +99,10 @@ package actor NFTablesFence: Fence {
     /// Compares the tables with their state after the last close. Any difference means that they were changed by hand.
     package func closeAgain() async -> ClosedAgain {
         switch await cut() {
-        case .success(let wasClosed): return wasClosed == false ? .wasOpen : .wasClosed
+        case .success(let wasClosed):
+            guard wasClosed == false else { return .wasClosed }
+            await disconnectClients()
+            return .wasOpen
         case .failure(let failure):
             logFailure(of: failure.description)
             return .failed
@@ -102,9 +112,33 @@ package actor NFTablesFence: Fence {
     private func cut() async -> Result<Bool?, FilterFailure> {
         closings += 1
         permittedUntil = .boot
-        return await filter.run { [kernel] filter throws(FilterFailure) in
-            try kernel.tables.withLock { tables throws(FilterFailure) in try tables.close(by: filter) }
+        let outcome: Result<Bool?, FilterFailure> = await filter.run { [kernel] filter throws(FilterFailure) in
+            kernel.backstop.withLock { $0.permit(until: .boot) }
+            return try kernel.tables.withLock { tables throws(FilterFailure) in try tables.close(by: filter) }
         }
+        await maintainBackstop()
+        return outcome
+    }
+
+    private func disconnectClients() async {
+        let outcome: Result<Void, FilterFailure> = await filter.run { [ruleset] _ throws(FilterFailure) in
+            try FencedConnections(ruleset).reset()
+        }
+        guard case .failure(let failure) = outcome else { return }
+        log.warning(
+            "idle clients were not disconnected, and get an error only with their next packet",
+            metadata: ["application": "\(ruleset.application)", "reason": "\(failure.text)"]
+        )
+    }
+
+    private func maintainBackstop() async {
+        let defect: String? = try? await filter.run { [kernel] _ in kernel.backstop.withLock { $0.maintain() } }.get()
+        defer { loggedBackstopDefect = defect }
+        guard let defect, defect != loggedBackstopDefect else { return }
+        log.warning(
+            "a firewall reload can open the fence",
+            metadata: ["application": "\(ruleset.application)", "reason": "\(defect)"]
+        )
     }
 
     // MARK: Opening
@@ -122,10 +156,13 @@ package actor NFTablesFence: Fence {
         var reason = "the lease has ended"
         while clock.instant < lastTry {
             let outcome = await filter.run { [kernel] filter throws(FilterFailure) in
-                try kernel.tables.withLock { tables throws(FilterFailure) in
+                // As late as the tables may close.
+                kernel.backstop.withLock { $0.permit(until: deadline + limit) }
+                return try kernel.tables.withLock { tables throws(FilterFailure) in
                     try tables.permit(until: deadline, within: limit, by: filter)
                 }
             }
+            await maintainBackstop()
             guard closings == closingsBefore else { return .failed }
             switch outcome {
             case .success(let hasLapsed?):
@@ -168,10 +205,18 @@ package actor NFTablesFence: Fence {
 
     /// Why the kernel would not install the fence; `nil` if it would. This is a dry run.
     func tryInstallation() async -> FilterFailure? {
-        let changes = ruleset.removal(of: ruleset.inet) + ruleset.installation(of: ruleset.inet)
-        let outcome = await filter.run { filter throws(FilterFailure) in try filter.check(changes) }
+        let outcome = await filter.run { [ruleset] filter throws(FilterFailure) in
+            var adapted: NFTablesRuleset = ruleset
+            adapted.adapt(to: filter)
+            try filter.check(adapted.removal(of: adapted.inet) + adapted.installation(of: adapted.inet))
+        }
         guard case .failure(let failure) = outcome else { return nil }
         return failure
+    }
+
+    /// Why the fence would not survive a firewall reload; `nil` if it would. This is a dry run.
+    func tryBackstop() async -> String? {
+        try? await filter.run { [ruleset] _ in Backstop(ruleset).tryInstallation() }.get()
     }
 
     private func logFailure(of reason: String) {

@@ -5,9 +5,9 @@ import NFTables
 ///
 /// Packets to a guarded port are checked as they arrive, packets from one as they leave, loopback included, before connection
 /// tracking and address translation, so it makes no difference whether a connection is established. Packets to an address that
-/// the fence names are checked again after translation: a published port leads to a container's address. A packet without
-/// permission is dropped and its sender gets a reset, so that clients do not hang; resets themselves pass, because
-/// they can only end a connection.
+/// the fence names are checked again after translation: a published port leads to a container's address. Without permission,
+/// a client's packet is answered with a reset, and a server's packet becomes one, so that no client waits for a result that was
+/// dropped. Resets themselves pass, because they can only end a connection.
 ///
 /// Frames between two ports of a bridge never reach the family `inet`, unless br_netfilter is loaded. So a fence that names
 /// addresses has a second table, of the family `bridge`. That family cannot send a reset on every kernel: it diverts a frame
@@ -21,6 +21,8 @@ struct NFTablesRuleset: Sendable {
     let standbys: [AddressPrefix]
     /// Why the settings cannot be used; `nil` if they can.
     let defect: String?
+    /// Whether a server's packet becomes a reset. Otherwise it is rejected like a client's.
+    var rewritesPackets: Bool = true
 
     init(application: ApplicationID, ports: [UInt16], addresses: [String], standbys: [String]) {
         self.application = application
@@ -62,6 +64,9 @@ struct NFTablesRuleset: Sendable {
         changes += chains.map { .addChain($0.name, $0.hook, in: table) }
         return changes + chains.flatMap { chain in chain.rules.map { Change.addRule($0, to: chain.name, in: table) } }
     }
+
+    /// Creates only what a renewal needs in order to begin. It filters nothing.
+    var preparationOfRenewal: [Change] { [.addTable(inet), .addSet(Self.renewal, in: inet)] }
 
     /// Removes a table, whether it exists or not.
     func removal(of table: Table) -> [Change] { [.addTable(table), .deleteTable(table)] }
@@ -137,9 +142,10 @@ struct NFTablesRuleset: Sendable {
         }
         // Twice: before Linux 6.17 a lookup that races with a transaction can miss both the old element and the new one.
         let permitted = [[RuleTerm]](repeating: [.protocolIn(Self.lease.name), .return], count: 2)
+        let reply: [[RuleTerm]] = rewritesPackets ? [[.isReset, .return]] + permitted + [[.turnIntoReset]] : []
         return [
             Chain(name: Self.toServer, rules: exemptions(.source) + recording + [[.jump(Self.gate)]]),
-            Chain(name: Self.fromServer, rules: exemptions(.destination) + [[.jump(Self.gate)]]),
+            Chain(name: Self.fromServer, rules: exemptions(.destination) + reply + [[.jump(Self.gate)]]),
             Chain(name: Self.gate, rules: [[.isReset, .return]] + permitted + [[refusal]]),
         ]
     }

@@ -14,8 +14,10 @@ package struct FilterFailure: Error, Hashable, Sendable, CustomStringConvertible
     /// The kernel lacks a family or an expression of nftables.
     package var isUnsupported: Bool { [ENOENT, EPROTONOSUPPORT, EOPNOTSUPP, EAFNOSUPPORT].contains(code) }
 
+    /// Without advice about nftables.
+    package var text: String { String(cString: strerror(code)) }
+
     package var description: String {
-        let text = String(cString: strerror(code))
         if code == EPERM { return "\(text): the agent needs root, or CAP_NET_ADMIN" }
         return isUnsupported
             ? "\(text): the kernel needs the modules nf_tables, nft_fib_inet and nft_reject_inet" : text
@@ -27,22 +29,17 @@ package struct FilterFailure: Error, Hashable, Sendable, CustomStringConvertible
 /// The kernel handles a request within the system call that sends it. A transaction waits there for that of any other program, without a
 /// limit; reading waits for nothing. Neither loads other tables, as nft(8) does.
 package final class PacketFilter {
-    private let descriptor: Int32
-    private var sequence: UInt32 = 0
-    private var buffer = [UInt8](repeating: 0, count: PacketFilter.maxResponseSize)
+    private let socket: NetlinkSocket
 
     /// The kernel counts timeouts in ticks, of at most this length (HZ=100). It rounds down, and older kernels take 0 for no timeout.
     package static let tick = Duration.milliseconds(10)
 
     package init() throws(FilterFailure) {
-        descriptor = socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_CLOEXEC.rawValue), NETLINK_NETFILTER)
-        guard descriptor >= 0 else { throw FilterFailure(code: errno) }
+        socket = try NetlinkSocket(NETLINK_NETFILTER)
         // A transaction is one datagram. The first option is for where the second one is not allowed.
         var size = Self.maxTransactionSize
-        for option in [SO_SNDBUF, SO_SNDBUFFORCE] { setsockopt(descriptor, SOL_SOCKET, option, &size, 4) }
+        for option in [SO_SNDBUF, SO_SNDBUFFORCE] { setsockopt(socket.descriptor, SOL_SOCKET, option, &size, 4) }
     }
-
-    deinit { close(descriptor) }
 
     // MARK: Transactions
 
@@ -53,14 +50,16 @@ package final class PacketFilter {
     package func check(_ changes: [Change]) throws(FilterFailure) { try send(changes, commits: false) }
 
     private func send(_ changes: [Change], commits: Bool) throws(FilterFailure) {
-        sequence &+= 1
-        var batch = Message.beginOfBatch.numbered(sequence)
-        for (index, change) in changes.enumerated() {
-            batch += try change.message().numbered(sequence, isAcknowledged: index == changes.count - 1)
+        let messages: [Message] = try changes.map { change throws(FilterFailure) in try change.message() }
+        func batch(_ sequence: UInt32) -> [UInt8] {
+            var batch: [UInt8] = Message.beginOfBatch.numbered(sequence)
+            for (index, message) in messages.enumerated() {
+                batch += message.numbered(sequence, isAcknowledged: index == messages.count - 1)
+            }
+            // The kernel rolls back a batch without an end.
+            return commits ? batch + Message.endOfBatch.numbered(sequence) : batch
         }
-        // The kernel rolls back a batch without an end.
-        if commits { batch += Message.endOfBatch.numbered(sequence) }
-        try exchange(batch) { _ in }
+        try socket.exchange(batch) { _ in }
     }
 
     // MARK: Reading
@@ -151,56 +150,11 @@ package final class PacketFilter {
 
     /// Something that is missing has no answers.
     private func query(_ request: Message, _ take: (UnsafePointer<nlmsghdr>) -> Void) throws(FilterFailure) {
-        sequence &+= 1
-        do throws(FilterFailure) { try exchange(request.numbered(sequence, isAcknowledged: true), take) } catch {
+        do throws(FilterFailure) { try socket.exchange({ request.numbered($0, isAcknowledged: true) }, take) } catch {
             guard error.isMissing else { throw error }
         }
     }
 
-    // MARK: The socket
-
-    /// Reads all answers. They are queued when `send` returns, and the next part of a dump when the last one was read.
-    private func exchange(_ request: [UInt8], _ take: (UnsafePointer<nlmsghdr>) -> Void) throws(FilterFailure) {
-        guard Glibc.send(descriptor, request, request.count, 0) == request.count else {
-            throw FilterFailure(code: errno)
-        }
-        var (failure, isAnswered) = (Int32?.none, false)
-        while true {
-            let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
-            if count < 0, errno == EINTR { continue }
-            if count < 0, errno == ENOBUFS {
-                failure = failure ?? ENOBUFS
-                continue
-            }
-            guard count > 0 else { break }
-            forEachMessage(in: count) { message in
-                if message.pointee.nlmsg_flags & UInt16(NLM_F_DUMP_INTR) != 0 { failure = failure ?? EINTR }
-                guard [NLMSG_ERROR, NLMSG_DONE].contains(Int32(message.pointee.nlmsg_type)) else {
-                    return take(message)
-                }
-                let code = -UnsafeRawPointer(message + 1).load(as: Int32.self)
-                if code != 0 { failure = failure ?? code }
-                isAnswered = true
-            }
-        }
-        if let code = failure ?? (isAnswered ? nil : ENOMSG) { throw FilterFailure(code: code) }
-    }
-
-    private func forEachMessage(in count: Int, _ take: (UnsafePointer<nlmsghdr>) -> Void) {
-        buffer.withUnsafeBytes { bytes in
-            var offset = 0
-            while let start = bytes.baseAddress, offset + MemoryLayout<nlmsghdr>.size <= count {
-                let message = (start + offset).assumingMemoryBound(to: nlmsghdr.self)
-                let length = Int(message.pointee.nlmsg_len)
-                guard length >= MemoryLayout<nlmsghdr>.size, offset + length <= count else { return }
-                if message.pointee.nlmsg_seq == sequence { take(message) }
-                offset += (length + 3) & ~3
-            }
-        }
-    }
-
-    /// The kernel sends dumps in parts of at most 32 KiB.
-    private static let maxResponseSize = 32_768
     /// Space for about 40,000 rules.
     private static let maxTransactionSize: Int32 = 16 << 20
     private static let maxRuleSize = 1024

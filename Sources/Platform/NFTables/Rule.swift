@@ -48,6 +48,10 @@ package enum RuleTerm: Hashable, Sendable {
     case drop
     /// `reject with tcp reset`. Not on bridges.
     case reset
+    /// `@th,104,16 set 0x1400`: sets the flags of a TCP packet to RST and ACK, so its receiver discards the data and the connection.
+    /// For packets of this host and its containers, whose checksum is computed later. `tcp flags set` would also write the
+    /// header's length, and newer kernels skip such a rule.
+    case turnIntoReset
 }
 
 /// A named set whose elements expire.
@@ -125,6 +129,12 @@ extension RuleTerm {
         case .reset:
             let reject = OpaquePointer?.expression("reject", [NFTNL_EXPR_REJECT_TYPE: NFT_REJECT_TCP_RST.rawValue])
             return Self.tcp + [reject.with(NFTNL_EXPR_REJECT_CODE, [0])]
+        case .turnIntoReset:
+            let flags: [Int: UInt32] = [
+                NFTNL_EXPR_PAYLOAD_SREG: register, NFTNL_EXPR_PAYLOAD_BASE: NFT_PAYLOAD_TRANSPORT_HEADER.rawValue,
+                NFTNL_EXPR_PAYLOAD_OFFSET: 13, NFTNL_EXPR_PAYLOAD_LEN: 2,
+            ]
+            return [.value([0x14, 0]), .expression("payload", flags)]
         }
     }
 

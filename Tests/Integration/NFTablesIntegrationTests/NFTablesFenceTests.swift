@@ -50,8 +50,9 @@ import Testing
         }
     }
 
-    /// Whether a connection can be made, from the other host and from the server's own by either address.
+    /// Whether the tables let a connection through, from the other host and from the server's own by either address.
     private func reach(_ hosts: TwoHosts, port: UInt16 = 5432) async -> [Bool] {
+        await hosts.removeBackstops()
         let connect = [python, "-c", NetworkScripts.connect]
         let (near, far) = ("127.0.0.1:\(port)", "192.0.2.1:\(port)")
         async let others = sh(hosts.onClient(connect + [far]))
@@ -131,8 +132,8 @@ import Testing
         }
     }
 
-    @Test func thePermissionExpiresByItselfAndCutsEstablishedConnectionsBothWays() async throws {
-        try await withServer { hosts, server throws in
+    @Test func thePermissionExpiresByItselfAndCutsEstablishedConnections() async throws {
+        try await withServer { hosts, _ throws in
             let fence = fence(hosts)
             await fence.close()
             let start = clock.instant
@@ -146,7 +147,6 @@ import Testing
                 let end = try await cut(client)
                 #expect(end.last <= latest, "it came through \((end.last - deadline).text) after the deadline")
                 #expect(end.end > deadline - .milliseconds(100))
-                #expect(await server.line("server lost") != nil)
             }
             #expect(await reach(hosts) == [false, false, false])
         }
@@ -188,7 +188,7 @@ import Testing
                         #expect(FileManager.default.createFile(atPath: go, contents: nil))
                         #expect(await client.line("cut") != nil)
                     }
-                    #expect(server.lines == ["listening", "received first"])
+                    #expect(server.lines.filter { $0.hasPrefix("received") } == ["received first"])
                 }
             }
         }
@@ -231,8 +231,10 @@ import Testing
 
     /// What makes guarded ports reachable behind the agent's back. The first does so to those of every application.
     private static let tampering = [
-        "flush ruleset", "delete table TABLE", "flush table TABLE", "flush chain TABLE gate",
-        "flush chain TABLE arriving; flush chain TABLE leaving", "insert rule TABLE gate accept",
+        "flush ruleset", "delete table TABLE", "flush table TABLE",
+        "flush chain TABLE gate; flush chain TABLE from_server",
+        "flush chain TABLE arriving; flush chain TABLE leaving",
+        "insert rule TABLE gate accept; insert rule TABLE from_server accept",
         "add element TABLE lease { tcp }", "add table TABLE { flags dormant; }",
         // These cannot be repaired in place: the table has a different structure.
         "delete table TABLE; add table TABLE; add chain TABLE arriving; add chain TABLE leaving",

@@ -20,7 +20,7 @@ enum NetworkScripts {
                 except OSError as e:
                     say('server lost', type(e).__name__); return
         def listen(port):
-            s = socket.create_server(('', port))
+            s = socket.create_server(('', port), family=socket.AF_INET6, dualstack_ipv6=True)
             say('listening', port)
             while True:
                 c, _ = s.accept()
@@ -56,12 +56,38 @@ enum NetworkScripts {
             print('cut', type(e).__name__, flush=True)
         """
 
+    /// Greets each client, and says `committed` to it as soon as the file named is there.
+    static let slowServer = """
+        import os, socket, sys, threading, time
+        def serve(c):
+            c.sendall(b'waiting')
+            while not os.path.exists(sys.argv[1]): time.sleep(0.02)
+            try: c.sendall(b'committed')
+            except OSError: pass
+        s = socket.create_server(('', 5432), family=socket.AF_INET6, dualstack_ipv6=True)
+        print('listening', flush=True)
+        while True: threading.Thread(target=serve, args=(s.accept()[0],)).start()
+        """
+
+    /// Connects to `HOST:PORT` and sends nothing. Prints the greeting, and then `got` with the answer or the error.
+    static let waiter = """
+        import socket, sys
+        c = socket.create_connection(sys.argv[1].rsplit(':', 1), timeout=60)
+        # A delayed acknowledgement would meet the closed fence, and be answered with a reset.
+        greeting = c.recv(7).decode()
+        c.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
+        print(greeting, flush=True)
+        try: print('got', c.recv(99).decode(), flush=True)
+        except OSError as e: print('got', type(e).__name__, flush=True)
+        """
+
     /// Connects once to each `HOST:PORT`: prints `connected` or `refused`.
     static let connect = """
         import socket, sys
         for place in sys.argv[1:]:
             try:
-                socket.create_connection(place.split(':'), timeout=60).close(); print('connected')
+                socket.create_connection(place.rsplit(':', 1), timeout=60).close(); print('connected')
+            except TimeoutError: print('hung')
             except OSError: print('refused')
         """
 

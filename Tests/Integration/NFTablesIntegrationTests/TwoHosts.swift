@@ -43,6 +43,13 @@ struct TwoHosts: Sendable {
     func onServer(_ argv: [String]) -> [String] { ["ip", "netns", "exec", server] + argv }
     func onClient(_ argv: [String]) -> [String] { ["ip", "netns", "exec", client] + argv }
 
+    /// Leaves the server's tables as its only fence, until that is next closed or renewed.
+    func removeBackstops() async {
+        let script =
+            "for d in $(ls /sys/class/net); do for h in ingress egress; do tc filter del dev $d $h pref 74; done; done"
+        await sh(onServer(["sh", "-c", "\(script) || true"]))
+    }
+
     func commit(_ changes: [Change]) async throws {
         try await filter.run { filter throws(FilterFailure) in try filter.commit(changes) }.get()
     }

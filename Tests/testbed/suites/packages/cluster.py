@@ -259,6 +259,7 @@ def a_fence_can_be_opened_by_hand(cluster: SystemdCluster) -> None:
         cluster.host(address).power_off()
     wait_for("the fence to close", lambda: not writes(cluster.away)[-1].is_taken)
     cluster.away.type("systemctl stop holdfast-agent; systemctl stop 'holdfast-fence-*'; nft delete table inet holdfast_shop").must_be(DONE)
+    cluster.away.type("for d in $(ls /sys/class/net); do tc filter del dev $d egress pref 74; done")
     wait_until_serving(cluster.away)
     with unnoticed(cluster.away):
         pass

@@ -8,5 +8,4 @@ ABOUT = "firewall"
 def after_failback(cluster: NamespaceCluster) -> None:
     host = cluster.servers.home
     host.do("nft flush ruleset")
-    # Until then the guide promises nothing.
     cluster.wait("the fence to be there again", lambda: "holdfast" in host.type("nft list tables", is_noted=False).text)
