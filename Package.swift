@@ -117,10 +117,15 @@ let platform: [Target] = [
     library("Platform/CPriority", []),
     // Replaces the symbols that are too new for glibc 2.34, also by being linked.
     library("Platform/CPortability", []),
+    // Diverts what C libraries print to `stderr`.
+    library("Platform/CErrorStream", []),
     // Logging, signals and start-up of the daemons.
     library(
         "Platform/Program",
-        ["CPortability", "CPriority", "Domain", "Host", "Ports", "TLS", arguments, logging, signals],
+        [
+            "CErrorStream", "CPortability", "CPriority", "Domain", "Host", "Ports", "TLS", arguments, deque, logging,
+            signals,
+        ],
         small
     ),
 ]
@@ -429,6 +434,7 @@ let unitSuites: [Target] = [
     suite("Platform/DNSTests", ["DNS", "NetworkFixtures"]),
     suite("Platform/HTTPTests", ["HTTP", "NetworkFixtures"]),
     suite("Platform/HostTests", ["Host", "HostFixtures"]),
+    suite("Platform/ProgramTests", ["Program", "TestSupport"]),
     suite("Platform/SQLiteTests", ["SQLite"]),
     suite("Platform/TLSTests", ["TLS", "TestSupport", nioEmbedded, nioPosix]),
     suite("Platform/TimeZonesTests", ["TimeZones"]),

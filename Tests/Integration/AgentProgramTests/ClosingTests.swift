@@ -19,6 +19,23 @@ struct ClosingTests {
         #expect(program.output.contains("fences.broken"), "\(program.output)")
     }
 
+    /// Safety contract, 3.1. It logs before it closes a fence, and its log is a full pipe, or one without a reader.
+    @Test(arguments: ["os.write(log, bytes(fcntl.fcntl(log, fcntl.F_GETPIPE_SZ)))", "os.close(reader)"])
+    func aLogThatAcceptsNothingKeepsNoFenceOpen(fault: String) throws {
+        let scratch = try Scratch()
+        let fence = Files.idleFence.replacing("close: [\"true\"]", with: "close: [touch, \(scratch.file("closed"))]")
+        try scratch.write("agent.yaml", Files.agent(in: scratch, controllerPort: 1, statusPort: 1, fence: fence))
+        let script = """
+            import fcntl, os, subprocess, sys
+            reader, log = os.pipe()
+            \(fault)
+            subprocess.run(sys.argv[1:], stdout=log, stderr=log, timeout=60, check=True)
+            """
+        let (agent, path) = (Testbed.binary("holdfast-agent"), scratch.file("agent.yaml"))
+        let program = try TestSupport.Program("python3", "-c", script, agent, "--config", path, "--fence-expired")
+        #expect(program.status == 0 && scratch.exists("closed"), "\(program.output)")
+    }
+
     /// It would begin with the hard stop, and with a restart of the host again after each one.
     @Test func anAgentWhoseClosingCommandIsMissingDoesNotStart() async throws {
         try await Testbed.with { testbed in
