@@ -10,7 +10,8 @@ struct PauseCommand: MutatingCommand {
         abstract: "Begins maintenance: fences stay open without Holdfast, and nothing moves.",
         discussion: """
             Once the agents have confirmed it, you may stop or upgrade any part of Holdfast without interrupting writes. No failover, runbook \
-            or drill starts, and the alerts that maintenance causes are muted. A host that reboots needs the controllers to open its fence.
+            or drill starts, and the alerts that maintenance causes are muted. An outage still pages. A host that reboots needs its agent \
+            and the controllers to open its fence.
 
             The command waits for the agents. To undo: holdfast resume.
             """

@@ -222,7 +222,7 @@ enum StatusText {
         guard let view else { return [] }
         var lines: [StyledText] = []
         if let pause = view.pause {
-            let muting: String = pause.until.map { " · alerts muted until \(times.both($0))" } ?? ""
+            let muting: String = pause.until.map { " · alerts other than outages muted until \(times.both($0))" } ?? ""
             lines.append(StyledText("  paused", .warning) + StyledText(" by \(pause.by): \(pause.reason)\(muting)"))
         }
         if !view.pending.isEmpty {

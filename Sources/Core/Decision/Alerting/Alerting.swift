@@ -42,6 +42,8 @@ struct Alerting: Layer {
     var correlated = CorrelatedAlerts()
     /// The incidents whose pages a pause has held back.
     var mutedIncidents: Set<IncidentID> = []
+    /// The start of each paused application's outage that this leader has paged about.
+    var pagedOutages: [ApplicationID: Instant] = [:]
     /// When this leader last checked the resources on the agents' hosts.
     var infrastructureSeenAt: Instant?
 
@@ -151,7 +153,7 @@ struct Alerting: Layer {
         controllers.stopLeading()
         hostWatch.stopLeading()
         lossWatch.stopLeading()
-        (mutedIncidents, correlated) = ([], CorrelatedAlerts())
+        (mutedIncidents, pagedOutages, correlated) = ([], [:], CorrelatedAlerts())
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
         (store, leaseHolders, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
     }

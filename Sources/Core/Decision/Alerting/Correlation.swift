@@ -242,7 +242,7 @@ extension [Node] {
 }
 
 extension IncidentSubject {
-    fileprivate var lostRegion: RegionID? {
+    var lostRegion: RegionID? {
         switch self {
         case .region(let region, _), .verdict(let region, _): region
         case _: nil

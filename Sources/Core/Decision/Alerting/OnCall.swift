@@ -84,7 +84,7 @@ extension Alerting {
     private func escalations(of incident: Incident, for state: ApplicationState) -> [DueEscalation] {
         let (application, communications) = (state.plan.application, state.plan.communications)
         let pagedChannels = incident.escalatedTo[application, default: []]
-        var pagedAt: Timestamp = incident.openedAt
+        var pagedAt: Timestamp = incident.unmutedAt(for: application) ?? incident.openedAt
         // Superseding an unacknowledged incident does not postpone its escalation.
         if case .verdict(let region, _) = incident.subject,
             let earlier = cluster.ownIncident(about: .region(region, application)), earlier.acknowledgedBy == nil

@@ -27,7 +27,7 @@ extension Alerting {
     /// A region that is healthy again ends its incident, once nothing is under way for the application.
     mutating func settle(_ pair: JudgedPair) {
         let subject = IncidentSubject.region(pair.region, pair.application)
-        guard cluster.openIncident(about: subject) != nil,
+        guard let open = cluster.openIncident(about: subject), !hasOutageInPause(open, of: pair.application),
             cluster.applications[pair.application]?.openProposal == nil,
             !cluster.isBeingRecovered(pair.application),
             monitoring.unknownEpochs(of: pair.application).isEmpty
@@ -118,6 +118,8 @@ extension Alerting {
                 let incident = cluster.incidents[id]
             else { continue }
             gathering.end(id)
+            // These pages replace any that a pause has held back.
+            if !isMuted(incident) { mutedIncidents.remove(id) }
             for page in gathered.merged { send(page, about: incident) }
         }
     }

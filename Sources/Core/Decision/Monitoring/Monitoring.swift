@@ -63,6 +63,7 @@ struct Monitoring: Layer {
     var leases: Leases
     var writtenDatabases = WrittenDatabases()
     var needs = DependencyProbes()
+    var pauses: [ApplicationID: PauseWatch] = [:]
     var quorumWatch = QuorumWatch()
     var health = OwnHealth()
 
@@ -125,6 +126,7 @@ struct Monitoring: Layer {
         announceEndOfOldGrants()
         forgetInheritedGrants()
         forgetExpiredLastGrants()
+        watchPauses()
         return watchQuorum()
     }
 

@@ -38,7 +38,7 @@ extension Monitoring {
         quorumWatch.leaderlessSince = snapshot.leader == nil ? quorumWatch.leaderlessSince ?? now.instant : nil
         if !watchesQuorum { quorumWatch.problem = nil }
         switch (quorumWatch.problem, persistentFault) {
-        case (nil, let reason?) where watchesQuorum && !cluster.areMuted([], at: now.wall):
+        case (nil, let reason?) where watchesQuorum && !isInQuietMaintenance:
             quorumWatch.problem = UndecidedView(since: now.wall + (.zero - QuorumWatch.gracePeriod), reason: reason)
             return [.quorumLost(reason)]
         case (let problem?, nil) where snapshot.leader != nil:

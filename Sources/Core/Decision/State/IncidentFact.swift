@@ -45,6 +45,7 @@ enum IncidentFact: Hashable, Sendable {
     case duplicateAgent(AgentID)
     case agentSilent(AgentID)
     case agentBack(AgentID)
+    case outageInPause(ApplicationID)
     case fenceFoundOpen(process: String, times: UInt64)
     /// A certificate or a resource on a host, by its name.
     case hostFault(String)
@@ -83,6 +84,7 @@ enum IncidentFact: Hashable, Sendable {
         case .duplicateAgent(let agent): IncidentKey("duplicateAgent", agent)
         case .agentSilent(let agent): IncidentKey("agentSilent", agent)
         case .agentBack(let agent): IncidentKey("agentBack", agent)
+        case .outageInPause(let application): IncidentKey("outageInPause", application)
         case .fenceFoundOpen(let process, let times): IncidentKey("fenceFoundOpen", process, times)
         case .hostFault(let name): IncidentKey("hostFault", name)
         case .certificateExpires(let holder, let time): IncidentKey("certificateExpires", holder, time.milliseconds)

@@ -15,7 +15,9 @@ extension Recovery {
         let writes = serviceOfWrites(to: state)
         if state.isHeld { return writes == .notServed ? .notServed : .unknown }
         guard state.assignment.isActivated else { return .notServed }
-        let parts = [writes, serviceByVerdict(on: region, of: state), serviceAfterMove(of: state)]
+        let parts = [
+            writes, serviceByVerdict(on: region, of: state), serviceAfterMove(of: state), serviceInPause(of: state),
+        ]
         if parts.contains(.notServed) { return .notServed }
         let hasDrifted = state.plan.dns.contains { self.hasDrifted($0.id, of: state.plan.application) }
         return parts.contains(.unknown) || hasDrifted || state.openProposal != nil ? .unknown : .served
@@ -60,6 +62,15 @@ extension Recovery {
             $0.isFenced(for: application) && $0.isHeard(within: silence, at: now.instant)
         }
         return isClosed ? .notServed : .unknown
+    }
+
+    /// The last report of a stopped guardian says nothing about its fence: the host may have rebooted since.
+    private func serviceInPause(of state: ApplicationState) -> Briefing.Service {
+        switch monitoring.outageInPause(of: state) {
+        case .checkDown, .writesRefused: .notServed
+        case .fenceClosed, .unreachable, .mayHaveRebooted: .unknown
+        case nil: state.failOpen.pause == nil || monitoring.silentGuardians(of: state).isEmpty ? .served : .unknown
+        }
     }
 
     /// A healthy region serves no one while DNS points to the old one.
