@@ -28,6 +28,14 @@ extension Alerting {
         monitoring.pauses[application]?.symptom != nil && incident.facts.contains(.outageInPause(application))
     }
 
+    /// The likely cause of an outage during a pause. No check shows it, because other agents may be exempt from the fence.
+    func rebootHints(for state: ApplicationState) -> [String] {
+        guard monitoring.pauses[state.plan.application]?.symptom != nil else { return [] }
+        return monitoring.silentGuardians(of: state).prefix(DependencyGraph.maxSimilar).map {
+            "agent \($0.id) is silent: after a reboot, its host refuses writes until you run systemctl start holdfast-agent there"
+        }
+    }
+
     /// Pages once about an outage that no verdict tells from maintenance.
     private mutating func pageAboutOutage(of state: ApplicationState) {
         let (application, region): (ApplicationID, RegionID) = (state.plan.application, state.assignment.region)
@@ -36,14 +44,11 @@ extension Alerting {
         else { return }
         pagedOutages[application] = since
         guard !cluster.hasReported(.outageInPause(application), about: .region(region, application)) else { return }
-        let advice: [String] = monitoring.silentGuardians(of: state).prefix(DependencyGraph.maxSimilar).map {
-            "agent \($0.id) is silent: after a reboot, its host refuses writes until you run systemctl start holdfast-agent there"
-        }
         raise(
             about: region,
             of: application,
             "during the pause, \(symptom.summary(in: region))",
-            details: advice,
+            details: rebootHints(for: state),
             fact: .outageInPause(application)
         )
     }

@@ -36,10 +36,8 @@ extension Monitoring {
             else { continue }
             var watch: PauseWatch = before[application] ?? PauseWatch()
             let seen: OutageSymptom? = symptomInside(state) ?? (isUnreachable(state) ? .unreachable : nil)
-            let interruptions: [Instant?] = [
-                watch.interruptedAt, seen == nil ? lastStreamLoss(of: state) : now.instant,
-            ]
-            watch.interruptedAt = interruptions.compactMap(\.self).max()
+            let interruptions: [Instant] = seen == nil ? streamLosses(of: state) + refusals(of: state) : [now.instant]
+            watch.interruptedAt = (interruptions + [watch.interruptedAt].compactMap(\.self)).max()
             let doubted: AgentView? = watch.interruptedAt.flatMap { time in
                 silentGuardians(of: state).first { $0.heardAt < time }
             }
@@ -88,7 +86,7 @@ extension Monitoring {
         let heard: [AgentView] = agents.all(in: region) { reports($0, for: state) }
         let results: [CheckReport] = heard.flatMap { $0.reports(on: application, subject: region) }
         let isDegraded: Bool = assessment(of: region, for: application)?.verdict == .degraded
-        for check in state.plan.checks where check.isLocalCritical && check.measures == nil && !check.isAboutBackups {
+        for check in state.plan.checks where check.showsService {
             let down: Int = results.count { $0.check == check.id && $0.status == .down }
             let up: Int = results.count { $0.check == check.id && $0.status == .up }
             if down > (isDegraded ? 0 : up) { return .checkDown(check.id) }
@@ -114,8 +112,28 @@ extension Monitoring {
     }
 
     /// When a standby database lost its primary. Files do not count: agents serve them, so maintenance interrupts that.
-    private func lastStreamLoss(of state: ApplicationState) -> Instant? {
+    private func streamLosses(of state: ApplicationState) -> [Instant] {
         stoppedStandbys(of: state, at: now.instant).filter { state.plan.check($0.check)?.with["database"] != nil }
-            .map(\.since).max()
+            .map(\.since)
     }
+
+    /// When critical checks that are still up began to fail: a quick reboot is over before they go down. Timeouts do not
+    /// count, because load causes them too.
+    private func refusals(of state: ApplicationState) -> [Instant] {
+        agents(of: state.plan).filter { reports($0, for: state) }.flatMap { agent -> [Instant] in
+            agent.reports(on: state.plan.application, subject: state.assignment.region).compactMap {
+                report -> Instant? in
+                guard report.status == .up, let since = agent.badSince(report),
+                    let check = state.plan.check(report.check),
+                    check.showsService, report.latest.took < check.timeout * 0.9
+                else { return nil }
+                return since
+            }
+        }
+    }
+}
+
+extension CheckDefinition {
+    /// Whether its failure affects customers, and not only the means of recovery.
+    fileprivate var showsService: Bool { isCritical && measures == nil && !isAboutBackups }
 }

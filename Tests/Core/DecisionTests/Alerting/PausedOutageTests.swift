@@ -42,6 +42,7 @@ import Testing
         cluster.kill("a")
         #expect(pages(of: cluster).count == 1)
         #expect(cluster.activeRegion == "a")
+        #expect(cluster.shown.first?.details.contains { $0.contains("after a reboot") } == true)
     }
 
     @Test func lossOfOneOfTwoSitesPages() {
@@ -82,7 +83,7 @@ import Testing
         let cluster = paused(stopping: stopped)
         #expect(briefing(cluster)?.service == (stopped.isEmpty ? .served : .unknown))
         if isSeenByStandby { cluster.logs["b"] = [.stopped: 1] } else { cluster.serving = ["b"] }
-        cluster.run(for: .seconds(2))
+        cluster.run(for: .milliseconds(600))
         (cluster.logs, cluster.serving) = ([:], ["a", "b"])
         let page = "app: during the pause, the host of a1 may have rebooted, which closes its fence"
         #expect(pages(of: cluster).first == (stopped.isEmpty ? nil : page))

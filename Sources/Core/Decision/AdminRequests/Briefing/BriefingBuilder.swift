@@ -34,6 +34,7 @@ struct BriefingBuilder {
             { (executing() ?? unfinished()).map(withAlternatives) }, notServing,
         ]
         var found = situations.firstNonNil { $0() } ?? serving()
+        found.wrong.insert(contentsOf: recovery.alerting.rebootHints(for: state), at: 0)
         found.since = service == .served ? nil : faultSince
         found.wrong = ((found.causes ?? []).flatMap(\.lines) + found.wrong.unique.atMost(Self.maxLines)).unique
         found.headline += leadingIncident.map(cluster.flapping) ?? ""

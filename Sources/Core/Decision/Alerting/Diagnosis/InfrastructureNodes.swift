@@ -265,14 +265,6 @@ extension GraphBuilder {
                     "the host of \(agent.id) probably refuses writes: its fence closes without a lease",
                     remedy: remedy
                 )
-            } else if graph.hasFailed(.of(.agent, agent.id)), monitoring.outageInPause(of: state) != nil,
-                monitoring.silentGuardians(of: state).contains(where: { $0.id == agent.id })
-            {
-                node.mark(
-                    .failed,
-                    OutageSymptom.mayHaveRebooted(agent.id).summary(in: agent.region),
-                    remedy: remedy
-                )
             }
         } else {
             let isOpen: Bool = agent.isOpen(for: application, at: now.instant)
