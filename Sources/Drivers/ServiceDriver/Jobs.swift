@@ -11,10 +11,16 @@ import Ports
 package struct Jobs: Hashable, Sendable {
     package let application: ApplicationID
     package let units: [String]
+    private let stopTimeout: Duration
     private let directories: AgentDirectories
 
     /// - Throws: ``PortError/Code/rejected`` for a name that is not a unit's.
-    package init(of application: ApplicationID, units: [String], in directories: AgentDirectories) throws(PortError) {
+    package init(
+        of application: ApplicationID,
+        units: [String],
+        stopTimeout: Duration,
+        in directories: AgentDirectories
+    ) throws(PortError) {
         for unit in units
         where unit.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9@:_.\\-]*\.(service|timer|socket|path)/) == nil {
             let example: String = "worker.service or cleanup.timer"
@@ -24,6 +30,7 @@ package struct Jobs: Hashable, Sendable {
             )
         }
         (self.application, self.units, self.directories) = (application, units, directories)
+        self.stopTimeout = stopTimeout
     }
 
     private var marker: String { "\(directories.activeMarkers)/\(application)" }
@@ -34,7 +41,7 @@ package struct Jobs: Hashable, Sendable {
             try Self.createPublicDirectory(directories.activeMarkers)
             try Self.touch(marker)
         }
-        try await forEachUnit { unit throws(PortError) in
+        try await forEachUnit(concurrently: false) { unit throws(PortError) in
             guard access(startRecord(of: unit), F_OK) != 0 else { return }
             _ = try? await Self.systemctl("reset-failed", unit)
             try await Self.systemctl("start", "--no-block", unit)
@@ -42,15 +49,25 @@ package struct Jobs: Hashable, Sendable {
         }
     }
 
-    /// Returns when the units, and the services that they have triggered, have stopped.
-    package func stop() async throws(PortError) {
+    /// Returns when the units, and the services that they have triggered, have stopped. They share one timeout.
+    ///
+    /// Cancellation does not end it: a start would have to wait for a unit that is still stopping.
+    package func stop(onKill: @escaping @Sendable (_ unit: String) -> Void) async throws(PortError) {
         for file in [marker] + units.map(startRecord) where unlink(file) != 0 && errno != ENOENT {
             throw PortError(.unavailable, "\(file) cannot be removed: \(errorText(errno))")
         }
-        try await forEachUnit { unit throws(PortError) in
+        try await forEachUnit(concurrently: true) { unit throws(PortError) in
             let triggered: String = try await Self.systemctl("show", "--value", "--property=Triggers", unit)
+            let deadline: ContinuousClock.Instant = .now + stopTimeout
             for name in [unit] + triggered.split(separator: " ").map(String.init) {
-                try await Self.systemctl("stop", name)
+                let remaining: Duration = max(ContinuousClock.now.duration(to: deadline), .seconds(1))
+                do throws(PortError) { try await Self.systemctl("stop", name, within: remaining) } catch {
+                    guard error.code == .outcomeUnknown else { throw error }
+                    onKill(name)
+                    // It fails if no process is left. systemd's stop job goes on, so the unit is not restarted.
+                    _ = try? await Self.systemctl("kill", "--signal=SIGKILL", name)
+                    try await Self.systemctl("stop", name, within: stopTimeout)
+                }
             }
         }
     }
@@ -79,11 +96,20 @@ package struct Jobs: Hashable, Sendable {
     }
 
     /// Neither a full disk nor a faulty unit keeps the work from the others.
-    private func forEachUnit(_ work: (String) async throws(PortError) -> Void) async throws(PortError) {
+    private func forEachUnit(concurrently: Bool, _ work: @escaping @Sendable (String) async throws(PortError) -> Void)
+        async throws(PortError)
+    {
         var failure: PortError?
         do throws(PortError) { try await installConditions() } catch { failure = error }
-        for unit in units {
-            do throws(PortError) { try await work(unit) } catch { failure = error }
+        await withTaskGroup(of: PortError?.self) { group in
+            for unit in units {
+                group.addTask {
+                    do throws(PortError) { try await work(unit) } catch { return error }
+                    return nil
+                }
+                if !concurrently, let error = await group.next() { failure = error ?? failure }
+            }
+            for await error in group { failure = error ?? failure }
         }
         if let failure { throw failure }
     }
@@ -120,14 +146,20 @@ package struct Jobs: Hashable, Sendable {
         }
     }
 
+    /// - Throws: ``PortError/Code/outcomeUnknown`` after the timeout.
     @discardableResult
-    private static func systemctl(_ arguments: String...) async throws(PortError) -> String {
-        let limits = CommandLimits(timeout: .seconds(300), starting: CommandLimits.slowStartTimeout)
+    private static func systemctl(_ arguments: String..., within timeout: Duration = .seconds(300))
+        async throws(PortError) -> String
+    {
+        let limits = CommandLimits(timeout: timeout, starting: CommandLimits.slowStartTimeout)
         let (end, output): (CommandEnd, String) = await CommandRun(Command(["systemctl"] + arguments), limits: limits)
             .runQuietly()
         // 5: there is no such unit, so it does not run.
         guard end == .exited(0) || arguments.first == "stop" && end == .exited(5) else {
-            throw PortError(.unavailable, "systemctl \(arguments.joined(separator: " ")): \(end.summary(with: output))")
+            throw PortError(
+                end == .timedOut ? .outcomeUnknown : .unavailable,
+                "systemctl \(arguments.joined(separator: " ")): \(end.summary(with: output))"
+            )
         }
         return output
     }

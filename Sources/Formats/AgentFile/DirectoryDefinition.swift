@@ -18,6 +18,8 @@ package struct DirectoryDefinition: Hashable, Sendable, Codable {
     package var hosts: [RegionID: String]
     /// Patterns of rsync for what is neither copied nor deleted.
     package var exclude: [String]?
+    /// Files and directories that each host provides itself, so that links to them need no replicated target.
+    package var external: [ConfiguredPath]?
     private var every: ConfiguredDuration?
 
     /// The time from the end of one pass to the start of the next.

@@ -28,10 +28,13 @@ package struct AgentKeys: Codable {
     package var directories: [DirectoryName: DirectoryDefinition]?
     /// The systemd units that run only where each application is active.
     package var jobs: [ApplicationID: [String]]?
+    /// How long they may take to stop before they are killed.
+    package var jobsStopTimeout: ConfiguredDuration?
 
     private enum CodingKeys: String, CodingKey {
         case cluster, id, region, controllers, tls, hooks, unit
         case directories, jobs
+        case jobsStopTimeout = "jobs_stop_timeout"
         case statusListen = "status_listen"
     }
 }

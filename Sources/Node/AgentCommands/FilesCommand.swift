@@ -67,12 +67,13 @@ struct FilesPromoteCommand: AsyncParsableCommand {
         if isFinal, let source = environment["HOLDFAST_SOURCE"] {
             try await promote(replica, in: epoch, afterPassFrom: RegionID(source), by: file)
         } else {
+            if let omitted = try await replica.omitted() { StepOutput.say("warning: \(omitted)") }
             try await replica.promote(in: epoch)
         }
         StepOutput.say("\(replica.definition.path) is the source in epoch \(epoch)")
     }
 
-    /// The source refuses until its jobs have stopped, which systemd allows 90 s by default.
+    /// The source refuses until its jobs have stopped, for which an older agent allows systemd's 90 s.
     private func promote(
         _ replica: Replica,
         in epoch: Epoch,

@@ -47,7 +47,9 @@ package final class RoleFollower: Sendable {
                 let listeners: [DirectoryDefinition.Address?: [Replica]] = Dictionary(grouping: resources.replicas) {
                     $0.definition.address(in: identity.region)
                 }
-                for (address, replicas) in listeners { group.addTask { await self.serve(replicas, at: address) } }
+                for (address, replicas) in listeners {
+                    group.addTask { await self.serve(replicas, among: resources.replicas, at: address) }
+                }
             }
         }
     }
@@ -61,7 +63,9 @@ package final class RoleFollower: Sendable {
                 switch role.phase {
                 case .fenced, .changing: return
                 case .standby:
-                    try await jobs.stop()
+                    try await jobs.stop { unit in
+                        self.logger.warning("job exceeded jobs_stop_timeout, killing it", metadata: ["unit": "\(unit)"])
+                    }
                     running.withLock { _ = $0.remove(application) }
                     logger.info("jobs are stopped", metadata: ["application": "\(application)"])
                 case .open, .active:
@@ -93,10 +97,10 @@ package final class RoleFollower: Sendable {
         }
     }
 
-    private func serve(_ replicas: [Replica], at address: DirectoryDefinition.Address?) async {
+    private func serve(_ replicas: [Replica], among all: [Replica], at address: DirectoryDefinition.Address?) async {
         await retry(replicas.map { "directories.\($0.name).hosts" }.joined(separator: ", ")) {
             guard let address else { throw PortError(.rejected, "add this host, for \(identity.region)") }
-            try await ReplicationServer(replicas, as: identity) { self.role(in: $0) }.run(at: address) {
+            try await ReplicationServer(all, as: identity) { self.role(in: $0) }.run(at: address) {
                 logger.info("serving directories", metadata: ["address": "\(address)"])
             }
         }

@@ -48,6 +48,10 @@ package struct RoleResources: Hashable, Sendable {
             taken.append((key, path))
             replicas.append(Replica(name, definition, in: directories))
         }
+        let stopTimeout: Duration = file.own.jobsStopTimeout?.value ?? .seconds(10)
+        guard (Duration.seconds(1)...Duration.seconds(3600)).contains(stopTimeout) else {
+            throw PortError(.rejected, "jobs_stop_timeout: write a duration from 1s to 1h")
+        }
         for (application, units) in (file.own.jobs ?? [:]).sorted(by: { $0.key < $1.key }) {
             try requireFence(of: application, at: "jobs.\(application)")
             if let unit = units.first(where: jobs.flatMap(\.units).contains) {
@@ -56,7 +60,7 @@ package struct RoleResources: Hashable, Sendable {
                     "jobs.\(application): \(unit) belongs to another application too; list it once"
                 )
             }
-            jobs.append(try Jobs(of: application, units: units, in: directories))
+            jobs.append(try Jobs(of: application, units: units, stopTimeout: stopTimeout, in: directories))
         }
     }
 

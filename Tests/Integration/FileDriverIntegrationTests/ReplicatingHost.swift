@@ -1,10 +1,13 @@
+import AgentCommands
 import AgentFile
 import AgentState
+import ConfigurationFile
 import Cryptography
 import Domain
 import FileDriver
 import Foundation
 import Host
+import Logging
 import Ports
 import Synchronization
 import TLS
@@ -15,8 +18,11 @@ import Testing
 final class ReplicatingHost: Sendable {
     let scratch: Scratch
     let replica: Replica
+    /// Other directories of this host: `media` of the same application, and `blog` of another.
+    private let neighbours: [Replica]
     let identity: ReplicationIdentity
     private let role = Mutex(HostRole(.standby, in: 1))
+    private let tls: ReloadableTLS
     private let authority: IssuedCertificate
 
     init(_ region: RegionID, hosts: String, authority: IssuedCertificate) throws {
@@ -35,12 +41,37 @@ final class ReplicatingHost: Sendable {
             identity: .init(certificateFile: scratch.file("agent.crt"), keyFile: scratch.file("agent.key")),
             trustFile: scratch.file("ca.crt")
         )
-        let path = scratch.file("the $uploads")
-        let json = #"{"application": "shop", "path": "\#(path)", "hosts": {\#(hosts)}, "exclude": ["/queue"]}"#
-        let definition = try JSONDecoder().decode(DirectoryDefinition.self, from: Data(json.utf8))
+        func json(_ folder: String, of application: String = "shop") -> String {
+            """
+            {"application": "\(application)", "path": "\(scratch.file(folder))", "hosts": {\(hosts)}, \
+            "exclude": ["/queue"], "external": ["/usr"]}
+            """
+        }
+        func make(_ name: DirectoryName, _ json: String) throws -> Replica {
+            let definition = try JSONDecoder().decode(DirectoryDefinition.self, from: Data(json.utf8))
+            return Replica(
+                name,
+                definition,
+                in: AgentDirectories(state: scratch.file("state"), runtime: scratch.file("state"))
+            )
+        }
+        _ = try Program("mkdir", scratch.file("state"))
+        try scratch.write(
+            "agent.yaml",
+            """
+            controllers: [127.0.0.1]
+            state_dir: state
+            runtime_dir: state
+            fences: {shop: {ports: [5432]}}
+            directories: {uploads: \(json("the $uploads"))}
+            jobs: {shop: []}
+            """
+        )
         (self.scratch, self.authority) = (scratch, authority)
-        identity = ReplicationIdentity(cluster: "acme", region: region, tls: ReloadableTLS(try TLSContext(tls)))
-        replica = Replica("uploads", definition, in: AgentDirectories(state: scratch.path, runtime: scratch.path))
+        self.tls = ReloadableTLS(try TLSContext(tls))
+        identity = ReplicationIdentity(cluster: "acme", region: region, tls: self.tls)
+        replica = try make("uploads", json("the $uploads"))
+        neighbours = try [make("media", json("media")), make("blog", json("blog", of: "blog"))]
     }
 
     /// East is active in epoch 1, and west has copied its file `a`.
@@ -56,7 +87,9 @@ final class ReplicatingHost: Sendable {
             for host in [east, west] {
                 let started = OneShot<Void>()
                 let address = try #require(host.replica.definition.address(in: host.identity.region))
-                let server = ReplicationServer([host.replica], as: host.identity) { _ in host.role.withLock { $0 } }
+                let server = ReplicationServer([host.replica] + host.neighbours, as: host.identity) { _ in
+                    host.role.withLock { $0 }
+                }
                 group.addTask { try await server.run(at: address) { started.fulfil(()) } }
                 try #require(await eventually { started.isFulfilled })
             }
@@ -81,6 +114,38 @@ final class ReplicatingHost: Sendable {
     func activate(in epoch: Epoch, afterPassFrom source: RegionID? = nil) async throws {
         try await replica.promote(in: epoch, afterPassFrom: source.map { ($0, identity) })
         become(.active, in: epoch)
+    }
+
+    /// Keeps the directory and the jobs in step with the role, as an agent does. The pair's server keeps the port.
+    func followRole() async throws {
+        let path = scratch.file("agent.yaml")
+        let (agent, resources) = try AgentConfiguration.read(path) { file throws(PortError) in
+            (try file.certificates(beside: path).agent(nil, of: nil, in: nil), try RoleResources(file))
+        }
+        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+        await RoleFollower(agent, tls, logger) { application in
+            let role = self.role.withLock { $0 }
+            let isOpen = [.open, .active].contains(role.phase)
+            var status = LeaseHolderStatus(
+                application: application,
+                epoch: role.epoch,
+                isFenced: !isOpen,
+                leaseEnd: nil,
+                activeUntil: role.phase == .active ? .never : nil,
+                margin: 0
+            )
+            (status.isOpen, status.isDeposed) = (isOpen, role.phase == .standby)
+            status.fencedSince = [.standby, .fenced].contains(role.phase) ? 1 : nil
+            return status
+        }.run { resources }
+    }
+
+    var runsJobs: Bool { FileManager.default.fileExists(atPath: scratch.file("active/shop")) }
+
+    /// As an administrator, in the directory.
+    func rootShell(_ script: String) throws {
+        let run = try Program("sh", "-ec", #"umask 022; cd "$0"; "# + script, path)
+        try #require(run.status == 0, "\(run.output)")
     }
 
     func pull() async throws { try await replica.pull(as: role.withLock { $0 }, identity) }

@@ -65,7 +65,7 @@ import Testing
                 how == "emptied"
                     ? "rm a; mkdir skeleton queue; touch queue/excluded" : "rm -r a .holdfast; echo fresh >b"
             )
-            if how == "reinstalled" { try east.scratch.remove("directory-uploads.json") }
+            if how == "reinstalled" { try east.scratch.remove("state/directory-uploads.json") }
             try? await east.activate(in: 1)
             #expect(await west.refusal().contains("holdfast-agent files accept uploads"))
             try east.shell("echo fresh >b")
@@ -151,14 +151,14 @@ import Testing
 
     @Test func lagCountsFromTheLastCompletePass() async throws {
         try await ReplicatingHost.pair { east, west in
+            #expect(await east.replica.observe().figure(.lag) == nil)
             let written = ContinuousClock.now
-            try east.shell("echo secret >b; chmod 0 b")
-            #expect(await west.refusal().contains("Permission denied"))
+            try east.shell("rm -r .holdfast/*")
+            #expect(await west.refusal().contains("not mounted"))
             let missing = ContinuousClock.now - written
             let seen = await west.replica.observe()
             #expect(try .seconds(#require(seen.figure(.lag))) >= missing)
             #expect(seen.outcome == .passed && seen.warningText != nil)
-            #expect(await east.replica.observe().figure(.lag) == nil)
         }
     }
 
@@ -178,6 +178,7 @@ import Testing
         (", west: b", "", "directories.uploads.hosts: name the host in each region"),
         ("west: b", "west: b/c", "directories.uploads.hosts.west: write a host"),
         ("5s", "0s", "directories.uploads.every: write at least 1s"),
+        ("jobs:", "jobs_stop_timeout: 2h\njobs:", "jobs_stop_timeout: write a duration"),
         ("mail.timer", "../mail", "jobs.shop: \"../mail\" is invalid"),
     ])
     func invalidSettingIsRefusedWithItsKey(old: String, new: String, expected: String) throws {

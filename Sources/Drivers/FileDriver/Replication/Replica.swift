@@ -56,7 +56,12 @@ package struct Replica: Hashable, Sendable {
         let start: ReplicaState.PassStart = .init(boot: try BootID.current().description, instant: SystemTime().instant)
         try await ReplicationConnection.dial(address, as: identity).use { connection in
             try await connection.send(
-                PassRequest(application: definition.application, directory: name, takesOverIn: next)
+                PassRequest(
+                    application: definition.application,
+                    directory: name,
+                    takesOverIn: next,
+                    exclude: definition.exclude ?? []
+                )
             )
             let response: PassResponse = try await connection.receive(PassResponse.self)
             guard connection.peerRegion == region else {
@@ -66,20 +71,43 @@ package struct Replica: Hashable, Sendable {
             case .refusal(let reason): throw PortError(.unavailable, reason)
             case .offer(let offer):
                 if let reason = state.refusal(of: offer, knowing: epoch) { throw PortError(.rejected, reason) }
-                let tree: ReplicaTree = try await follow(offer, &state)
-                state.fileCount = try await connection.relay { [state] socket in
-                    try await tree.receive(
-                        offer.lineage,
-                        excluding: definition.exclude ?? [],
-                        mayHaveDiverged: state.mayHaveDiverged,
-                        previousCount: state.fileCount ?? 0,
-                        isFinal: next != nil,
-                        over: socket
-                    )
-                }
+                try await copy(offer, from: region, isFinal: next != nil, over: &connection, &state)
             }
         }
-        (state.lastPass, state.mayHaveDiverged, state.emptySource, state.problem) = (start, false, .refused, nil)
+        if state.omitted == nil || state.omitted?.extent == .fewFiles { state.lastPass = start }
+        (state.emptySource, state.problem) = (.refused, nil)
+    }
+
+    private func copy(
+        _ offer: SourceOffer,
+        from region: RegionID,
+        isFinal: Bool,
+        over connection: inout ReplicationConnection,
+        _ state: inout ReplicaState
+    ) async throws {
+        let tree: ReplicaTree = try await follow(offer, &state)
+        let omitted: Omissions.Report? = offer.omissions?.report(on: name, in: region, ownedBy: offer.owner)
+        if let omitted {
+            state.omitted = omitted
+            if omitted.extent == .unknown { state.lastPass = nil }
+            if isFinal { throw PortError(.rejected, omitted.text) }
+        }
+        let entries: [Omissions.Entry] = offer.omissions?.entries ?? []
+        let kept: [Omissions.Entry] = await DedicatedThread.run { entries.filter { $0.hasData(in: tree.path) } }
+        state.fileCount = try await connection.relay { [state] socket in
+            try await tree.receive(
+                offer.lineage,
+                excluding: definition.exclude ?? [],
+                // After a read error, rsync would delete nothing. A link is copied unless it would replace data.
+                skipping: entries.filter { $0.target == nil } + kept.filter { $0.target != nil },
+                mayHaveDiverged: state.mayHaveDiverged,
+                previousCount: state.fileCount ?? 0,
+                isFinal: isFinal,
+                over: socket
+            )
+        }
+        (state.omitted, state.mayHaveDiverged) = (omitted, state.mayHaveDiverged && !kept.isEmpty)
+        if isFinal { try await tree.record(.receivedFinalPass) }
     }
 
     /// Durably becomes a standby of that source, unless that could wipe this copy.
@@ -107,9 +135,12 @@ package struct Replica: Hashable, Sendable {
         }
         let before: ReplicaState = state
         if state.lineage == nil { try await tree.mark(offer.lineage) }
-        state.follow(offer, isUnchanged: before.isPrimary ? await tree.isUnchangedSinceFinalPass() : false)
+        var isUnchanged: Bool = false
+        if let milestone = state.milestone(sharedWith: offer) { isUnchanged = await tree.isUnchanged(since: milestone) }
+        state.follow(offer, isUnchanged: isUnchanged)
         state.mounts = tree.mounts
         if state != before { try await save(state) }
+        if state.fileCount == nil { try await tree.adoptForeignFiles(excluding: definition.exclude ?? []) }
         return tree
     }
 
@@ -150,12 +181,23 @@ package struct Replica: Hashable, Sendable {
         return state.isPromoted(in: epoch) && (!afterFinalPass || state.predecessor != nil)
     }
 
-    func offer(for request: PassRequest, as role: HostRole) async throws(PortError) -> (ReplicaTree, SourceOffer) {
+    /// What this copy is known to lack apart from its lag, and the remedy.
+    package func omitted() async throws(PortError) -> String? { try await load().omitted?.text }
+
+    /// Its links may lead into `replicated`: the directories of the application that the requester's region copies.
+    func offer(for request: PassRequest, as role: HostRole, among replicated: [String]) async throws(PortError) -> (
+        ReplicaTree, SourceOffer
+    ) {
         let state: ReplicaState = try await load()
         if let reason = state.refusal(of: request, as: role) { throw PortError(.unavailable, reason) }
         guard let lineage = state.lineage else { throw PortError(.damaged, "\(stateFile) is damaged") }
         let tree: ReplicaTree = try await tree(of: state)
         let hasFiles: Bool = try await tree.hasFiles(excluding: definition.exclude ?? [])
+        var omissions: Omissions?
+        if let patterns = request.exclude {
+            let external: [String] = definition.external?.map(\.path) ?? []
+            omissions = try await tree.omissions(excluding: patterns, allowingLinksTo: replicated + external)
+        }
         return (
             tree,
             SourceOffer(
@@ -163,7 +205,10 @@ package struct Replica: Hashable, Sendable {
                 epoch: state.epoch,
                 predecessor: state.predecessor,
                 hasFiles: hasFiles,
-                owner: tree.owner
+                owner: tree.owner,
+                formerEpoch: state.formerEpoch,
+                isTentative: request.takesOverIn == nil && role.phase != .open && role.phase != .active,
+                omissions: omissions
             )
         )
     }
@@ -195,8 +240,9 @@ package struct Replica: Hashable, Sendable {
                 summary: state.isPrimary ? "source since epoch \(state.epoch)" : "no complete pass yet",
                 took: .zero
             )
-            var warning: String? = state.problem
-            observation.figures[ReplicationFigure.passFailed.rawValue] = state.problem == nil ? nil : 1
+            let faults: String = [state.omitted?.text, state.problem].compactMap(\.self).joined(separator: "; ")
+            var warning: String? = faults.isEmpty ? nil : String(faults.prefix(Self.maxProblemLength))
+            observation.figures[ReplicationFigure.passFailed.rawValue] = faults.isEmpty ? nil : 1
             if let pass = state.lastPass, pass.boot == (try BootID.current().description) {
                 let lag: Duration = SystemTime().instant - pass.instant
                 observation.summary = "at most \(lag.roundedText) behind"
@@ -207,6 +253,9 @@ package struct Replica: Hashable, Sendable {
                 if warning == nil, let kept = await DedicatedThread.run({ tree.divergedFiles }) {
                     warning = "files that only this host had are kept in \(kept); recover what you need, then remove it"
                 }
+            }
+            if let warning, state.omitted?.extent == .unknown {
+                return Observation(outcome: .failed, summary: warning, took: .zero, figures: observation.figures)
             }
             return warning.map(observation.warning) ?? observation
         } catch {

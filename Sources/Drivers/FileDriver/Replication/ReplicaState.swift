@@ -27,6 +27,8 @@ struct PassRequest: Sendable, Codable {
     var directory: DirectoryName
     /// For a final pass: the epoch in which the requester takes over.
     var takesOverIn: Epoch?
+    /// The requester's patterns, which decide what is copied. Older agents send none, and read no omissions.
+    var exclude: [String]?
 }
 
 /// What a source says about its copy before it sends any file.
@@ -37,6 +39,10 @@ struct SourceOffer: Sendable, Codable {
     var hasFiles: Bool
     /// The name of the directory's owner, or its number if it has none.
     var owner: String
+    var formerEpoch: Epoch?
+    /// Whether it is promoted behind a fence that is not open, so that its move may still be rolled back.
+    var isTentative: Bool?
+    var omissions: Omissions?
 }
 
 enum PassResponse: Sendable, Codable {
@@ -69,6 +75,8 @@ struct ReplicaState: Hashable, Sendable, Codable {
     var epoch: Epoch = 0
     /// The epoch of the primary whose final pass it had when it was promoted.
     var predecessor: Epoch?
+    /// The last epoch before ``epoch`` in which it was the primary. It has seen every file of that epoch.
+    var formerEpoch: Epoch?
     /// Whether it may have files that its source has never seen.
     var mayHaveDiverged: Bool = true
     var emptySource: EmptySource = .refused
@@ -80,6 +88,8 @@ struct ReplicaState: Hashable, Sendable, Codable {
     var fileCount: Int?
     /// Why the last attempt failed.
     var problem: String?
+    /// What its source had, but could not send.
+    var omitted: Omissions.Report?
 
     func isPromoted(in epoch: Epoch) -> Bool { isPrimary && self.epoch >= epoch }
 
@@ -102,26 +112,35 @@ struct ReplicaState: Hashable, Sendable, Codable {
             ? nil : "it has not closed its fence and stopped its jobs for epoch \(next)"
     }
 
-    /// Why the offer is from a replaced primary; `nil` if it is not.
+    /// Why this copy must not follow that source; `nil` if it may.
     func refusal(of offer: SourceOffer, knowing known: Epoch) -> String? {
         let newest: Epoch = max(epoch, known)
-        return offer.epoch < newest ? "it was active in epoch \(offer.epoch), and epoch \(newest) has begun" : nil
+        if offer.epoch < newest { return "it was active in epoch \(offer.epoch), and epoch \(newest) has begun" }
+        return isPrimary && offer.isTentative == true ? "it has not opened its fence yet" : nil
+    }
+
+    /// For a primary: when that source had all of its files; `nil` if it never had.
+    func milestone(sharedWith offer: SourceOffer) -> ReplicaTree.Milestone? {
+        guard isPrimary else { return nil }
+        if offer.predecessor == epoch { return .servedFinalPass }
+        return predecessor != nil && predecessor == offer.formerEpoch ? .receivedFinalPass : nil
     }
 
     /// - Parameters:
     ///   - offer: the source.
-    ///   - isUnchanged: for a primary, whether nothing was written since it served a final pass.
+    ///   - isUnchanged: for a primary, whether they share a milestone, and nothing was written since.
     mutating func follow(_ offer: SourceOffer, isUnchanged: Bool) {
         if isPrimary {
-            mayHaveDiverged = offer.predecessor != epoch || !isUnchanged
-        } else if offer.epoch != epoch, offer.predecessor != epoch {
+            (mayHaveDiverged, formerEpoch) = (!isUnchanged, epoch)
+        } else if offer.epoch != epoch, offer.predecessor != epoch, offer.formerEpoch != epoch {
             mayHaveDiverged = true
         }
         (lineage, isPrimary, epoch, predecessor) = (offer.lineage, false, offer.epoch, nil)
     }
 
     mutating func promote(in next: Epoch, afterFinalPass: Bool) {
-        predecessor = afterFinalPass ? epoch : nil
+        if isPrimary { formerEpoch = epoch }
+        (predecessor, omitted) = (afterFinalPass ? epoch : nil, nil)
         (isPrimary, epoch, emptySource, lastPass, fileCount, problem) = (true, next, .refused, nil, nil, nil)
     }
 }

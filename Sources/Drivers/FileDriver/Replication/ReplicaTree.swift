@@ -9,8 +9,14 @@ import Ports
 /// with a symbolic link.
 ///
 /// `.holdfast` in it is never copied. It has the marker `lineage-N`, which vanishes with an unmounted or replaced
-/// disk; `final-pass`, touched before one is served; and what passes have displaced, in `replaced` and `diverged`.
+/// disk; the time of each ``Milestone``; and what passes have displaced, in `replaced` and `diverged`.
 struct ReplicaTree: Sendable {
+    /// A moment at which another host had all of these files.
+    enum Milestone: String {
+        case servedFinalPass = "final-pass"
+        case receivedFinalPass = "promoted"
+    }
+
     let path: String
     /// A name, or a number if the user has none.
     let owner: String
@@ -56,15 +62,42 @@ struct ReplicaTree: Sendable {
         return try await run(script, Self.filters(patterns))
     }
 
-    func isUnchangedSinceFinalPass() async -> Bool {
-        (try? await run("\(Self.find) -cnewer .holdfast/final-pass -print -quit")) == false
+    func record(_ milestone: Milestone) async throws(PortError) {
+        try await run("touch .holdfast/\(milestone.rawValue)")
+    }
+
+    func isUnchanged(since milestone: Milestone) async -> Bool {
+        (try? await run("\(Self.find) -cnewer .holdfast/\(milestone.rawValue) -print -quit")) == false
+    }
+
+    /// What a pass from here would not copy.
+    func omissions(excluding patterns: [String], allowingLinksTo others: [String]) async throws(PortError) -> Omissions
+    {
+        let start: SourceScan = await DedicatedThread.run { SourceScan(of: path, allowingLinksTo: others) }
+        let script: String = "\(Self.forEachEntry(SourceScan.expression)) | base64 -w 4000"
+        let scan: SourceScan = try await tool(script, Self.filters(patterns)).reduce(into: start) { $0.read($1) }
+        guard let omissions = scan.omissions else {
+            let remedy: String = "check its disk, and that rsync, GNU findutils and coreutils are installed"
+            throw PortError(.unavailable, "\(path) cannot be listed as user \(owner); \(remedy)")
+        }
+        return omissions
+    }
+
+    /// Replaces the files of a foreign user and group, such as root's, with equal ones of the owner. The source's have
+    /// another group, and every pass would fail to set that. A pass names those that remain.
+    func adoptForeignFiles(excluding patterns: [String]) async throws(PortError) {
+        guard !asOwner.isEmpty else { return }
+        let replace: String = #"cp -PpTf "$0" "$0.~tmp~" && sync -f "${0%/*}" && mv -Tf "$0.~tmp~" "$0""#
+        let expression: String =
+            #"-type f,l ! -uid $(id -u) $(printf "! -gid %s " $(id -G)) -exec sh -c "$replace" {} \;"#
+        try await run("export replace='\(replace)'; \(Self.forEachEntry(expression))", Self.filters(patterns))
     }
 
     // MARK: rsync
 
     /// Sends it to the rsync at the other end of the socket, which chooses neither the path nor the options.
     func send(_ lineage: UInt64, isFinal: Bool, over socket: Int32) async throws(PortError) {
-        if isFinal { try await run("touch .holdfast/final-pass") }
+        if isFinal { try await record(.servedFinalPass) }
         // What the receiver's options would ask of a remote shell. The letters after `e.` are protocol features.
         let options: [String] = [
             "--server", "--sender", "--stderr=client", "-logtpre.LsfxCIvu", Self.timeout, ".", "./",
@@ -73,12 +106,13 @@ struct ReplicaTree: Sendable {
     }
 
     /// Makes it equal to the source. Changes take effect together at the end, so a source that dies meanwhile leaves
-    /// the files of the previous pass.
+    /// the files of the previous pass. What is skipped stays as it is here.
     ///
     /// - Returns: the number of regular files, which the next pass takes as `previousCount`.
     func receive(
         _ lineage: UInt64,
         excluding patterns: [String],
+        skipping skipped: [Omissions.Entry],
         mayHaveDiverged: Bool,
         previousCount: Int,
         isFinal: Bool,
@@ -96,10 +130,10 @@ struct ReplicaTree: Sendable {
             "--blocking-io", "--rsh=sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3'",
         ]
         // 24: files vanished during the pass, as they do while an application runs.
-        let script: String = isFinal ? #"rsync "$@""# : #"rsync "$@" || { s=$?; [ $s = 24 ] || exit $s; }"#
+        let tolerance: String = isFinal ? "" : " || { s=$?; [ $s = 24 ] || exit $s; }"
         let count: Int = try await rsync(
-            script,
-            options + Self.filters(patterns) + ["source:./", "./"],
+            #"skipped=$1; shift; printf %b "$skipped" | rsync --from0 --exclude-from=- "$@""# + tolerance,
+            [skipped.map(\.pattern).joined()] + options + Self.filters(patterns) + ["source:./", "./"],
             lineage,
             socket
         )
@@ -143,6 +177,20 @@ struct ReplicaTree: Sendable {
         )
         command.socket = socket
         return BackupTool(command, named: "\(path), as user \(owner)")
+    }
+
+    /// A script that applies an expression of find(1) to each entry, and then to `./.holdfast` if none was missed. rsync
+    /// lists them, so that the script's arguments filter as they do in a pass. It writes unusual bytes as `\#ooo`.
+    private static func forEachEntry(_ expression: String) -> String {
+        ##"""
+        export LC_ALL=C
+        {
+            { rsync -r --list-only "$@" . || case $? in 23 | 24) ;; *) exit ;; esac; echo '- 0 0 0 .holdfast'; } |
+                sed -E 's|^[^ ]+ +[^ ]+ [^ ]+ [^ ]+ |./|; s|\\|\\\\|g; s|\\\\#([0-7]{3})|\\0\1|g' |
+                xargs -r -d '\n' printf '%b\0' |
+                xargs -r -0 sh -c 'find "$@" -maxdepth 0 \##(expression); [ $? -le 1 ] || exit 255' sh
+        } 2>/dev/null
+        """##
     }
 
     private static func filters(_ patterns: [String]) -> [String] {

@@ -84,6 +84,26 @@ struct ReplicationConnection {
         try await channel.writeAndFlush(ByteBuffer(bytes: try JSONEncoder().encode(message) + [Self.newline])).get()
     }
 
+    /// Sends spaces while the next message is prepared, which JSON ignores. Cancels the work if the peer has left.
+    func keepAlive<Value: Sendable>(during work: @escaping @Sendable () async throws -> Value) async throws -> Value {
+        try await withThrowingTaskGroup(of: Value.self) { [channel] group in
+            defer { group.cancelAll() }
+            group.addTask { try await work() }
+            group.addTask {
+                for _ in 0..<Self.maxKeepAlives {
+                    try await Task.sleep(for: .seconds(5))
+                    try await channel.writeAndFlush(ByteBuffer(string: " ")).get()
+                }
+                throw PortError(
+                    .unavailable,
+                    "listing the directory timed out; check its disks, and those behind its links"
+                )
+            }
+            guard let value = try await group.next() else { throw CancellationError() }
+            return value
+        }
+    }
+
     /// The peer sends nothing after a message until it gets a reply.
     mutating func receive<Message: Decodable>(_ type: Message.Type) async throws -> Message {
         var line = Data()
@@ -128,7 +148,9 @@ struct ReplicationConnection {
     }
 
     private static let newline: UInt8 = 10
-    /// A refusal may name a path.
+    /// Half an hour, for millions of files that are not cached.
+    private static let maxKeepAlives: Int = 360
+    /// Offers and refusals name paths.
     private static let maxMessageSize: Int = 16_384
 }
 

@@ -16,7 +16,7 @@ package final class ReplicationServer: Sendable {
     private let connections: Atomic<Int> = Atomic(0)
 
     /// - Parameters:
-    ///   - replicas: what it serves.
+    ///   - replicas: all of this host, since links may lead from one into another.
     ///   - identity: this agent.
     ///   - role: this host's current role, which must be `standby` only once its jobs have stopped.
     package init(
@@ -27,7 +27,7 @@ package final class ReplicationServer: Sendable {
         (self.replicas, self.identity, self.role) = (replicas, identity, role)
     }
 
-    /// Serves until the task is cancelled.
+    /// Serves the directories that have this address, until the task is cancelled.
     ///
     /// - Throws: why it cannot listen.
     package func run(at address: DirectoryDefinition.Address, started: @Sendable () -> Void) async throws {
@@ -36,7 +36,7 @@ package final class ReplicationServer: Sendable {
             try await withThrowingDiscardingTaskGroup { group in
                 for try await connection in accepted {
                     // The standby reports a pass that fails.
-                    group.addTask { try? await connection.use { try await self.serve(&$0) } }
+                    group.addTask { try? await connection.use { try await self.serve(&$0, at: address) } }
                 }
             }
         }
@@ -67,10 +67,14 @@ package final class ReplicationServer: Sendable {
             }
     }
 
-    private func serve(_ connection: inout ReplicationConnection) async throws {
+    private func serve(_ connection: inout ReplicationConnection, at address: DirectoryDefinition.Address) async throws
+    {
         let request: PassRequest = try await connection.receive(PassRequest.self)
         let source: (tree: ReplicaTree, offer: SourceOffer)
-        do throws(PortError) { source = try await answer(request, from: connection.peerRegion) } catch {
+        let region: RegionID? = connection.peerRegion
+        do {
+            source = try await connection.keepAlive { try await self.answer(request, from: region, at: address) }
+        } catch let error as PortError {
             return try await connection.send(PassResponse.refusal(error.message))
         }
         try await connection.send(PassResponse.offer(source.offer))
@@ -81,17 +85,23 @@ package final class ReplicationServer: Sendable {
         }
     }
 
-    private func answer(_ request: PassRequest, from region: RegionID?) async throws(PortError) -> (
-        ReplicaTree, SourceOffer
-    ) {
+    private func answer(_ request: PassRequest, from region: RegionID?, at address: DirectoryDefinition.Address)
+        async throws(PortError) -> (
+            ReplicaTree, SourceOffer
+        )
+    {
         guard let region, let replica = replicas.first(where: { $0.name == request.directory }),
-            replica.definition.application == request.application, replica.definition.hosts[region] != nil
+            replica.definition.application == request.application, replica.definition.hosts[region] != nil,
+            replica.definition.address(in: identity.region) == address
         else {
             let missing: String = "directory \(request.directory) of \(request.application)"
             throw PortError(.rejected, "its agent.yaml has no \(missing) with this region among its hosts")
         }
         guard let role = role(request.application) else { throw PortError(.unavailable, "its agent is starting") }
-        return try await replica.offer(for: request, as: role)
+        let replicated: [DirectoryDefinition] = replicas.map(\.definition).filter {
+            $0.application == request.application && $0.hosts[region] != nil
+        }
+        return try await replica.offer(for: request, as: role, among: replicated.map(\.path.path))
     }
 
     /// Each standby needs one for each directory. Many more would take the file descriptors that leases need.

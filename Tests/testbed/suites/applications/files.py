@@ -78,6 +78,14 @@ class FilesTrial(Trial):
             expect(not stored(source, ".holdfast/diverged/*"), "nothing has diverged")
         expect(not self.pager.pages[pages:], f"no one is paged: {self.pager.pages[pages:]}")
 
+    def a_job_that_does_not_stop_is_killed(self) -> None:
+        """systemd alone would wait for ever, and so would the final pass."""
+        stubborn = "KillSignal=SIGCONT\nTimeoutStopSec=infinity\nRestart=always\n"
+        self.home.write("/etc/systemd/system/mail.service", UNITS["mail.service"] + stubborn)
+        self.home.do("systemctl daemon-reload")
+        self.planned_moves_lose_no_file_and_page_no_one()
+        self.home.type("journalctl -u holdfast-agent --grep jobs_stop_timeout").must_be(DONE, "mail.service")
+
     def jobs_outlive_holdfast(self) -> None:
         worker = self.home.main_process("shop")
         self.desk.do("systemctl kill -s KILL holdfast-controller; systemctl stop holdfast-controller")
@@ -157,7 +165,8 @@ class FilesTrial(Trial):
 
 CLAIMS: list[Callable[[FilesTrial], None]] = [
     FilesTrial.init_alone_sets_up_replication, FilesTrial.only_the_active_region_runs_jobs,
-    FilesTrial.planned_moves_lose_no_file_and_page_no_one, FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
+    FilesTrial.planned_moves_lose_no_file_and_page_no_one, FilesTrial.a_job_that_does_not_stop_is_killed,
+    FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
     FilesTrial.an_old_primary_that_stays_open_overwrites_nothing, FilesTrial.a_rebooted_old_primary_follows_and_keeps_its_own_files,
     FilesTrial.a_unit_that_is_taken_off_the_list_is_released, FilesTrial.a_wiped_source_destroys_nothing,
 ]
