@@ -20,7 +20,7 @@ checks:
     with: {url: "{{region.endpoints.web}}/health"}
     critical: true
     from: [local, vantage]               # from inside the region and from the others
-  db: {uses: postgres, with: {database: main}, critical: true}
+  db: {uses: postgres, with: {database: main, supervise: true}, critical: true}
   replica-lag: {uses: postgres.replication, with: {database: main, warn_above: 1m}}
 
 dns:

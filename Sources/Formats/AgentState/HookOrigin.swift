@@ -8,8 +8,10 @@ package struct HookOrigin: Hashable, Sendable {
     package var epoch: Epoch
     /// Whether it concerns one region only, and moves nothing to another.
     package var isInPlace: Bool
-    /// Whether an operator has given up the active region, and has an old primary take writes again.
+    /// Whether the active region is given up, and an old primary is to take writes again.
     package var isRollback: Bool
+    /// Whether the abandoned region is fenced and has taken no write, even if a pending promotion has completed there since.
+    package var isLossless: Bool
 
     /// `nil` if an operator runs it by hand.
     package init?(_ environment: [String: String]) {
@@ -20,6 +22,7 @@ package struct HookOrigin: Hashable, Sendable {
         self.application = ApplicationID(application)
         self.epoch = Epoch(epoch)
         isRollback = environment["HOLDFAST_ROLLBACK"] == "true"
+        isLossless = environment["HOLDFAST_LOSSLESS"] == "true"
         isInPlace =
             environment["HOLDFAST_SOURCE"] != nil && environment["HOLDFAST_SOURCE"] == environment["HOLDFAST_TARGET"]
     }

@@ -15,6 +15,7 @@ package struct AgentCapabilities: Sendable {
     /// Those of the file, and the agent's own for databases, backups, parameters and services.
     package let hooks: [HookName: HookDefinition]
     package let checks: LocalCheckRunner
+    package let supervisors: [ServerSupervisor]
     package let roleResources: RoleResources
     package let resourceMonitor: ResourceMonitor
     package let environment = ProcessInfo.processInfo.environment
@@ -51,6 +52,10 @@ package struct AgentCapabilities: Sendable {
             )
         ) { first, _ in first }
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
+        let fenced: Set<ApplicationID> = Set((file.fencing.fences ?? [:]).filter(\.value.survivesServerStart).keys)
+        supervisors = databases.compactMap { [environment] in
+            ServerSupervisor($1, named: $0, fenced: fenced, environment: environment)
+        }
         checks = LocalCheckRunner(
             hooks: hooks,
             databases: databases,
@@ -58,6 +63,7 @@ package struct AgentCapabilities: Sendable {
             services: services,
             parameters: parameters,
             replicas: roleResources.replicas,
+            supervisors: supervisors,
             environment: environment
         )
     }

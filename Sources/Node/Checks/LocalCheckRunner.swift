@@ -7,6 +7,7 @@ import Domain
 import FileDriver
 import HTTP
 import Ports
+import PostgresDriver
 
 /// Runs all kinds of checks that agents know.
 package struct LocalCheckRunner: CheckRunner {
@@ -19,6 +20,7 @@ package struct LocalCheckRunner: CheckRunner {
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     private let replicas: [Replica]
+    private let supervisors: [ServerSupervisor]
     let serials = KnownSerials()
     private(set) var status: StatusServer?
     private(set) var cluster: String?
@@ -30,6 +32,7 @@ package struct LocalCheckRunner: CheckRunner {
     ///   - services: likewise.
     ///   - parameters: likewise.
     ///   - replicas: likewise.
+    ///   - supervisors: those of the databases whose servers run on this host.
     ///   - environment: variables that may contain connection strings.
     ///   - dialer: opens the connections.
     package init(
@@ -39,6 +42,7 @@ package struct LocalCheckRunner: CheckRunner {
         services: [ServiceName: ServiceDefinition] = [:],
         parameters: [ParameterName: ParameterDefinition] = [:],
         replicas: [Replica] = [],
+        supervisors: [ServerSupervisor] = [],
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
     ) {
@@ -51,6 +55,7 @@ package struct LocalCheckRunner: CheckRunner {
         self.services = services
         self.parameters = parameters
         self.replicas = replicas
+        self.supervisors = supervisors
         self.hooks = hooks
         self.dialer = dialer
         probe = NetworkWebProbe(over: web)
@@ -106,7 +111,8 @@ package struct LocalCheckRunner: CheckRunner {
         guard let driver = databases[DatabaseName(name)] else {
             return .notRun("agent.yaml on this host defines no database \(name)")
         }
-        return await observe(driver)
+        let observation: Observation = await observe(driver)
+        return await supervisors.first { $0.name.rawValue == name }?.annotate(observation, of: check) ?? observation
     }
 
     private func observeDirectory(of check: AssignedCheck) async -> Observation {

@@ -221,6 +221,28 @@ actor AgentReload {
         }
     }
 
+    /// Examines the database servers whose checks have failed, each independently of the others.
+    func superviseServers() async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            while true {
+                try await Task.sleep(for: capabilities.supervisors.isEmpty ? .seconds(5) : .milliseconds(200))
+                for supervisor in capabilities.supervisors where supervisor.isDue {
+                    group.addTask { [status = parts.status, logger] in
+                        await supervisor.examine {
+                            status.leaseHolder(of: supervisor.application)?.mayRestartServers(at: SystemTime().instant)
+                                == true
+                        } report: { reason in
+                            logger.error(
+                                "restarting a database server",
+                                metadata: ["database": "\(supervisor.name)", "reason": "\(reason)"]
+                            )
+                        }
+                    }
+                }
+            }
+        }
+    }
+
     /// Lets checks say why a standby gets nothing from its source.
     func monitorStreams() async throws {
         while true {

@@ -134,6 +134,7 @@ struct WorkingAgent {
                     }
                     group.addTask { try await reload.monitorDefects() }
                     group.addTask { try await reload.monitorDatabases() }
+                    group.addTask { try await reload.superviseServers() }
                     group.addTask { try await reload.monitorShortages() }
                     group.addTask { try await reload.monitorStreams() }
                     group.addTask {

@@ -49,6 +49,18 @@ import Testing
         try await host.requireEqual(target, old)
     }
 
+    @Test func promotionThatCompletesBehindTheFenceDoesNotStopALosslessRollback() async throws {
+        let (old, target) = try await pair()
+        try await DatabaseFence(try host.operation(on: old), stops: false).run()
+        try target.execute("SELECT pg_promote()")
+        try await host.promotion(
+            of: old,
+            beside: target,
+            with: ["HOLDFAST_ROLLBACK": "true", "HOLDFAST_LOSSLESS": "true"]
+        ).run()
+        #expect(try old.execute("SELECT pg_is_in_recovery()") == "f")
+    }
+
     /// Both are on timeline 2 in the end.
     @Test func aPromotedTargetRejoinsAndItsWritesAreKept() async throws {
         let (old, target) = try await pair()

@@ -35,6 +35,11 @@ extension AdminRequests {
         if plan.fencing == .confirmed, let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) {
             return answer(request, .refused, refusal)
         }
+        if plan.checks.contains(where: \.supervisesServer) || plan.scenarios.contains(where: { $0.maxDowntime != nil }),
+            let refusal = context.refusal(ofKinds: JournalKinds.supervision)
+        {
+            return answer(request, .refused, refusal)
+        }
         if plan.needsRestoreKinds, let refusal = context.refusal(ofKinds: JournalKinds.restores) {
             return answer(request, .refused, refusal)
         }

@@ -285,6 +285,7 @@ extension CheckReport {
         status == older.status && hasBeenUp == older.hasBeenUp && (badFor == nil) == (older.badFor == nil)
             && (status != .down || latest.summary == older.latest.summary) && latest.isWarning == older.latest.isWarning
             && latest.figure(.stopped) == older.latest.figure(.stopped)
+            && latest.serverFault == older.latest.serverFault
     }
 }
 

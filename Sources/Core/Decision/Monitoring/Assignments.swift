@@ -73,9 +73,11 @@ extension Monitoring {
 
     private mutating func parts(for region: RegionID) -> [Assignments.Part] {
         assignments.follow(cluster)
-        let applications = cluster.applications.values
+        let cluster: ClusterState = cluster
         return assignments.parts(for: region) {
-            applications.flatMap { $0.parts(for: region) }
+            cluster.applications.values.flatMap {
+                $0.parts(for: region, allowsRestarts: cluster.allowsRestarts(for: $0))
+            }
         }
     }
 
@@ -121,13 +123,14 @@ extension Monitoring {
 extension ApplicationState {
     /// The checks of a region's agents. The application is not probed in a dormant region, and the witness that runs a cold
     /// region's steps measures its loss (safety contract, 3.6).
-    fileprivate func parts(for region: RegionID) -> [Assignments.Part] {
+    fileprivate func parts(for region: RegionID, allowsRestarts: Bool) -> [Assignments.Part] {
         let gauges: [CheckDefinition] = plan.hasColdStandby ? plan.coldGauges : []
         var checks: [AssignedCheck] = builtPlan.assignedChecks(for: region, version: planVersion)
         let isRunner: Bool = plan.regions.contains { $0.runFrom == region }
         if isRunner, let witness = plan.region(region) {
             checks += gauges.compactMap { $0.assigned(about: witness, of: plan.application, version: planVersion) }
         }
+        for index in checks.indices where !allowsRestarts { checks[index].with[CheckKind.superviseParameter] = nil }
         return checks.compactMap { assigned in
             guard let check = plan.check(assigned.check) else { return nil }
             let isLocal: Bool = assigned.subject == region

@@ -22,6 +22,7 @@ struct LocalView: Hashable, Sendable {
     var missing: [AgentID]
     var failingChecks: [CheckID]
     var evidence: [LocalEvidence]
+    var serverFault: ServerFault?
 
     init(of subject: JudgedRegion, agents: [AgentView], at now: Instant) {
         let detection = subject.plan.detection
@@ -57,6 +58,9 @@ struct LocalView: Hashable, Sendable {
             own.isEmpty
             ? [drained > 0 ? .allDrained(drained) : .noAgents]
             : [.reporting(own.count - unheard.count, of: own.count)] + unheard + down.flatMap(\.evidence)
+        guard let fault = SupervisedFault(of: subject, faulty: faulty, heard: heard.map { agents[$0] }) else { return }
+        serverFault = fault.kind
+        if !evidence.contains(fault.evidence) { evidence.append(fault.evidence) }
     }
 
     /// Whether a reporting lease holder is fenced, or all holders are missing. If no agent reports at all, the silence

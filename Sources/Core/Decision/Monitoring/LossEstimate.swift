@@ -45,7 +45,7 @@ extension LossEstimate {
                     at: now
                 )
                 guard let shortfall else { return nil }
-                seen.append(shortfall)
+                seen.append(shortfall.limited(byHaltOf: sources, gauge, view.received[gauge], at: now))
             }
             if let worst = seen.max(by: { $0.missing < $1.missing }) { shortfalls.append(worst) }
         }
@@ -69,6 +69,8 @@ private struct Shortfall {
     var sampleAge: Duration
     var origin: LossEstimate.Origin?
     var transactions: Int?
+    /// The last time at which the standby is known to have had every write.
+    private var completeAt: Instant
 
     /// Uses the known end of the source's WAL, or else the standby's own figures; `nil` if neither is known, if the
     /// standby is behind every known sample of its source, or if it follows a server that was replaced.
@@ -100,7 +102,8 @@ private struct Shortfall {
             guard let complete = source.complete(with: received.position) else { return nil }
             // If the source was seen taking writes after that, its writes do not depend on a lease.
             let lastWrite = writesEnded.flatMap { $0 < newest.at ? nil : $0 } ?? now + mayWriteFor
-            missing = max(lastWrite - min(complete, received.takenAt), .zero)
+            completeAt = min(complete, received.takenAt)
+            missing = max(lastWrite - completeAt, .zero)
             gapBytes = Double(received.position.gap(to: newest.end))
             sampleAge = now - newest.at
             // A partitioned source keeps writing unobserved: counting only the smaller, observed part would understate
@@ -113,12 +116,38 @@ private struct Shortfall {
         } else if let own = standby.lags[gauge] ?? standby.restorable[gauge] {
             origin = standby.lags[gauge] == nil ? .backup : nil
             sampleAge = now - own.takenAt
+            completeAt = own.takenAt - own.lag
             missing = own.lag + sampleAge + mayWriteFor
             gapBytes = own.gapBytes
         } else {
             return nil
         }
     }
+}
+
+extension Shortfall {
+    /// Without the time in which the source was provably halted.
+    func limited(
+        byHaltOf sources: [ReplicationView],
+        _ gauge: ReplicationView.Gauge,
+        _ received: ReceivedLog?,
+        at now: Instant
+    ) -> Shortfall {
+        guard let received, let halt = sources.compactMap({ $0.halts[gauge] }).max(by: { $0.seenAt < $1.seenAt }),
+            // A sign of life from after the halt is that of another server, which has replaced this one.
+            completeAt <= halt.since + Self.maxReportDelay,
+            sources.allSatisfy({ $0.sources[gauge]?.newest?.at ?? .boot <= halt.since })
+        else { return self }
+        let hasAll: Bool = halt.isFullyReceived(by: received) && gapBytes ?? 0 == 0
+        let before: Duration = hasAll ? .zero : max(halt.since - completeAt, Self.maxReportDelay)
+        let after: Duration = halt.isCurrent(at: now) ? .zero : max(completeAt + missing - halt.seenAt, .zero)
+        var limited: Shortfall = self
+        limited.missing = min(missing, before + after)
+        limited.sampleAge = min(sampleAge, now - halt.seenAt)
+        return limited
+    }
+
+    private static var maxReportDelay: Duration { .seconds(1) }
 }
 
 extension [ReplicationView] {

@@ -17,6 +17,7 @@ package struct RegionJudge: Sendable {
     private var agentsReturnBy = Instant.boot
     private var critical = Run()
     private var fenced = Run()
+    private var serverLost = Run()
     private var down: [RegionID: Run] = [:]
     private var notUp: [RegionID: Run] = [:]
     private var seenUp = Run()
@@ -163,7 +164,7 @@ package struct RegionJudge: Sendable {
         silence.observe(firstBad: local.expected == 0 && !isJudgedFromOutside ? now : local.silentSince, at: now)
         observe(local, vantage, at: now)
         let own: VerdictRow.Agents = isJudgedFromOutside ? .reporting : VerdictRow.Agents(local)
-        let row = VerdictRow(own, isUpSomewhere ? .up : isDown ? .down : .undecided)
+        let row = VerdictRow(own, isUpSomewhere ? .up : isDown ? .down : .undecided).considering(local.serverFault)
         return Assessment(
             verdict: row.verdict,
             since: since(row, vantage: vantage.map(\.0), quorum: quorum, at: now),
@@ -174,6 +175,7 @@ package struct RegionJudge: Sendable {
                 || (local.hasReported || isJudgedFromOutside) && isUpSomewhere && !subject.isLeftAsDegraded,
             isOnlyFenced: row == .fencedDegraded,
             isFenced: local.fencedSeen,
+            isServerLost: row == .serverLost,
             hasFault: row.verdict != .healthy || local.hasFault
                 || vantage.count { $0.1.hasFault } >= quorum && !vantage.isEmpty
         )
@@ -182,6 +184,7 @@ package struct RegionJudge: Sendable {
     private mutating func observe(_ local: LocalView, _ vantage: [(RegionID, VantageView)], at now: Instant) {
         agentsReturnBy = local.returnsBy
         critical.observe(firstBad: local.criticalSince, at: now)
+        serverLost.observe(firstBad: local.serverFault == .lost ? now : nil, at: now)
         fenced.observe(firstBad: local.fencedSeen ? now : nil, at: now)
         // An up vote carries no start time, so it counts from when it was first seen.
         let isUpSomewhere = vantage.contains { $0.1.vote == .up }
@@ -204,7 +207,8 @@ package struct RegionJudge: Sendable {
         case .silentFailed: return max(silence.since ?? now, vantageSince)
         case .criticalFailed: return max(critical.since ?? now, vantageSince)
         case .criticalDegraded: return critical.since
-        case .unreachable: return vantageSince
+        case .unreachable, .serverDown: return vantageSince
+        case .serverLost: return serverLost.since
         case .fencedDegraded: return fenced.since
         case .healthy: return nil
         }
@@ -241,6 +245,10 @@ enum VerdictRow {
     case unreachable
     case fencedDegraded
     case healthy
+    /// A supervised primary could not be restarted.
+    case serverLost
+    /// The application is seen down while its supervised primary recovers, or is shut down.
+    case serverDown
 
     init(_ agents: Agents, _ vantage: Vantage) {
         self =
@@ -256,12 +264,21 @@ enum VerdictRow {
             }
     }
 
+    /// What the agent on a supervised primary's host has found takes precedence over the table (safety contract, 3.11).
+    func considering(_ fault: ServerFault?) -> VerdictRow {
+        switch fault {
+        case .lost: isPlanted(.lostServersAreIgnored) ? self : .serverLost
+        case .recovering, .stopped: self == .criticalFailed || self == .unreachable ? .serverDown : self
+        case nil: self
+        }
+    }
+
     var verdict: Verdict {
         switch self {
         case .isolated: isPlanted(.isolatedIsFailed) ? .failed : .isolated
-        case .silentFailed, .criticalFailed: .failed
+        case .silentFailed, .criticalFailed, .serverLost: .failed
         case .silentUnknown: .unknown
-        case .criticalDegraded, .fencedDegraded: .degraded
+        case .criticalDegraded, .fencedDegraded, .serverDown: .degraded
         case .unreachable: .unreachable
         case .healthy: .healthy
         }

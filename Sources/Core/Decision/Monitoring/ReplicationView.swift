@@ -22,6 +22,8 @@ struct ReplicationView: Hashable, Sendable {
     /// The WAL positions of databases that were not standbys when last seen.
     private(set) var primaries: [Gauge: PrimaryLog] = [:]
 
+    /// The primaries that were seen halted, and have not answered since.
+    private(set) var halts: [Gauge: HaltedPrimary] = [:]
     /// How servers were set up when they last took writes.
     private(set) var writers: [Gauge: WriterSettings] = [:]
 
@@ -31,8 +33,11 @@ struct ReplicationView: Hashable, Sendable {
     /// Records one check of a report, with its arrival time and, if known, a lower bound on its send time.
     mutating func take(_ check: CheckReport, by process: ProcessNumber, heardAt: Instant, sentAfter: Instant?) {
         let gauge = Gauge(application: check.application, check: check.check)
+        if let halt = HaltedPrimary(check, heardAt: heardAt, after: halts[gauge]) { return halts[gauge] = halt }
+        if check.latest.outcome == .passed { halts[gauge] = nil } else { halts[gauge]?.isLatest = false }
         // A new process may be configured with another database. A probe that reached none proves nothing about either.
-        let hasSampled = check.latest.outcome != .failed || !check.latest.figures.isEmpty
+        let hasSampled: Bool =
+            check.latest.outcome != .failed || !check.latest.figures.isEmpty && check.latest.figure(.standby) == nil
         let isNew = hasSampled && reporters.updateValue(process, forKey: gauge) != process
         if isNew { (lags[gauge], restorable[gauge], received[gauge]) = (nil, nil, nil) }
         let (latest, timeline) = (check.latest, check.latest.figure(.timeline).map { Int($0) })
@@ -166,11 +171,13 @@ struct ReceivedLog: Hashable, Sendable {
 /// The settings of a server that takes writes.
 struct WriterSettings: Hashable, Sendable {
     var isSynchronous: Bool
+    var takesTestWrites: Bool
     var archiving: WALArchiving?
     var seenAt: Instant
 
     fileprivate init(_ observation: Observation, seenAt: Instant) {
         isSynchronous = observation.figure(.synchronous) == 1
+        takesTestWrites = observation.figure(.testWrites) != nil
         archiving = observation.archiving
         self.seenAt = seenAt
     }

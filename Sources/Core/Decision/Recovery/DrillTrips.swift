@@ -10,8 +10,7 @@ extension Recovery {
     mutating func beginTrip(for drill: Drill, of state: ApplicationState) -> Bool {
         let request = Attribution(by: Self.planner, reason: "drill \(drill.id)", drill: drill.id)
         let intent = Intent(application: state.plan.application, cause: .switchover(request))
-        let (target, denials) = judge(intent, state)
-        guard let target, denials.isEmpty else {
+        guard let judged = denialsWithProbe(intent, state), let target = judged.target, judged.denials.isEmpty else {
             scheduleReview()
             return false
         }
@@ -20,7 +19,7 @@ extension Recovery {
     }
 
     /// The author in the journal of moves that only the plan requests.
-    private static var planner: OperatorName { "holdfast" }
+    static var planner: OperatorName { "holdfast" }
 
     /// An operator may leave an unhealthy region; a drill leaves only the home region, and only while it is healthy.
     func drillDenial(to cause: FailoverCause, _ state: ApplicationState) -> [Denial] {
@@ -78,7 +77,7 @@ extension Recovery {
         else { return }
         let request = Attribution(by: Self.planner, reason: "the end of drill \(trip.drill)", drill: trip.drill)
         let intent = Intent(application: application, cause: .failback(request), target: home)
-        let denials = judge(intent, state).denials
+        guard let denials = denialsWithProbe(intent, state)?.denials else { return }
         guard !denials.isEmpty else {
             _ = begin(intent, moveTo: home)
             return

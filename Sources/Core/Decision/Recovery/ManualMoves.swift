@@ -2,6 +2,14 @@ import Domain
 import OperatorAPI
 import Runbook
 
+/// A request for a planned move that is answered when its ``CatchUpProbe`` has ended.
+struct DeferredMove: Sendable {
+    fileprivate let move: MoveRequest
+    fileprivate let drill: DrillID?
+    fileprivate let request: RequestNumber
+    fileprivate let name: OperatorName
+}
+
 // Moves that operators request, and their dry runs. They pass the same gates as those that a scenario starts.
 extension Recovery {
     /// Moves an application at an operator's request. With `drill`, the move starts that drill.
@@ -39,6 +47,15 @@ extension Recovery {
         for index in denials.indices where denials[index].gate == .targetHealth {
             denials[index].reason += remark(onHealing: best ?? target, state)
         }
+        if denials.isEmpty, let best {
+            guard let found = probeCatchUp(of: best, for: intent, owner: .request(request)) else {
+                guard deferredMoves.count < Self.maxDeferredMoves else {
+                    return answer(request, .refused, "too many planned moves are being checked: try again in a moment")
+                }
+                return deferredMoves.append(DeferredMove(move: moveRequest, drill: drill, request: request, name: name))
+            }
+            denials = found
+        }
         var view = moveView(moveRequest, intent.cause, state, best, denials)
         guard denials.isEmpty, let chosen = best else {
             let reasons = denials.map(\.description).joined(separator: "; ")
@@ -65,6 +82,20 @@ extension Recovery {
         }
         answer(request, .done, "moving \(moveRequest.application) to \(chosen)\(needless)", body: .move(view))
     }
+
+    /// Each is judged anew, so that no gate can have closed during the wait.
+    mutating func reviewDeferredMoves() {
+        for deferred in exchange(&deferredMoves, with: []) {
+            if let refusal = refusalWhileWatching(.move(deferred.move)) {
+                answer(deferred.request, .refused, refusal)
+            } else {
+                move(deferred.move, of: deferred.drill, for: deferred.request, by: deferred.name)
+            }
+        }
+    }
+
+    /// Every review evaluates their gates.
+    private static var maxDeferredMoves: Int { 256 }
 
     /// Says when a recovering target may count as healthy; empty if it is not recovering.
     private func remark(onHealing target: RegionID?, _ state: ApplicationState) -> String {

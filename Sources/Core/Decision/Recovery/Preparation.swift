@@ -33,7 +33,7 @@ extension Recovery {
         else { return }
         let target = preparation.state.header.target
         let intent = Intent(application: application, cause: cause, target: target, preparation: preparation.id)
-        let denials = judge(intent, state).denials
+        guard let denials = denialsWithProbe(intent, state)?.denials else { return }
         if denials.isEmpty {
             advance(preparation.id, .gatesSeen(denial: nil))
             open(intent, to: target)

@@ -8,6 +8,11 @@ extension Recovery {
         guard let state = cluster.applications[intent.application], state.openProposal == nil else {
             return nil
         }
+        let wait: Duration =
+            state.plan.detection.proposalDeadline + state.plan.maxFencingHookTime
+            + snapshot.maxWaitForHandOver(of: intent.application)
+        // An open proposal already stops writes.
+        let budget: Duration? = downtimeBudget(for: intent.cause, from: state.assignment.region, state.plan)
         let proposal = Proposal(
             number: state.lastProposal.next,
             application: intent.application,
@@ -16,8 +21,7 @@ extension Recovery {
             target: target,
             cause: intent.cause,
             proof: intent.cause.proof,
-            deadline: now.wall + state.plan.detection.proposalDeadline + state.plan.maxFencingHookTime
-                + snapshot.maxWaitForHandOver(of: intent.application),
+            deadline: now.wall + min(wait, budget ?? wait),
             preparation: intent.preparation
         )
         endDrill(of: intent.application, because: "\(intent.cause.summary) takes over")
@@ -39,7 +43,8 @@ extension Recovery {
             guard context.hasWaitedForReports(state.plan.detection) else { return }
             return close(proposal, denials.joined(separator: "; "))
         }
-        guard !stopMove(preemptedBy: proposal, state) else { return }
+        let overdue: ExecutionState? = overdueMove(undoneBy: proposal)
+        guard overdue != nil || !stopMove(preemptedBy: proposal, state) else { return }
         let voters = snapshot.voters(for: proposal)
         let isVoted = snapshot.controllerSet.isMajority(where: voters.contains)
         switch isVoted ? proof(for: proposal, state) : .pending {
@@ -47,6 +52,7 @@ extension Recovery {
         case .failed(let reason): close(proposal, reason)
         case .given:
             votedAt[proposal.application] = votedAt[proposal.application] ?? now.instant
+            if let overdue, !abandon(overdue, for: proposal, state) { return }
             if context.outcome.records.count < Self.maxRecordsBeforeCommit { commit(proposal, by: voters) }
         }
     }
@@ -79,6 +85,7 @@ extension Recovery {
         )
         if isPlanted(.gatesAreNotSeenAgain) { return [] }
         if case .declaration = proposal.cause { return self.denials(ofDeclaring: state) }
+        if let move = overdueMove(undoneBy: proposal) { return self.denials(ofUndoing: move, intent, state) }
         let denials = bestTarget(for: intent).denials.map(\.description)
         guard case .scenario(let id, _) = proposal.cause else { return denials }
         let verdicts = state.plan.scenario(id)?.when.verdicts ?? []
@@ -113,11 +120,14 @@ extension Recovery {
         guard let state = cluster.applications[proposal.application],
             var scenario = state.plan.movingScenario(for: proposal.cause)
         else { return close(proposal, "the plan has no runbook for it any more") }
-        guard !awaitsStandbySamples(for: proposal, state) else { return }
+        guard !awaitsStandbySamples(for: proposal, state),
+            !monitoring.awaitsHaltSample(of: state, after: votedAt[proposal.application] ?? now.instant)
+        else { return }
+        let isLossless: Bool = overdueMove(undoneBy: proposal) != nil
         let loss = loss(in: proposal.target, state, by: scenario)
         var passedOver: [PreparedStep]?
-        if proposal.cause.permitsRollback, rollback(to: proposal.target, state) != nil {
-            (scenario, passedOver) = scenario.rollingBack(from: proposal.source, at: now.wall)
+        if isLossless || proposal.cause.permitsRollback && rollback(to: proposal.target, state) != nil {
+            (scenario, passedOver) = scenario.rollingBack(from: proposal.source, isLossless: isLossless, at: now.wall)
         }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         if proposal.cause.operatorRequest == nil, loss != nil || state.plan.mayLoseWrites {
@@ -133,11 +143,11 @@ extension Recovery {
             from: proposal.source,
             to: proposal.target,
             epoch: proposal.epoch.next,
-            kind: proposal.cause.operatorRequest == nil ? .automatic : .manual,
+            kind: proposal.cause.operatorRequest == nil || isLossless ? .automatic : .manual,
             drill: proposal.cause.drill,
             prepared: preparation?.preparedSteps ?? passedOver,
             inputs: proposal.cause.operatorRequest?.inputs,
-            lossBound: loss?.loss
+            lossBound: isLossless ? .zero : loss?.loss
         )
     }
 

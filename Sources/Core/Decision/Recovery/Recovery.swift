@@ -29,6 +29,9 @@ struct Recovery: Layer {
     var printed = PrintedLines()
     var dnsWatch = DNSWatch()
     var obstacleWatch = ObstacleWatch()
+    var overdueMoves = OverdueMoves()
+    var catchUps: [CatchUpProbe.Owner: CatchUpProbe] = [:]
+    var deferredMoves: [DeferredMove] = []
     /// Since when each open proposal has had its votes and its proof: its source has taken no writes since.
     var votedAt: [ApplicationID: Instant] = [:]
 
@@ -60,6 +63,7 @@ struct Recovery: Layer {
             (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDispatcher())
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             (votedAt, fencingHooks) = ([:], FencingHooks())
+            (overdueMoves, catchUps, deferredMoves) = (OverdueMoves(), [:], [])
         case .planReplaced(let before, let plan):
             notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
@@ -76,6 +80,7 @@ struct Recovery: Layer {
             finish(adoption, for: request, by: name, failure: failure)
         case .verdictsRecorded:
             reviewFailovers()
+            reviewDeferredMoves()
             driveFencingHooks()
             if !settings.isStandalone { reviewDrills() }
         case .leaderTicked: review()

@@ -3,7 +3,7 @@ import Runbook
 
 /// A failover to a database that is a primary already, or a fenced one, because the active region's database is lost.
 ///
-/// It is the way out of a move whose target died before the old primary had rejoined. Only an operator requests it,
+/// It is the way out of a move whose target died before the old primary had rejoined. An operator requests it
 /// with the override `old-primary`. It is proposed, voted on and committed like every failover, so rule S1 holds
 /// whatever the lost region does.
 struct Rollback: Hashable, Sendable {
@@ -179,13 +179,18 @@ extension ExecutionState {
 // The runbook of a rollback is that of a failover, with nothing that depends on the region which is given up.
 extension Scenario {
     /// - Returns: the scenario whose promotions accept an old primary, and its steps on the source's databases, which do not run.
-    func rollingBack(from source: RegionID, at now: Timestamp) -> (scenario: Scenario, passedOver: [PreparedStep]) {
+    func rollingBack(from source: RegionID, isLossless: Bool = false, at now: Timestamp) -> (
+        scenario: Scenario, passedOver: [PreparedStep]
+    ) {
         let (graph, atSource) = (StepGraph(runbook), runbook.filter { $0.action.isCarriedOut(inSource: source) })
         let omitted = atSource.filter { $0.action.databaseAction != nil }.map(\.id)
         var scenario = self
         scenario.runbook = runbook.map { step in
             var step = step
-            if step.action.databaseAction == .promote { step.action.with[Step.rollback] = .flag(true) }
+            if step.action.databaseAction == .promote {
+                step.action.with[Step.rollback] = .flag(true)
+                if isLossless { step.action.with[Step.lossless] = .flag(true) }
+            }
             if atSource.contains(where: { $0.id == step.id }) { step.onFailure = .continue }
             // An omitted step is done from the start, so it no longer keeps the others in order.
             let inherited = graph.upstream(of: step.needs.filter(omitted.contains))
@@ -200,6 +205,8 @@ extension Scenario {
 extension Step {
     /// The parameter of a promotion that reaches the agent as `HOLDFAST_ROLLBACK`. No plan can set it.
     fileprivate static let rollback = "rollback"
+    /// Likewise `HOLDFAST_LOSSLESS`: the abandoned target is fenced, and has provably taken no write.
+    fileprivate static let lossless: String = "lossless"
 }
 
 extension ExecutionHeader {

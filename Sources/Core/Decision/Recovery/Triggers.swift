@@ -46,6 +46,7 @@ extension Recovery {
             ask(whereActive: state)
         } else {
             reviewPreparation(of: state)
+            reviewDowntime(of: state)
             // Only the first triggered scenario counts: two would take turns at being denied and paging.
             for scenario in state.plan.scenarios where reviewTrigger(of: scenario, for: application) { return }
             moves.since[application] = nil
@@ -266,7 +267,8 @@ extension Recovery {
 
     /// How long the verdict on the region has to stand before the trigger starts its scenario; `nil` if it starts at once.
     func delay(of trigger: Trigger, on region: RegionID, of application: ApplicationID) -> Duration? {
-        let mayBeRestarting = monitoring.assessment(of: region, for: application)?.isFullyHeard == true
+        let mayBeRestarting: Bool =
+            monitoring.assessment(of: region, for: application).map { $0.isFullyHeard && !$0.isServerLost } == true
         return [trigger.standing, mayBeRestarting ? trigger.restartGrace : nil].compactMap(\.self).max()
     }
 

@@ -38,7 +38,9 @@ extension ClusterState {
             applications[application]?.fences.apply(event, of: agent, at: time)
         case .failOpen(let application, let event):
             let position: JournalPosition = position
+            let wasPaused: Bool = applications[application]?.failOpen.pause != nil
             applications[application]?.apply(event, at: time, position)
+            if wasPaused != (applications[application]?.failOpen.pause != nil) { reassignSupervisingChecks() }
         case .enrolled(let agent, let region): agents[agent] = EnrolledAgent(region: region)
         case .drained(let agent, let isDrained, _, _):
             agents[agent]?.isDrained = isDrained
@@ -56,6 +58,7 @@ extension ClusterState {
 
     private mutating func set(_ freeze: Freeze?, of application: ApplicationID?) {
         if let application { applications[application]?.freeze = freeze } else { self.freeze = freeze }
+        reassignSupervisingChecks()
     }
 
     private mutating func apply(_ event: NotificationEvent) {

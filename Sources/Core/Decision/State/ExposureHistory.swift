@@ -87,7 +87,8 @@ extension Plan {
 package struct RecoveryTimes: Hashable, Sendable {
     /// Since when the active region has not been healthy.
     private var unhealthySince: Timestamp?
-    private var requestedAt: Timestamp?
+    /// When the last move was proposed.
+    private(set) var requestedAt: Timestamp?
     private var starts: [ExecutionID: Timestamp] = [:]
     /// The last execution that repairs the active region in place; earlier ones have not succeeded.
     private var recovering: ExecutionID?

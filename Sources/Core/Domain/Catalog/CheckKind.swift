@@ -191,6 +191,16 @@ extension CheckKind {
                     "warns if more of the connections are in use, in percent"
                 ),
                 .optional("transaction_above", .duration, "warns if a transaction is open for longer"),
+                .optional(
+                    superviseParameter,
+                    .flag,
+                    "true: a primary that crashes or hangs is restarted; if that fails, its region is `failed`"
+                ),
+                .optional(
+                    "hang_timeout",
+                    .duration,
+                    "with `supervise`: how long it may hang after a failed check; default: 6s"
+                ),
             ]
         ),
         subject: .database

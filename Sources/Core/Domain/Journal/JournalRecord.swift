@@ -196,7 +196,7 @@ extension JournalEvent: Codable {
 package enum JournalKinds {
     /// Increment it with every new kind of event or subject, and define the fallback for older readers in
     /// ``JournalEvent/readable(by:)``.
-    package static let newest = 7
+    package static let newest = 8
     /// The first version that has all pages, follow-ups and approvals.
     package static let people = 3
     /// The first version that has tokens and idempotency keys.
@@ -207,6 +207,8 @@ package enum JournalKinds {
     package static let restores: Int = 6
     /// The first version that has fail-open fences, pauses, watch-only plans, replicated files and the removal of plans.
     package static let dayTwo: Int = 7
+    /// The first version that supervises databases and rolls overdue moves back.
+    package static let supervision: Int = 8
 }
 
 extension JournalEvent {

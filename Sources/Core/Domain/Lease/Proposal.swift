@@ -94,7 +94,7 @@ package struct Attribution: Hashable, Codable, Sendable {
     package var overrides: [GateOverride]
     /// The values given for the scenario's inputs; `nil` for none.
     package var inputs: [String: String]?
-    /// The execution whose restore it undoes, if it does.
+    /// The execution whose restore or planned move it undoes, if it does.
     package var undoes: ExecutionID?
     /// Set for the moves of standalone runs.
     package var standalone: StandaloneMove?

@@ -48,6 +48,8 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case targetChecksDown = "target-checks-down"
     /// The target's database is an old primary, or was promoted outside Holdfast.
     case targetNotStandby = "target-not-standby"
+    /// A test write did not reach the target of a planned move.
+    case targetNotCatchingUp = "target-not-catching-up"
     /// The host of the old primary does not report, which prevents a rollback.
     case targetHostDown = "target-host-down"
     /// No agent in the target can hold the write lease.

@@ -28,6 +28,12 @@ package enum ReplicationFigure: String, Sendable {
     case synchronous = "replication_synchronous"
     /// The ``WALArchiving`` of a server, by its number.
     case archiving = "wal_archiving"
+    /// Present while a primary provably takes no writes. The value changes if it may have taken some since the last sample.
+    case halted = "server_halted"
+    /// The end of a halted primary's WAL, read from its files.
+    case finalEnd = "log_final_bytes"
+    /// 1 if the files of a server that does not answer show that it has not been promoted.
+    case standby = "server_standby"
 }
 
 /// Whether a server archives its WAL; for a standby, whether it would after a promotion.

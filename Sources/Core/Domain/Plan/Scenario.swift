@@ -24,6 +24,8 @@ package struct Scenario: Hashable, Codable, Sendable {
     package var objectives: Objectives?
     /// The backups with which its hooks replace production data; `nil` if the plan does not say.
     package var restores: [BackupName]?
+    /// How long a planned move may stop writes before it is rolled back; `nil` for the default.
+    package var maxDowntime: Duration?
 
     package init(id: ScenarioID, when trigger: Trigger, mode: Mode, movesRegion: Bool, runbook: [Step]) {
         self.id = id

@@ -133,6 +133,26 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case anyProcessTakesPermits
     /// A fencing hook that failed counts as proof.
     case failedFencingHookCounts
+
+    // MARK: 3.11, supervised databases
+
+    /// A server that is recovering, or was shut down, counts as lost.
+    case everyServerFaultIsALoss
+    /// A lost server does not make its region `failed`.
+    case lostServersAreIgnored
+    /// Agents restart servers during a freeze.
+    case freezesAllowRestarts
+    /// A primary that was once seen halted counts as halted, although its agent has fallen silent.
+    case haltsNeverEnd
+
+    // MARK: 3.12, planned moves
+
+    /// A planned move fences its source without seeing a fresh write reach the target.
+    case sampledLagIsProof
+    /// A planned move that does not promote its target is never rolled back.
+    case downtimeIsUnlimited
+    /// A move is rolled back although its target may have been promoted.
+    case silentTargetsAreRolledBack
 }
 
 extension PlantedBug {

@@ -46,7 +46,8 @@ package enum Lint {
         AutomaticRule(), RegionWithoutAgentsRule(), FencingRule(), FencedPortRule(), ControllerRule(),
         // Whether the recovery works.
         StepRule(), EachAgentRule(), HookRule(), ReservedNameRule(), MoveRule(), PromotionRule(), FenceRule(),
-        RejoinRule(), SourceDependencyRule(), PreparationRule(), ColdRegionRule(), BuiltAddressRule(), RehearsalRule(),
+        RejoinRule(), SourceDependencyRule(), PreparationRule(), DowntimeBudgetRule(), ColdRegionRule(),
+        BuiltAddressRule(), RehearsalRule(),
         RestoreRule(), FileReplicationRule(), StandaloneRule(), InvalidationRule(),
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), CloudflareRule(), ReplicatedBucketRule(), VerificationRule(),
         NotFencedRule(),

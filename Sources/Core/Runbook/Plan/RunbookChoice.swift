@@ -34,6 +34,11 @@ extension Scenario {
     /// The steps that promote databases.
     var promotions: [Step] { runbook.filter { $0.action.databaseAction == .promote } }
 
+    /// The databases that its runbook promotes.
+    package var promotedDatabases: [String] {
+        Set(promotions.compactMap { $0.action.with["database"]?.scalarText }).sorted()
+    }
+
     /// Whether each database that it promotes first gets everything that its source wrote.
     package var waitsForLastWrite: Bool {
         !promotions.isEmpty && promotions.allSatisfy(\.waitsForLastWrite)

@@ -152,7 +152,7 @@ package struct PostgresChecks: Sendable {
 }
 
 extension AssignedCheck {
-    fileprivate func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
+    func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
 }
 
 extension ServerState {

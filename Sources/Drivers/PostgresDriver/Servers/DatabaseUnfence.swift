@@ -148,7 +148,7 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
             let message = "this host does not hold the write lease of \(operation.definition.application)"
             throw PortError(.rejected, message + Self.remedy)
         }
-        let others = try probeOthers()
+        let others: [ReplicationState] = operation.isLosslessRollback ? [] : try probeOthers()
         for other in others { try require(other, notBeyond: timeline) }
         return others
     }

@@ -48,7 +48,8 @@ struct ServerFiles: Sendable {
             }
             try await makeDirectory(aside)
         }
-        guard let lock = try FileLock.take("\(aside)/lock", .exclusive) else {
+        // The supervisor takes it for an instant, to test it.
+        guard let lock = try FileLock.take("\(aside)/lock", .exclusive, within: .milliseconds(500)) else {
             throw PortError(.unavailable, "another process is working on \(data): wait for it, or stop it")
         }
         return lock

@@ -51,6 +51,7 @@ package struct ServerOperation: Sendable {
     }
 
     var isManual: Bool { origin == nil }
+    var isLosslessRollback: Bool { origin?.isLossless == true }
     /// When it was requested, and by whom, for display.
     var reason: String { "\(SystemTime().wall) \(origin.map { "by \($0.execution)" } ?? cause)" }
 

@@ -13,7 +13,7 @@ struct ServerProcesses: Sendable {
     var isEmpty: Bool { living.isEmpty }
 
     /// The process that has started the others.
-    var first: pid_t? { living.heads.first { !$0.servesSession }?.pid }
+    var first: pid_t? { living.postmaster?.pid }
 
     /// The segment of the WAL that the server waits for while it accepts no connections yet; `nil` if it is busy with
     /// one.
@@ -35,9 +35,19 @@ struct ServerProcesses: Sendable {
             // Sessions end at once, and everything committed reaches the disk and the standbys.
             if end(victims, by: SIGINT, within: Self.gracefulStopTimeout) { return nil }
             if end(victims, by: SIGQUIT, within: Self.immediateStopTimeout) { return nil }
-            return kill(victims)
+            return killAndWait(victims)
         }
         if let failure { throw failure }
+    }
+
+    /// Ends these processes at once, as a crash would.
+    ///
+    /// - Throws: ``PortError/Code/unavailable`` when one of them does not vanish because the kernel holds it.
+    func kill(_ victims: [ProcessEntry]) async throws(PortError) {
+        for process in victims where ProcessEntry(pid: process.pid)?.isSame(as: process) == true {
+            Glibc.kill(process.pid, SIGKILL)
+        }
+        if let failure = await DedicatedThread.run({ killAndWait(victims) }) { throw failure }
     }
 
     /// Ends sessions as `pg_terminate_backend` does, which the agent's role may not call for all of them (PostgreSQL 15, 19.5).
@@ -67,7 +77,7 @@ struct ServerProcesses: Sendable {
         return true
     }
 
-    private func kill(_ victims: [ProcessEntry]) -> PortError? {
+    private func killAndWait(_ victims: [ProcessEntry]) -> PortError? {
         let deadline = SystemTime().instant + Self.killTimeout
         // The first process goes together with its children, because it would replace them.
         while let process = left(of: victims).heads.first {
@@ -87,7 +97,7 @@ struct ServerProcesses: Sendable {
     }
 
     /// In a container the same path may be another directory, and another path may be this one.
-    private var living: [ProcessEntry] {
+    var living: [ProcessEntry] {
         let directory = DirectoryIdentity(data)
         return ProcessEntry.all { pid in
             let place = "/proc/\(pid)/cwd"
@@ -124,6 +134,8 @@ struct DirectoryIdentity: Hashable {
 }
 
 extension [ProcessEntry] {
+    var postmaster: ProcessEntry? { heads.first { !$0.servesSession } }
+
     /// Those that no other one of them has started.
     fileprivate var heads: [ProcessEntry] { filter { process in !contains { $0.pid == process.parent } } }
 }

@@ -22,6 +22,13 @@ extension Scenario {
         ),
         .optional("objectives", \.objectives, .section(Objectives.keys), "those that differ from the plan's"),
         .optional(
+            "max_downtime",
+            \.maxDowntime,
+            .duration,
+            "a planned move whose target is not promoted within this time is rolled back",
+            default: "1m if only `postgres.fence` precedes the promotion, otherwise no limit"
+        ),
+        .optional(
             "inputs",
             \.inputs,
             .named(ScenarioInput.keys, by: \.id),

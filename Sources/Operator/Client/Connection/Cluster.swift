@@ -191,7 +191,9 @@ package final class Cluster: Sendable {
     /// A query moves on quickly if a controller hangs. A command without an idempotency key waits, because it cannot be
     /// retried elsewhere. An API request starts over after the last controller, while other requests wait for its slot.
     private func timeout(for command: OperatorCommand, _ route: OperatorRoute) -> Duration {
-        isRepeatable(command) && (!route.isOver || program != nil) ? Self.shortTimeout : Self.longTimeout
+        // A planned move is answered only after a test write has reached its target.
+        if case .move(let move) = command, move.kind != .failover { return Self.longTimeout }
+        return isRepeatable(command) && (!route.isOver || program != nil) ? Self.shortTimeout : Self.longTimeout
     }
 
     private func showWaitNotice() async {

@@ -63,7 +63,7 @@ extension DocComments {
         Attribution.acceptedLoss The largest data loss that is accepted.
         Attribution.overrides Gates that are overridden by name.
         Attribution.inputs The values given for the scenario's inputs; absent for none.
-        Attribution.undoes The execution whose restore it undoes, if it does.
+        Attribution.undoes The execution whose restore or planned move it undoes, if it does.
         Attribution.standalone Set for the moves of standalone runs.
         Attribution.stoppedRegion The region that the operator states is stopped.
         BackupHead The part of the state that a backup keeps beside the journal, and where the journal ends.
@@ -782,6 +782,7 @@ extension DocComments {
         ReasonCode/target-unseen No other region sees the target up.
         ReasonCode/target-checks-down Checks of the target are down.
         ReasonCode/target-not-standby The target's database is an old primary, or was promoted outside Holdfast.
+        ReasonCode/target-not-catching-up A test write did not reach the target of a planned move.
         ReasonCode/target-host-down The host of the old primary does not report, which prevents a rollback.
         ReasonCode/no-lease-holder No agent in the target can hold the write lease.
         ReasonCode/loss-exceeds-rpo The data loss would exceed the RPO.
@@ -889,6 +890,7 @@ extension DocComments {
         Scenario.inputs The values that an operator gives when starting it.
         Scenario.objectives The objectives that differ from the plan's.
         Scenario.restores The backups with which its hooks replace production data; absent if the plan does not say.
+        Scenario.maxDowntime How long a planned move may stop writes before it is rolled back; absent for the default.
         Scenario.Mode Whether the runbook starts by itself or after approval.
         Scenario.Mode/automatic
         Scenario.Mode/approval An operator is asked first.

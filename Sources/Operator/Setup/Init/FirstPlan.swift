@@ -91,9 +91,10 @@ struct FirstPlan {
         let scope: String = outline.workload == nil ? "" : ", only_active: true"
         // Three agents probe each database there, and every probe is a TLS login.
         let pace: String = outline.workload == nil ? "" : ", every: 5s, timeout: 5s"
+        let supervision: String = outline.workload == nil ? ", supervise: true" : ""
         let database = outline.database.map {
             """
-              db: {uses: postgres, with: {database: "\($0)"}, critical: true\(scope)\(pace)}
+              db: {uses: postgres, with: {database: "\($0)"\(supervision)}, critical: true\(scope)\(pace)}
               replica-lag: {uses: postgres.replication, with: {database: "\($0)", warn_above: 1m}\(pace)}
 
             """
@@ -208,11 +209,15 @@ struct FirstPlan {
             \(try steps(outline, isPlanned: false))
             """
         guard outline.database != nil || !outline.directories.isEmpty else { return failure }
+        let limit: String = outline.directories.isEmpty ? "20s" : "30s"
+        let budget: String =
+            outline.postgres == nil || outline.workload != nil
+            ? "" : "\n    max_downtime: \(limit)                    # rolled back if the target is not promoted by then"
         return """
             \(failure)
               # What `holdfast switchover` and `holdfast failback` run: nothing is lost, and the old server follows the new one.
               switchover:
-                failover: true
+                failover: true\(budget)
                 runbook:
             \(try steps(outline, isPlanned: true))
             """

@@ -112,7 +112,7 @@ struct SeenFromOutside: Checker {
     }
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
-        guard proposal.cause.operatorRequest == nil else { return nil }
+        guard proposal.cause.operatorRequest == nil, !world.hasLostServer(in: proposal.source) else { return nil }
         let vantage = regions.filter { $0 != proposal.source }
         let blind = vantage.filter { from in
             let viewpoint = Viewpoint(from: from, to: proposal.source, application: proposal.application)
@@ -143,7 +143,7 @@ struct NobodyElseSeesItUp: Checker {
             world.agent(agent).map { lastFault[$0.region] = world.scheduler.now }
         case .journalled(let record):
             guard case .failover(.epochCommitted(let proposal, _, _)) = record.event,
-                proposal.cause.operatorRequest == nil
+                proposal.cause.operatorRequest == nil, !world.hasLostServer(in: proposal.source)
             else { return nil }
             sample(world)
             return judge(proposal, at: world.scheduler.now)
@@ -330,7 +330,8 @@ struct StoodLongEnough: Checker {
         case .faultBegan: faultAt = world.scheduler.now
         case .faultEnded, .stormEnded: sample(world, as: world.scheduler.now)
         case .journalled(let record):
-            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil,
+                !world.hasLostServer(in: proposal.source)
             else {
                 return nil
             }
@@ -386,7 +387,8 @@ struct NotHealed: Checker {
             if fault.lastsUntilItEnds { activeFaults -= 1 }
         case .agentStarted, .agentEnded, .controllerStarted, .controllerEnded: healthySince = world.scheduler.now
         case .journalled(let record):
-            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil,
+                !world.hasLostServer(in: proposal.source)
             else {
                 return nil
             }

@@ -80,6 +80,8 @@ struct AskedFor: Checker {
     }
 
     private func judge(_ proposal: Proposal) -> String? {
+        // The rollback of a planned move is part of that move (``PlannedMoveRules``).
+        guard proposal.cause.operatorRequest?.undoes == nil else { return nil }
         if let request = proposal.cause.operatorRequest, request.drill != nil {
             guard !drillsMove || !request.overrides.isEmpty || request.acceptedLoss != nil else { return nil }
             return "\(proposal.application) is moved to \(proposal.target) by a drill that may not"

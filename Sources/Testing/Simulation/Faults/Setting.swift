@@ -50,6 +50,8 @@ package struct Setting: Hashable, Sendable {
     package var hookFailures = 0.0
     /// Whether etcd's members, PostgreSQL servers and backups are simulated too (``Infrastructure``).
     var hasInfrastructure: Bool = false
+    /// Whether the plan also has that database supervised, and a planned move for it.
+    var supervisesDatabase: Bool = false
     /// Controllers that wake less often are cheaper to simulate.
     var shortestControllerSleep: Duration = .zero
     /// The bug whose fault schedule runs, whether or not it is planted.

@@ -98,6 +98,6 @@ extension Setting {
         database["region"] = "{{target}}"
         plan.scenarios[0].runbook[0] = Step(id: "promote", action: Action(uses: "postgres.promote", with: database))
         plan.scenarios[0].runbook[1].needs = ["promote"]
-        return plan
+        return supervisesDatabase ? supervising(plan) : plan
     }
 }

@@ -8,6 +8,8 @@ final class Infrastructure {
     private(set) var faults: [NodeFault] = []
     /// Each controller's last probe of etcd.
     private(set) var probes: [ControllerID: StoreProbe] = [:]
+    /// When an agent last ran a check that lets it restart its server.
+    private(set) var supervisedAt: Instant = .boot
     private var storeCuts: [Fault] = []
 
     init(of world: World) { self.world = world }
@@ -76,6 +78,7 @@ final class Infrastructure {
         }
         let hosts: [AgentHost] = world.agents.filter { hasDatabase($0.id) }
         servers.running = Set(hosts.filter { $0.isPowered && !has(.databaseStopped($0.region)) }.map(\.region))
+            .subtracting(servers.outages.keys)
         servers.withoutSlot = Set(hosts.map(\.region).filter { has(.slotDropped($0)) })
         servers.areConnected = zip(hosts, hosts.dropFirst()).allSatisfy {
             world.network.canTalk(.region($0.region), .region($1.region))
@@ -128,6 +131,7 @@ final class Infrastructure {
     func observe(_ check: AssignedCheck, by agent: AgentID) -> Observation? {
         guard check.uses.kind == .backup || check.uses.kind?.probesDatabase == true else { return nil }
         guard hasDatabase(agent) else { return Observation(.notRun, "agent.yaml does not define it") }
+        if check.with[CheckKind.superviseParameter] != nil { supervisedAt = world.scheduler.now }
         guard check.uses.kind == .backup else { return servers.observe(check) }
         return has(.backupsStale(check.subject))
             ? Observation(.failed, "the newest backup is 2d old", [.restorable: 172_800])

@@ -21,8 +21,14 @@ struct PostgresServers {
     var areConnected: Bool = true
     /// The standbys whose replication slot is missing.
     var withoutSlot: Set<RegionID> = []
+    /// The primaries that are down while their applications' health checks pass.
+    var outages: [RegionID: ServerFault] = [:]
 
     func isPrimary(_ region: RegionID) -> Bool { servers[region]?.isPrimary == true }
+
+    func isAhead(_ region: RegionID, of other: RegionID) -> Bool {
+        servers[region]?.position ?? 0 > servers[other]?.position ?? 0
+    }
 
     /// The other server, if it is a primary that answers.
     private func source(of region: RegionID) -> Server? {
@@ -72,18 +78,30 @@ struct PostgresServers {
         return description
     }
 
+    private func failure(of check: AssignedCheck) -> Observation {
+        var figures: [ReplicationFigure: Double] = [:]
+        if check.uses.kind == .postgresReplication, let server = servers[check.subject] {
+            figures =
+                server.isPrimary
+                ? [.halted: server.position, .finalEnd: server.position, .timeline: server.timeline] : [.standby: 1]
+        }
+        var observation = Observation(.failed, "its server does not run; on its host: \(Self.startCommand)", figures)
+        if check.with[CheckKind.superviseParameter] != nil { observation.serverFault = outages[check.subject] }
+        return observation
+    }
+
     /// The result of the check `postgres` or `postgres.replication`.
     func observe(_ check: AssignedCheck) -> Observation {
         let region: RegionID = check.subject
         guard running.contains(region), let server = servers[region] else {
-            return Observation(.failed, "its server does not run; on its host: \(Self.startCommand)")
+            return failure(of: check)
         }
         guard check.uses.kind == .postgresReplication else {
             return Observation(.passed, server.isPrimary ? "primary, takes writes" : "standby")
         }
         var figures: [ReplicationFigure: Double] = [.timeline: server.timeline]
         if server.isPrimary {
-            (figures[.end], figures[.fork]) = (server.position, server.fork)
+            (figures[.end], figures[.fork], figures[.testWrites]) = (server.position, server.fork, 0)
             return Observation(.passed, "primary", figures)
         }
         (figures[.received], figures[.lag]) = (server.position, server.lag / .seconds(1))

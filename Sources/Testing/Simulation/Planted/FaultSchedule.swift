@@ -33,6 +33,7 @@ final class FaultSchedule {
     func see(_ event: WorldEvent) {
         guard !isOver, world.scheduler.now >= pausedUntil else { return }
         react(to: event)
+        disturbPromotion(for: bug, on: event)
     }
 
     /// Prevents a repetition of the last action for a while.
@@ -263,6 +264,9 @@ extension FaultSchedule {
         case .permitsTimeOut, .failedFencingHookCounts, .resumeForgetsPermits, .permitsAreSentUnstored,
             .releasedPermitsAreTaken, .anyProcessTakesPermits:
             return hidePermit(for: bug)
+        case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
+            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:
+            return disturbDatabase(for: bug)
         case .nobodyIsToldWithoutQuorum:
             strike(.storeDown, for: .seconds(80))
             return .seconds(200)

@@ -107,6 +107,11 @@ extension Setting {
             regions.append(Region(id: "d", role: .witness))
             if bug == .newestBackupCounts { rpo = .seconds(10) }
             if bug == .failedRehearsalIsIgnored || bug == .activeRegionIsRehearsed { drillsEvery = .seconds(20) }
+        case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
+            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:
+            let seed: UInt64 = seed
+            self = .ofNodeFailures
+            (self.seed, exposedBug, supervisesDatabase) = (seed, bug, true)
         case .permitsTimeOut: fencing = .confirmed
         case .failedFencingHookCounts: (fencing, hasFencingHook, hookFailures) = (.confirmed, true, 1)
         case .resumeForgetsPermits, .permitsAreSentUnstored, .releasedPermitsAreTaken, .anyProcessTakesPermits:

@@ -74,6 +74,7 @@ extension World {
         if let infrastructure, request.hook == PostgresServers.hook(.promote), let host = self.agent(agent) {
             return infrastructure.servers.promote(in: host.region, isRollback: request.parameters["rollback"] != nil)
         }
+        if request.hook == PostgresServers.hook(.fence) { return .succeeded(outputs: ["lsn": "0/0"]) }
         guard case .succeeded = state, let region = setting.coldStandby, request.parameters["target"] == region.rawValue
         else { return state }
         let place = Place(application: request.application, region: region)

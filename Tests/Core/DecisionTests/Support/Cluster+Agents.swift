@@ -164,6 +164,10 @@ extension Cluster {
             took: .milliseconds(20),
             figures: check.check == "lag" ? figures(of: check.subject) : [:]
         )
+        if check.uses == "postgres", !unsupervised.contains(region) {
+            (observation.isSupervised, observation.serverFault) = (true, serverFaults[region])
+            if observation.serverFault != nil { observation.outcome = .failed }
+        }
         observation.lookback = lookbacks[check.check]
         observation.notes = checkNotes[check.subject]
         return isSeen && warning.contains(check.check) ? observation.warning("it ends soon") : observation

@@ -38,6 +38,9 @@ final class Cluster {
     var gauges: [RegionID: Double] = [:]
     /// What the same check reports about each region's WAL.
     var logs: [RegionID: [ReplicationFigure: Double]] = [:]
+    /// Why checks of kind `postgres` fail in a region, and where its agents are too old to say.
+    var serverFaults: [RegionID: ServerFault] = [:]
+    var unsupervised: Set<RegionID> = []
     /// Checks that no agent can run.
     var unrunnable: Set<CheckID> = []
     /// Checks that fail everywhere.

@@ -10,7 +10,15 @@ import Testing
     static let samples =
         wordSamples + judgementSamples + recoverySamples + sufficiencySamples + alertingSamples + backupSamples
         + coldSamples + fileSamples
-        + restoreSamples + [standaloneSample, invalidationSample]
+        + restoreSamples + [standaloneSample, invalidationSample] + downtimeSamples
+
+    private static let downtimeSamples = [("1s", "error"), ("30s", "warning")].map { budget, severity in
+        LintSample(
+            "    mode: automatic",
+            "    max_downtime: \(budget)\n    mode: automatic",
+            "\(severity) no-rollback scenarios.region-failure.max_downtime"
+        )
+    }
 
     private static let invalidationSample = LintSample(
         "      - {id: dns,",

@@ -228,11 +228,7 @@ extension Plan {
     }
 
     /// The databases that its runbooks promote.
-    var promotedDatabases: [String] {
-        let actions = scenarios.filter(\.movesRegion).flatMap(\.runbook).map(\.action)
-        let promotions = actions.filter { $0.databaseAction == .promote }
-        return Set(promotions.compactMap { $0.with["database"]?.scalarText }).sorted()
-    }
+    var promotedDatabases: [String] { Set(scenarios.filter(\.movesRegion).flatMap(\.promotedDatabases)).sorted() }
 }
 
 extension Scenario {

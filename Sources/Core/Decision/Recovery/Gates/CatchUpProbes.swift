@@ -1,0 +1,143 @@
+import Domain
+import Runbook
+
+/// Watches whether a write that the source makes from now on reaches the target of a planned move (safety contract, 3.12).
+///
+/// Agents make a test write every two seconds, so an idle database passes too.
+struct CatchUpProbe: Sendable {
+    /// Who waits for the result.
+    enum Owner: Hashable, Sendable {
+        case request(RequestNumber)
+        /// Its drill, or its prepared move.
+        case application(ApplicationID)
+    }
+
+    fileprivate let target: RegionID
+    fileprivate let beganAt: Instant
+    fileprivate var polledAt: Instant
+    /// The replication checks that have yet to show the write.
+    fileprivate var awaited: [CheckDefinition]
+    /// Where the source's WAL ended in each check's first sample since the beginning.
+    fileprivate var baselines: [CheckID: LogPosition] = [:]
+
+    /// Two samples, a test write and their reports, with a margin for busy hosts.
+    fileprivate var timeout: Duration { (awaited.map(\.every).max() ?? .zero) * 2 + .seconds(10) }
+
+    /// With a slower check, a request would outlast the timeout of the HTTP API.
+    fileprivate static let maxInterval: Duration = .seconds(5)
+    /// A probe that is not polled for this long was abandoned, and its samples are stale.
+    fileprivate static let maxPollGap: Duration = .seconds(3)
+}
+
+extension Recovery {
+    /// Begins or continues the probe for a move that no gate denies.
+    ///
+    /// - Returns: `nil` while the write is awaited: poll again at the next review. Otherwise the denials, if any.
+    mutating func probeCatchUp(of target: RegionID, for intent: Intent, owner: CatchUpProbe.Owner) -> [Denial]? {
+        let instant: Instant = now.instant
+        catchUps = catchUps.filter { instant - $1.polledAt <= CatchUpProbe.maxPollGap }
+        guard let state = cluster.applications[intent.application] else { return [] }
+        var probe: CatchUpProbe =
+            catchUps.removeValue(forKey: owner).flatMap { $0.target == target ? $0 : nil }
+            ?? CatchUpProbe(
+                target: target,
+                beganAt: instant,
+                polledAt: instant,
+                awaited: awaitedChecks(for: intent.cause, state, to: target)
+            )
+        probe.polledAt = instant
+        var denials: [Denial] = []
+        let isOverdue: Bool = instant >= probe.beganAt + probe.timeout
+        for check in probe.awaited {
+            let source: Observation? = sample(
+                of: check,
+                with: .testWrites,
+                in: state.assignment.region,
+                state,
+                since: probe.beganAt
+            )
+            let standby: Observation? = sample(of: check, with: .received, in: target, state, since: probe.beganAt)
+            probe.baselines[check.id] = probe.baselines[check.id] ?? source?.logPosition(.end)
+            if let baseline = probe.baselines[check.id], let source, let standby,
+                standby.hasReceived(beyond: baseline, from: source, acceptingNoWrites: isOverdue)
+            {
+                probe.awaited.removeAll { $0.id == check.id }
+            } else if isOverdue {
+                let evidence: String =
+                    source == nil
+                    ? "the primary does not report"
+                    : standby.map { $0.warningText ?? $0.summary } ?? "it does not report"
+                let reason: String = """
+                    a test write did not reach \(check.databaseText) in \(target) within \(probe.timeout.text) (\(evidence)); \
+                    nothing was fenced: repair replication or let it catch up, then try again
+                    """
+                denials.append(Denial(.readiness, reason, code: .targetNotCatchingUp))
+            }
+        }
+        if probe.awaited.isEmpty || isOverdue { return denials }
+        catchUps[owner] = probe
+        scheduleReview()
+        return nil
+    }
+
+    /// The target and all denials of a move that no operator waits for; `nil` while its probe runs.
+    mutating func denialsWithProbe(_ intent: Intent, _ state: ApplicationState) -> (
+        target: RegionID?, denials: [Denial]
+    )? {
+        let (target, denials): (RegionID?, [Denial]) = judge(intent, state)
+        guard let target, denials.isEmpty else { return (target, denials) }
+        return probeCatchUp(of: target, for: intent, owner: .application(intent.application)).map { (target, $0) }
+    }
+
+    /// What `holdfast ready` notes about checks that are too slow for the probe.
+    func catchUpNotes(of state: ApplicationState) -> [String] {
+        state.plan.scenarios.filter(\.waitsForLastWrite).flatMap { checksWithTestWrites(of: $0, state) }.unique
+            .filter { $0.every > CatchUpProbe.maxInterval }
+            .map {
+                "a planned move cannot test replication first: set checks.\($0.id).every to \(CatchUpProbe.maxInterval.text) or less"
+            }
+    }
+
+    private func awaitedChecks(for cause: FailoverCause, _ state: ApplicationState, to target: RegionID)
+        -> [CheckDefinition]
+    {
+        guard cause.isPlanned, state.assignment.isActivated, !settings.isStandalone, !isPlanted(.sampledLagIsProof),
+            cause.operatorRequest?.overrides.contains(where: { $0 == .readiness || $0 == .oldPrimary }) != true,
+            state.plan.region(target)?.isCold == false, let scenario = state.plan.movingScenario(for: cause)
+        else { return [] }
+        return checksWithTestWrites(of: scenario, state).filter { $0.every <= CatchUpProbe.maxInterval }
+    }
+
+    /// The replication checks of the databases that it promotes, where the source has shown WAL positions and test writes.
+    private func checksWithTestWrites(of scenario: Scenario, _ state: ApplicationState) -> [CheckDefinition] {
+        let agents: [AgentView] = monitoring.agents.all(in: [state.assignment.region])
+        return scenario.promotedDatabases.flatMap { state.plan.gauges(of: $0) }
+            .filter { gauge in agents.contains { $0.replication.writers[gauge]?.takesTestWrites == true } }
+            .compactMap { state.plan.check($0.check) }
+    }
+
+    /// The newest result that has the figure, if its probe began since then.
+    private func sample(
+        of check: CheckDefinition,
+        with figure: ReplicationFigure,
+        in region: RegionID,
+        _ state: ApplicationState,
+        since: Instant
+    ) -> Observation? {
+        monitoring.results(about: region, of: state.plan) { $0.id == check.id }
+            .filter { $0.beganAt >= since && $0.report.latest.figure(figure) != nil }
+            .max { $0.beganAt < $1.beganAt }?.report.latest
+    }
+}
+
+extension Observation {
+    /// A source that was made read-only takes no test write. Then a connected standby that has all of its WAL passes.
+    fileprivate func hasReceived(beyond baseline: LogPosition, from source: Observation, acceptingNoWrites: Bool)
+        -> Bool
+    {
+        guard let received = logPosition(.received),
+            figure(.timeline).map({ $0 == source.figure(.timeline) }) ?? true
+        else { return false }
+        return received > baseline || acceptingNoWrites && received == source.logPosition(.end) && figure(.stopped) != 1
+    }
+}

@@ -1,0 +1,99 @@
+import Glibc
+import Host
+
+/// What the processes and files of a server on this host show, without a connection to it. Reading them may block on a hung disk.
+struct LocalServer: Sendable {
+    enum Condition: Hashable, Sendable {
+        /// A standby, a fenced server, or data that a restore or a rejoin works on.
+        case notPrimary
+        /// Its postmaster accepts no connections yet.
+        case starting
+        case running
+        /// It was shut down cleanly, or is being shut down on request.
+        case stopped
+        /// Its postmaster has gone without a clean shutdown.
+        case crashed
+        /// Its postmaster has gone, and its files do not show why.
+        case unreadable
+    }
+
+    let condition: Condition
+    let processes: [ProcessEntry]
+    let postmaster: ProcessEntry?
+    /// A promotion removes `standby.signal` before the server accepts a write.
+    let isStandby: Bool
+    /// Whether its control file is missing or corrupt.
+    let isDamaged: Bool
+    /// Set while a primary cannot write. It differs once the server has accepted connections again, because crash recovery ends with
+    /// a checkpoint.
+    let haltMark: UInt64?
+
+    init(_ files: ServerFiles) {
+        // A server that starts or stops meanwhile is in one of the two lists, so it is never mistaken for a crashed one.
+        let before: [ProcessEntry] = ServerProcesses(data: files.data).living
+        let control: ControlHeader? = ControlHeader(at: files.controlFile)
+        let pidFile: String? = TextFile.read("\(files.data)/postmaster.pid")
+        func has(_ path: String) -> Bool { (try? files.exists(path)) == true }
+        isStandby = has("\(files.data)/standby.signal")
+        let isRebuilt: Bool =
+            ["\(files.data)/recovery.signal", "\(files.data)/backup_label", files.mark].contains(where: has)
+            || files.isLocked
+        let after: [ProcessEntry] = ServerProcesses(data: files.data).living
+        processes = after + before.filter { old in !after.contains { $0.pid == old.pid } }
+        let unkilled: [ProcessEntry] = processes.filter { ProcessActivity(of: $0)?.isPending(SIGKILL) != true }
+        postmaster = unkilled.postmaster
+        isDamaged = control == nil
+        // The eighth line is the postmaster's status (PostgreSQL 15, `pidfile.h`).
+        let status: String? = pidFile?.split(separator: "\n", omittingEmptySubsequences: false).dropFirst(7).first?
+            .trimmed
+        let condition: Condition =
+            if isStandby || isRebuilt || control?.isStandby == true {
+                .notPrimary
+            } else if status == "stopping" {
+                .stopped
+            } else if postmaster != nil {
+                status == "starting" ? .starting : .running
+            } else if let control {
+                control.isClean ? .stopped : .crashed
+            } else {
+                pidFile == nil ? .unreadable : .crashed
+            }
+        self.condition = condition
+        let isHalted: Bool = condition == .starting || unkilled.isEmpty && condition != .notPrimary
+        // Checkpoints are at multiples of eight.
+        haltMark = isHalted ? control.map { $0.checkpoint + ($0.isClean ? 1 : 0) } ?? 0 : nil
+    }
+}
+
+/// The first fields of `pg_control`, which all supported versions share (PostgreSQL 15, `pg_control.h`). They are read directly,
+/// because missing programs may be why the server does not start.
+private struct ControlHeader {
+    private let state: Int32
+    let checkpoint: UInt64
+
+    init?(at path: String) {
+        guard let bytes = OpenFile(at: path)?.bytes(at: 0, atMost: 40), bytes.count == 40 else { return nil }
+        state = bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: 16, as: Int32.self) }
+        checkpoint = bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: 32, as: UInt64.self) }
+        guard (1...6).contains(state), checkpoint.isMultiple(of: 8) else { return nil }
+    }
+
+    /// `DB_SHUTDOWNED`.
+    var isClean: Bool { state == 1 }
+    /// `DB_SHUTDOWNED_IN_RECOVERY` or `DB_IN_ARCHIVE_RECOVERY`.
+    var isStandby: Bool { state == 2 || state == 5 }
+}
+
+extension ServerFiles {
+    /// Whether a step works on the files. The lock file may outlast it.
+    fileprivate var isLocked: Bool {
+        guard (try? exists("\(aside)/lock")) == true else { return false }
+        do {
+            guard let lock = try FileLock.take("\(aside)/lock", .exclusive) else { return true }
+            lock.release()
+        } catch {
+            // No step can lock the files of a failed disk either.
+        }
+        return false
+    }
+}

@@ -1,0 +1,256 @@
+import AgentFile
+import Domain
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// Explains why a server of this host does not answer its checks, and restarts a primary that has crashed or hangs, if the plan asks
+/// for that (safety contract, 3.11).
+///
+/// Checks pass their results through ``annotate(_:of:)``. Each failure makes one ``examine(mayRestart:report:)`` due, which may take
+/// longer than a check.
+package final class ServerSupervisor: Sendable {
+    private struct State {
+        var policy = RestartPolicy()
+        var hangs = HangDetector()
+        /// The check that has it supervised.
+        var check: AssignedCheck?
+        var isRestartDue: Bool = false
+        var isExamining: Bool = false
+        /// Whether its postmaster was visible while it answered; `nil` until it has answered.
+        var isVisible: Bool?
+        /// Whether its last failed check timed out, so that something may be listening.
+        var hasTimedOut: Bool = false
+        /// Since when an examination has been waiting for its files.
+        var readingSince: Instant?
+        var startFailure: String?
+        var restartedAt: Timestamp?
+        /// The mark of the halt for which the end of the WAL is to be read.
+        var unreadHalt: UInt64?
+        var finalWAL: (halt: UInt64, figures: [ReplicationFigure: Double])?
+
+        /// A wrong path in agent.yaml, or another process namespace, hides a server that runs.
+        func canSee(_ local: LocalServer) -> Bool {
+            isVisible == true || !local.processes.isEmpty
+                || !hasTimedOut && (local.condition != .unreadable || policy.fault != nil)
+        }
+    }
+
+    package let name: DatabaseName
+    package var application: ApplicationID { server.application }
+    private let server: ServerDefinition
+    private let sampler: ReplicationSampler
+    private let canRestart: Bool
+    private let clock = SystemTime()
+    private let state = Mutex(State())
+
+    /// `nil` unless agent.yaml says how to start its server.
+    ///
+    /// - Parameters:
+    ///   - database: the database.
+    ///   - name: its name in agent.yaml.
+    ///   - fenced: the applications whose fences on this host hold whether or not the server runs.
+    ///   - environment: the variables that may contain connection strings.
+    package init?(
+        _ database: DatabaseDefinition,
+        named name: DatabaseName,
+        fenced: Set<ApplicationID>,
+        environment: [String: String]
+    ) {
+        guard let server = database.server else { return nil }
+        self.name = name
+        self.server = server
+        sampler = ReplicationSampler(database, named: name, environment: environment)
+        canRestart = fenced.contains(server.application)
+    }
+
+    private var files: ServerFiles { ServerFiles(server, within: Self.programTimeout) { _ in } }
+
+    // MARK: Checks
+
+    /// The result of a check of this database, with what its host shows.
+    package func annotate(_ observation: Observation, of check: AssignedCheck) async -> Observation {
+        // Only an answer has figures.
+        let hasAnswered: Bool = !observation.figures.isEmpty
+        // A server whose writes hang may still answer other checks.
+        if hasAnswered, state.withLock({ $0.check?.check ?? check.check }) == check.check { await noteAnswer() }
+        guard state.withLock({ $0.isVisible }) != false else { return observation }
+        let isSilent: Bool = observation.outcome == .failed && !hasAnswered
+        if isSilent { state.withLock { $0.hasTimedOut = observation.took > check.timeout / 2 } }
+        if check.uses.kind?.readsReplication == true {
+            return isSilent ? await addingHalt(to: observation) : observation
+        }
+        return state.withLock { state in
+            guard canRestart, check.with[CheckKind.superviseParameter] == .flag(true) else {
+                if state.check?.check == check.check, state.check?.application == check.application {
+                    state.check = nil
+                }
+                return observation
+            }
+            (state.check, state.isRestartDue) = (check, isSilent)
+            return adding(state, to: observation, isSilent: isSilent)
+        }
+    }
+
+    private func noteAnswer() async {
+        var isVisible: Bool = state.withLock { $0.isVisible == true }
+        if !isVisible { isVisible = await DedicatedThread.run { !ServerProcesses(data: self.files.data).isEmpty } }
+        state.withLock { state in
+            if state.policy.noteAnswer(at: clock.instant) { state.restartedAt = clock.wall }
+            (state.isVisible, state.hangs, state.startFailure, state.finalWAL) = (isVisible, HangDetector(), nil, nil)
+        }
+    }
+
+    private func adding(_ state: State, to observation: Observation, isSilent: Bool) -> Observation {
+        var result: Observation = observation
+        result.isSupervised = true
+        if let time = state.restartedAt, clock.wall - time < .seconds(86_400) {
+            result.notes = [
+                "database \(name) crashed or hung, and its agent restarted it at \(time.text): see the server's log"
+            ]
+        }
+        let isDiskHung: Bool =
+            state.policy.fault != .stopped
+            && state.readingSince.map { clock.instant - $0 > HangDetector.minDiskStall } == true
+        guard isSilent, let fault = isDiskHung ? .lost : state.policy.fault else { return result }
+        result.serverFault = fault
+        result.summary =
+            switch fault {
+            case .recovering: "its server is starting, or recovering from a crash or a stall"
+            case .lost where isDiskHung: "its server does not answer, nor does the disk with its data"
+            case .stopped: "it was shut down, so it is not restarted; \(observation.summary)"
+            case .lost:
+                "its server has failed, and restarting it did not help: \(state.startFailure ?? "it keeps crashing")"
+            }
+        return result
+    }
+
+    /// Controllers order these facts by the time of the probe, so they are read anew for each.
+    private func addingHalt(to observation: Observation) async -> Observation {
+        let began: Instant = clock.instant
+        let local: LocalServer = await DedicatedThread.run { LocalServer(self.files) }
+        var figures: [ReplicationFigure: Double] = local.isStandby ? [.standby: 1] : [:]
+        state.withLock { state in
+            guard let mark = local.haltMark, state.canSee(local) else { return }
+            if let known = state.finalWAL, known.halt == mark {
+                figures = known.figures
+            } else if local.processes.isEmpty {
+                state.unreadHalt = mark
+            }
+            figures[.halted] = Double(mark)
+        }
+        var result: Observation = observation
+        result.took += clock.instant - began
+        for (figure, value) in figures { result.figures[figure.rawValue] = value }
+        return result
+    }
+
+    // MARK: Recovery
+
+    /// Whether ``examine(mayRestart:report:)`` has work.
+    package var isDue: Bool { state.withLock { !$0.isExamining && ($0.isRestartDue || $0.unreadHalt != nil) } }
+
+    /// Samples the server once, and restarts it if the policy says so.
+    ///
+    /// - Parameters:
+    ///   - mayRestart: whether this host holds the application's write lease.
+    ///   - report: receives a line for the log about each restart.
+    package func examine(mayRestart: @Sendable () -> Bool, report: @Sendable (String) -> Void) async {
+        guard !state.withLock({ exchange(&$0.isExamining, with: true) }) else { return }
+        defer { state.withLock { $0.isExamining = false } }
+        if let check = state.withLock({ exchange(&$0.isRestartDue, with: false) ? $0.check : nil }) {
+            await recover(by: check, mayRestart: mayRestart, report: report)
+        }
+        // Reading the WAL must not delay a restart.
+        let halt: UInt64? = state.withLock { state in
+            let halt: UInt64? = state.unreadHalt.take()
+            return state.check != nil && [nil, .recovering].contains(state.policy.fault) ? nil : halt
+        }
+        if let halt { await readFinalWAL(of: halt) }
+    }
+
+    private func recover(by check: AssignedCheck, mayRestart: () -> Bool, report: (String) -> Void) async {
+        var local: LocalServer = await sample()
+        guard state.withLock({ $0.canSee(local) }) else { return }
+        var condition: LocalServer.Condition = local.condition
+        if let postmaster = local.postmaster, [.starting, .running].contains(condition) {
+            let timeout: Duration = check.duration("hang_timeout") ?? Self.defaultHangTimeout
+            guard let found = await probe(local, postmaster, within: max(timeout, check.timeout)) else { return }
+            // An administrator may have begun to stop it meanwhile.
+            local = await sample()
+            let isSame: Bool = local.postmaster?.pid == postmaster.pid && local.condition == condition
+            condition = isSame ? found : local.condition
+        }
+        let isAllowed: Bool = mayRestart()
+        let restarts: Bool = state.withLock { state in
+            if local.isDamaged, local.condition == .running { state.policy.noteDamage() }
+            return state.policy.handle(condition, mayRestart: isAllowed && state.check != nil, at: clock.instant)
+        }
+        guard restarts else { return }
+        report(local.postmaster == nil ? "it has crashed" : "it hangs")
+        do throws(PortError) {
+            // The sessions of a dead postmaster would keep a new one from starting.
+            try await ServerProcesses(data: files.data).kill(local.processes)
+            if mayRestart() { try await files.start() }
+        } catch {
+            state.withLock { $0.startFailure = error.message }
+        }
+    }
+
+    private func sample() async -> LocalServer {
+        state.withLock { $0.readingSince = clock.instant }
+        defer { state.withLock { $0.readingSince = nil } }
+        return await DedicatedThread.run { LocalServer(self.files) }
+    }
+
+    /// Gives a running server more time to answer than a check does.
+    ///
+    /// - Returns: `crashed` if it hangs, and `starting` while it may; `nil` if it answers, or cannot be asked.
+    private func probe(_ local: LocalServer, _ postmaster: ProcessEntry, within timeout: Duration) async -> LocalServer
+        .Condition?
+    {
+        HangDetector.ping(postmaster)
+        try? await Task.sleep(for: Self.signalDelay)
+        state.withLock { state in
+            state.hangs.sample(local, at: clock.instant)
+            if state.hangs.hasStalls { state.policy.noteStall() }
+        }
+        let writes: Bool = state.withLock { $0.check?.with["writes"] != .flag(false) }
+        let result: Result<ServerState, DatabaseFault> = await sampler.probe { place throws(PostgresFailure) in
+            try ServerState(of: place, writes: writes, within: timeout + Self.signalDelay)
+        }
+        guard case .failure(.failed(let failure)) = result, !failure.isOurs else {
+            if case .success = result { await noteAnswer() }
+            return nil
+        }
+        let hung: Set<pid_t> = state.withLock { state in
+            state.hangs.sample(local, at: clock.instant)
+            return state.hangs.hung(for: timeout, at: clock.instant)
+        }
+        // 57P03: it is in crash recovery.
+        let isRecovering: Bool = failure.kind == .refused(state: "57P03")
+        if hung.contains(postmaster.pid) || !hung.isEmpty && (failure.kind == .late || isRecovering) { return .crashed }
+        return isRecovering || state.withLock({ $0.hangs.hasStalls }) ? .starting : local.condition
+    }
+
+    private func readFinalWAL(of halt: UInt64) async {
+        var figures: [ReplicationFigure: Double] = [:]
+        if let control = try? await files.control(), let end = await files.walEnd(control) {
+            figures = [.finalEnd: Double(end.bytes), .timeline: Double(control.timeline)]
+        }
+        state.withLock { ($0.finalWAL, $0.unreadHalt) = ((halt, figures), nil) }
+    }
+
+    private static let defaultHangTimeout: Duration = .seconds(6)
+    private static let signalDelay: Duration = .milliseconds(50)
+    private static let programTimeout: Duration = .seconds(30)
+}
+
+extension LeaseHolderStatus {
+    /// A fail-open fence is not enough: a server that was stopped in order to fence its region must stay stopped (safety contract, 3.9).
+    package func mayRestartServers(at now: Instant) -> Bool {
+        [activeUntil, leaseEnd].allSatisfy { $0 ?? .boot > now }
+    }
+}

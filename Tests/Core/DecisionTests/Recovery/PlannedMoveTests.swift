@@ -1,0 +1,102 @@
+import Decision
+import Domain
+import OperatorAPI
+import Runbook
+import Testing
+
+/// A planned move is all or nothing (safety contract, 3.12).
+@Suite struct PlannedMoveTests {
+    private let cluster: Cluster
+    private let request = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "patch")
+
+    init() {
+        var plan = Plan.postgres()
+        plan.scenarios[1].maxDowntime = .seconds(10)
+        cluster = Cluster.withPostgres(plan)
+    }
+
+    private var proposals: ProposalNumber? { cluster.controller.cluster.applications["app"]?.lastProposal }
+
+    /// Requests the move while the agents make test writes, and runs `meanwhile` until it is answered.
+    private func answer(meanwhile: () -> Void) throws -> OperatorAnswer {
+        cluster.logs["a"]?[.testWrites] = 1
+        cluster.run(for: .seconds(2))
+        let before = cluster.answers.count
+        _ = cluster.ask(.move(request))
+        let took = cluster.run(atMost: .seconds(20)) {
+            meanwhile()
+            return cluster.answers.count > before
+        }
+        try #require(took != nil)
+        return cluster.answers[before]
+    }
+
+    private func write(replicating: Bool) {
+        cluster.logs["a"]?[.end, default: 0] += 8
+        let end = cluster.logs["a"]?[.end]
+        if replicating { cluster.logs["b"]?[.received] = end }
+    }
+
+    private func hangInPromotion() {
+        cluster.agents["b1"]?.openHook = .running
+        _ = cluster.ask(.move(request))
+        cluster.run(for: .seconds(3))
+        cluster.logs["a"] = [.end: 5000, .timeline: 1, .fenced: 1]
+        #expect(cluster.deeds.contains("run hook postgres.promote.main on b1 epoch 2"))
+    }
+
+    @Test func moveBeginsOnceAFreshWriteHasArrived() throws {
+        #expect(try answer { write(replicating: true) }.outcome == .done)
+        #expect(proposals == 1)
+    }
+
+    @Test func standbyThatWasCurrentAMomentAgoIsNoProof() throws {
+        let answer = try answer { write(replicating: false) }
+        #expect(answer.outcome == .refused && answer.message.contains("a test write did not reach"))
+        #expect(proposals == 0 && cluster.writableRegions == ["a"])
+    }
+
+    @Test(arguments: [true, false]) func readOnlySourceNeedsAConnectedStandby(isConnected: Bool) throws {
+        cluster.logs["b"]?[.stopped] = isConnected ? nil : 1
+        #expect(try answer {}.outcome == (isConnected ? .done : .refused))
+    }
+
+    @Test(arguments: ["answers", "hangs", "new leader"]) func unpromotedTargetIsRolledBackAndOperatorsLearnWhy(
+        target: String
+    ) throws {
+        hangInPromotion()
+        if target == "hangs" { cluster.logs["b"] = [.standby: 1] }
+        if target == "new leader" { cluster.restartController() }
+        let took = cluster.run(atMost: .seconds(30)) {
+            #expect(cluster.writableRegions.count <= 1)
+            return cluster.dnsRegion == "a"
+        }
+        try #require(took != nil, "\(cluster.journal.suffix(6).map(\.event.summary))")
+        #expect(cluster.epoch == 3 && cluster.agents["a1"]?.hookParameters["rollback"] == "true")
+        #expect(cluster.pages.flatMap(\.details).contains { $0.contains("b was not promoted within 10s") })
+    }
+
+    @Test func promotionThatWinsTheRaceIsKept() throws {
+        hangInPromotion()
+        try #require(cluster.run(atMost: .seconds(10)) { proposals == 2 } != nil)
+        cluster.logs["b"] = [.end: 5200, .timeline: 2, .fork: 5000]
+        cluster.run(for: .seconds(15))
+        #expect(cluster.epoch == 2 && proposals == 2 && cluster.writableRegions == ["b"])
+        #expect(cluster.controller.cluster.executions["app-1"]?.state.phase == .forward)
+    }
+
+    @Test func silentTargetIsLeftToAnOperatorWhoIsPaged() {
+        hangInPromotion()
+        cluster.kill(agent: "b1")
+        cluster.run(for: .seconds(25))
+        #expect(cluster.epoch == 2)
+        #expect(cluster.pages.count { $0.title.contains("cannot be rolled back automatically") } == 1)
+    }
+
+    @Test func onlyABareDatabaseMoveHasADefaultBudget() {
+        var plan = Plan.postgres()
+        #expect(plan.scenarios.map(plan.downtimeBudget) == [nil, .seconds(60)])
+        plan.scenarios[1].runbook[0].action.uses = "hook"
+        #expect(plan.downtimeBudget(of: plan.scenarios[1]) == nil)
+    }
+}

@@ -1,0 +1,110 @@
+import Domain
+import Foundation
+import TestSupport
+import Testing
+
+@testable import AgentFile
+@testable import PostgresDriver
+@testable import PostgresFixtures
+
+/// A real primary crashes, hangs or is shut down under supervision (safety contract, 3.11).
+@Suite(aFewAtOnce) struct ServerSupervisorTests {
+    private let host: ServerHost
+    private let server: PostgresServer
+    private let checks: PostgresChecks
+    private let supervisor: ServerSupervisor
+
+    init() async throws {
+        host = try ServerHost()
+        server = try PostgresServer(settings: ServerHost.hints)
+        try server.execute("CREATE TABLE orders AS SELECT 7 AS number")
+        // Its pid must vanish when it is killed, and the fixture's shell would not reap it.
+        try host.control(server, "stop").expectSuccess()
+        try host.control(server, "start").expectSuccess()
+        let definition = DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition)
+        let environment = ["DSN": server.place()]
+        checks = PostgresChecks(definition, named: "main", environment: environment)
+        supervisor = try #require(
+            ServerSupervisor(definition, named: "main", fenced: ["app"], environment: environment)
+        )
+    }
+
+    /// One check, and what the agent does after it.
+    @discardableResult
+    private func round(_ kind: CheckKind = .postgres, supervise: Bool = true, hasLease: Bool = true) async
+        -> Observation
+    {
+        let check = AssignedCheck(
+            application: "app",
+            check: CheckID(kind.rawValue),
+            subject: "a",
+            planVersion: 1,
+            uses: Use(kind),
+            with: ["supervise": .flag(supervise), "hang_timeout": "1s"],
+            every: .seconds(1),
+            timeout: .seconds(1),
+            downAfter: 1,
+            upAfter: 1
+        )
+        let seen = await kind == .postgres ? checks.observeServer(for: check) : checks.observeReplication(for: check)
+        let result = await supervisor.annotate(seen, of: check)
+        await supervisor.examine(mayRestart: { hasLease }, report: host.printed.add)
+        return result
+    }
+
+    private func crash() throws { try host.control(server, "-m", "immediate", "stop").expectSuccess() }
+
+    @Test(arguments: [SIGKILL, SIGSTOP]) func killedOrHungPrimaryIsRestartedWithItsData(signal: Int32) async throws {
+        try server.signal(signal)
+        #expect(await eventually { await round().notes?.first?.contains("restarted it") == true })
+        #expect(host.printed.text.hasPrefix(signal == SIGKILL ? "it has crashed" : "it hangs"))
+        #expect(try server.execute("SELECT number FROM orders") == "7")
+    }
+
+    @Test func primaryThatCannotStartIsLostWithTheReason() async throws {
+        try crash()
+        try "broken".write(toFile: server.directory + "/postgresql.auto.conf", atomically: false, encoding: .utf8)
+        #expect(await eventually { await round().serverFault == .lost })
+        #expect(await round().summary.contains("postgresql.auto.conf"))
+    }
+
+    @Test(arguments: ["shut down", "fenced", "no lease", "not supervised"]) func serverIsNotStartedBehindAnyonesBack(
+        why: String
+    ) async throws {
+        switch why {
+        case "shut down": try host.control(server, "stop").expectSuccess()
+        case "fenced":
+            try crash()
+            try await DatabaseFence(try host.operation(on: server), stops: true).run()
+        default: try crash()
+        }
+        var last: Observation?
+        for _ in 1...6 { last = await round(supervise: why != "not supervised", hasLease: why != "no lease") }
+        #expect(last?.outcome == .failed && last?.serverFault == (why == "shut down" ? .stopped : nil))
+        #expect(!host.printed.text.contains("it has crashed"))
+    }
+
+    @Test func lockThatBlocksEveryLoginIsNoHang() async throws {
+        let session = try host.session(on: server, doing: "BEGIN; LOCK pg_authid; SELECT pg_sleep(120)")
+        defer { session.terminate() }
+        #expect(await eventually { await round().outcome == .failed })
+        let last = await round()
+        #expect(last.outcome == .failed && last.serverFault == nil && host.printed.text.isEmpty)
+    }
+
+    @Test func haltedPrimaryReportsTheWALEndThatItsStandbyHas() async throws {
+        let standby = try PostgresServer(following: server)
+        try await host.requireEqual(standby, server)
+        try host.control(server, "stop").expectSuccess()
+        #expect(await eventually { await round(.postgresReplication).figure(.finalEnd) != nil })
+        let halted = await round(.postgresReplication)
+        #expect(try halted.logPosition(.finalEnd)?.description == standby.execute("SELECT pg_last_wal_receive_lsn()"))
+        try host.control(server, "start").expectSuccess()
+        try crash()
+        #expect(
+            await eventually {
+                await ![nil, halted.figure(.halted)].contains(round(.postgresReplication).figure(.halted))
+            }
+        )
+    }
+}
