@@ -4,23 +4,36 @@ import argparse
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+from testbed.bench import outage
 from testbed.bench.by_holdfast import INSTANTS
+from testbed.bench.overload import between
 from testbed.bench.postgres import SYSTEMS, times_of
-from testbed.bench.runs import apart, spread
+from testbed.bench.runs import apart_with_retries, spread
+from testbed.bench.server_faults import FAULTS
 from testbed.bench.times import TIMES, named
-from testbed.support.programs import Failure
 
 OWN, *OTHERS = SYSTEMS
-TRIES = 3
 
 
 def add_command(commands):
-    one = commands.add_parser("postgres", help="the region of a PostgreSQL primary dies")
+    one = commands.add_parser("postgres", help="the region of a PostgreSQL primary dies, or only the primary fails")
     one.add_argument("--runs", type=int, default=20)
-    one.add_argument("--times", choices=[*TIMES, "both"], default="both")
+    one.add_argument("--times", choices=[*TIMES, "both"], help="default: both, or init with --fault")
     one.add_argument("--against", type=others, default=OTHERS, metavar=",".join(OTHERS))
     one.add_argument("--at-once", type=int, default=1, metavar="N", help="so many measurements at a time")
-    one.set_defaults(measure=measure)
+    one.add_argument("--fault", choices=[*FAULTS, "all"], help="only the primary fails, while its host keeps running")
+    one.add_argument("--limit", type=between(1, 3600), metavar="SECONDS",
+                     help=f"with --fault, how long to wait for a write (default: {outage.LIMIT})")
+    one.set_defaults(measure=measure, validate=lambda chosen: validate(one, chosen))
+
+
+def validate(parser: argparse.ArgumentParser, chosen: argparse.Namespace) -> None:
+    if chosen.limit and not chosen.fault:
+        parser.error("--limit needs --fault")
+    # OTHERS itself is the default; a list that was typed is another object.
+    has_other_peer = chosen.against is not OTHERS and set(chosen.against) - set(outage.SYSTEMS)
+    if chosen.fault and (chosen.times not in (None, "init") or chosen.at_once != 1 or has_other_peer):
+        parser.error("--fault supports only --times init, --at-once 1, and --against patroni or none")
 
 
 def others(text):
@@ -31,7 +44,9 @@ def others(text):
 
 
 def measure(chosen):
-    names = named(chosen.times)
+    if chosen.fault:
+        return outage.measure(chosen)
+    names = named(chosen.times or "both")
     # In turn, so that the moods of the machine strike all alike.
     turns = [(system, times) for _ in range(chosen.runs) for times in names for system in (OWN, *chosen.against)]
     runs = []
@@ -49,21 +64,10 @@ def measure(chosen):
 
 def run(chosen, system, times):
     """What one run has found."""
-    facts = found(chosen, system, times)
+    facts = apart_with_retries(chosen, f"{times} {system}", "postgres.py", "--system", system, "--times", times)
     words = facts.get("failure") or f"first write after {facts['write']:.2f} s, {facts['lost']} of {facts['taken']} orders lost"
     print(f"{times} {system}: {words}", file=sys.stderr, flush=True)
     return facts
-
-
-def found(chosen, system, times):
-    """On a busy machine a lab may not come up in time, which says nothing about the system: it is tried again."""
-    for _ in range(TRIES):
-        try:
-            return apart(chosen, "postgres.py", "--system", system, "--times", times)
-        except Failure as failure:
-            reason = str(failure)
-            print(f"{times} {system}: not begun: {reason}", file=sys.stderr, flush=True)
-    return {"failure": reason}
 
 
 def summary(runs):

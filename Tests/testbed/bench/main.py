@@ -72,6 +72,8 @@ def main():
     objects.add_command(commands)
     restore.add_command(commands)
     chosen = options.parse_args()
+    if "validate" in chosen:
+        chosen.validate(chosen)
     if not chosen.binaries:
         return NEEDS_PROGRAMS
     here = machine()

@@ -10,6 +10,7 @@ from testbed.support.apart import BOUND
 from testbed.support.programs import Failure
 
 HERE = Path(__file__).parent
+TRIES = 3
 
 
 def apart(chosen, script, *arguments):
@@ -19,6 +20,17 @@ def apart(chosen, script, *arguments):
     if done.returncode != 0:
         raise Failure(f"{script} {' '.join(map(str, arguments))} failed: {done.stdout.strip()}")
     return json.loads(done.stdout.splitlines()[-1])
+
+
+def apart_with_retries(chosen, name, script, *arguments):
+    """On a busy machine a lab may not come up in time, which says nothing about the system: it is tried again."""
+    for _ in range(TRIES):
+        try:
+            return apart(chosen, script, *arguments)
+        except Failure as failure:
+            reason = str(failure)
+            print(f"{name}: not begun: {reason}", file=sys.stderr, flush=True)
+    return {"failure": reason}
 
 
 def spread(values):

@@ -1,4 +1,4 @@
-"""A healthy cluster under packet loss, jitter and CPU load: does it fail over, or close a fence?"""
+"""A healthy cluster under packet loss, jitter, CPU load and maintenance: does it fail over, close a fence or restart a server?"""
 
 import argparse
 import os
@@ -7,26 +7,25 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from testbed.bench import alone, overload
+from testbed.bench import alone, maintenance, overload
 from testbed.bench.permission import PermissionWatch
 from testbed.bench.runs import apart
+from testbed.bench.supervised import Supervised
 from testbed.bench.times import TIMES
 from testbed.clients.orders import orders
-from testbed.clusters.printshop import postgres
-from testbed.clusters.printshop.plans import with_promotion
 from testbed.hosts.regions import APPLICATION, EAST, WEST
 from testbed.suites.lab.lab import Lab
 from testbed.support.programs import DEADLINE
 
 OPTIONS = ("times", "seconds", "loss", "jitter", "load")
-FIGURES = overload.FIGURES | {
+FIGURES = overload.FIGURES | maintenance.FIGURES | {
     "proposals": "proposals to move", "verdicts": "verdicts other than healthy", "incidents": "incidents",
     "elections": "leader elections", "packets": "packets between regions", "dropped": "of which dropped",
 }
 
 
 def add_command(commands: Any) -> None:
-    one = commands.add_parser("soak", help="false failovers and closed fences under packet loss, jitter and CPU load")
+    one = commands.add_parser("soak", help="false failovers, fence closings and restarts under packet loss, load and maintenance")
     add_options(one)
     one.set_defaults(measure=measure)
 
@@ -60,20 +59,25 @@ def report(facts: dict[str, Any]) -> None:
 def run(lab: Lab, chosen: argparse.Namespace) -> dict[str, Any]:
     times = TIMES[chosen.times]
     times.prepare(lab)
-    servers = postgres.begin(lab, with_promotion(postgres.looked_at(times.plan())))
+    servers = Supervised(lab, times)
+    lab.watch_until_ready()
+    routine = maintenance.Maintenance(servers)
     client = servers.start_customer("client", EAST, EAST, WEST)
     lab.wait_for("the client to write", lambda: orders(client))
     before, began = overload.closings_counted(), time.time()
-    with PermissionWatch(EAST.network, f"holdfast_{APPLICATION}") as permission:
+    with PermissionWatch(EAST.network, f"holdfast_{APPLICATION}") as permission, routine.running(chosen.seconds):
         disturbance = disturb(lab, chosen)
     ended = time.time()
     lab.wait_for("a write after the soak", lambda: orders(client)[-1].asked > ended)
     lab.expect_safe()
     after = overload.closings_counted()
-    return {name: getattr(chosen, name) for name in OPTIONS} | {
+    facts: dict[str, Any] = {name: getattr(chosen, name) for name in OPTIONS} | {
         "closings_counted": None if before is None or after is None else after - before,
         "failovers": lab.application()["epoch"] - 1,
     } | disturbance | permission.figures() | overload.writes([client], began, ended) | journalled(lab, began)
+    facts["findings"] += [f"after {at - began:.0f} s: an agent restarted a server" for at in servers.agent_restarts()[:1]]
+    facts["findings"] += routine.failures[:1]
+    return facts | routine.figures(client, began)
 
 
 def disturb(lab: Lab, chosen: argparse.Namespace) -> dict[str, float]:

@@ -36,9 +36,9 @@ CHECKS = """  db:
 OBJECTIVE = "  rto: 5m\n"
 
 
-def looked_at(plan, rpo=RPO):
+def looked_at(plan, rpo=RPO, checks=CHECKS):
     """A plan that looks at the databases, and loses no more than that many seconds of them."""
-    return changed(changed(plan, OBJECTIVE, f"{OBJECTIVE}  rpo: {rpo}s\n"), DNS, f"{CHECKS}{DNS}")
+    return changed(changed(plan, OBJECTIVE, f"{OBJECTIVE}  rpo: {rpo}s\n"), DNS, f"{checks}{DNS}")
 
 
 def begin(world, plan, is_synchronous=False):
