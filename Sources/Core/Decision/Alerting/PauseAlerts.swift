@@ -12,7 +12,7 @@ extension Alerting {
 
     /// Judged by the journal alone, so that the next leader agrees. Muting outlasts `holdfast resume`, so a recovery may have begun.
     private func reportsOutage(_ incident: Incident) -> Bool {
-        guard let region = incident.subject.lostRegion else { return false }
+        guard let region = incident.subject.lostRegion, !isPlanted(.pausesMuteOutages) else { return false }
         return Self.verdictsOfOutage.contains { incident.facts.contains(.verdict(region, $0)) }
             || incident.applications.contains {
                 incident.facts.contains(.outageInPause($0))

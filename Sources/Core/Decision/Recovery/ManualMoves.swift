@@ -125,7 +125,7 @@ extension Recovery {
         let ahead = otherStandbys(than: target, for: cause, state).filter(\.isAhead).map { $0.summary(beside: target) }
         let risk = cause.permitsRollback ? rollback(to: target, state).map { ["it is a rollback: \($0.risk)"] } : nil
         return (risk ?? []) + ahead + found.map(\.view.summary)
-            + monitoring.archivingWarnings(of: state, movingTo: target)
+            + monitoring.archivingWarnings(of: state, movingTo: target) + monitoring.dnsWarnings(of: state)
     }
 
     /// Begins a move that nothing denies: with what can be prepared, or else with the proposal.

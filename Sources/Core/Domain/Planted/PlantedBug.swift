@@ -133,6 +133,8 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case anyProcessTakesPermits
     /// A fencing hook that failed counts as proof.
     case failedFencingHookCounts
+    /// A pause also mutes the pages about an outage.
+    case pausesMuteOutages
 
     // MARK: 3.11, supervised databases
 

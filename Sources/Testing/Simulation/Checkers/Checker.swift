@@ -32,7 +32,7 @@ struct Checkers {
             HealthierTarget(), EffectsWhileLeading(), OwnTokensOnly(), NeverSilent(), JournalTellsAll(),
             InTurn(), OnePage(), OwnSilence(setting), NotHealed(setting), SeenUpBefore(setting), AgreedByMajority(),
             DNSDone(), WellForLong(setting), UpForLong(setting), Heartbeats(), DrillsGiveWay(), ColdStandbyRules(),
-            FailOpenRules(), SupervisionRules(), PlannedMoveRules(),
+            FailOpenRules(), PausedOutagePages(), SupervisionRules(), PlannedMoveRules(),
         ]
     }
 

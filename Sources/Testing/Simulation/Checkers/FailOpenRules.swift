@@ -45,3 +45,28 @@ struct FailOpenRules: Checker {
         }
     }
 }
+
+/// 3.9: the loss of a paused application's region pages, unless another fault may have kept the page from being sent.
+struct PausedOutagePages: Checker {
+    let rule: String = "3.9"
+    private var isPaused: Bool = false
+    private var hasHadFault: Bool = false
+    private var downSince: Instant?
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if let downSince, world.scheduler.now - downSince > .seconds(45) {
+            return "an outage during a pause has paged no one"
+        }
+        switch event {
+        case .faultBegan(.ordered(.pause, _)): isPaused = true
+        case .faultBegan(let fault):
+            let active: RegionID? = world.setting.applications.first.flatMap(world.activeRegion)
+            let isOnlyFault: Bool = !exchange(&hasHadFault, with: true) && world.setting.mode == .automatic
+            downSince = isPaused && isOnlyFault && fault == active.map(Fault.powerLoss) ? world.scheduler.now : nil
+        case .faultEnded(.powerLoss), .stormEnded: downSince = nil
+        case .notified(let notification, _, _) where notification.severity == .page: downSince = nil
+        default: break
+        }
+        return nil
+    }
+}

@@ -8,6 +8,10 @@ extension FaultSchedule {
             return .seconds(1)
         }
         switch bug {
+        case .pausesMuteOutages:
+            order(.pause, at: 0)
+            after(.seconds(3)) { self.strike(.powerLoss(self.source), for: .seconds(60)) }
+            return .seconds(200)
         case .resumeForgetsPermits:
             order(.pause, at: 0)
             isolateSource(at: 3000)

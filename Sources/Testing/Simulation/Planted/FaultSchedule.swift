@@ -262,7 +262,7 @@ extension FaultSchedule {
             move()
             return .seconds(200)
         case .permitsTimeOut, .failedFencingHookCounts, .resumeForgetsPermits, .permitsAreSentUnstored,
-            .releasedPermitsAreTaken, .anyProcessTakesPermits:
+            .releasedPermitsAreTaken, .anyProcessTakesPermits, .pausesMuteOutages:
             return hidePermit(for: bug)
         case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
             .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:

@@ -114,7 +114,8 @@ extension Setting {
             (self.seed, exposedBug, supervisesDatabase) = (seed, bug, true)
         case .permitsTimeOut: fencing = .confirmed
         case .failedFencingHookCounts: (fencing, hasFencingHook, hookFailures) = (.confirmed, true, 1)
-        case .resumeForgetsPermits, .permitsAreSentUnstored, .releasedPermitsAreTaken, .anyProcessTakesPermits:
+        case .resumeForgetsPermits, .permitsAreSentUnstored, .releasedPermitsAreTaken, .anyProcessTakesPermits,
+            .pausesMuteOutages:
             fence = .kernel
         case .placesAreNotKept: (applicationCount, drift) = (7, 0)
         case .takeOverWaitsForNobody: (hookTakes, smokeTestAttempts) = (.milliseconds(9500), 1)
