@@ -29,8 +29,8 @@ package struct Assessment: Hashable, Sendable {
     package var isOnlyFenced: Bool
     /// A lease holder is fenced without a proposal, whatever else is wrong.
     var isFenced: Bool
-    /// Its supervised primary could not be restarted.
-    var isServerLost: Bool = false
+    /// Why its supervised primary is down.
+    var serverFault: ServerFault?
     /// It is unhealthy, or has not yet recovered by the thresholds of its checks.
     package var hasFault: Bool
 

@@ -175,7 +175,7 @@ package struct RegionJudge: Sendable {
                 || (local.hasReported || isJudgedFromOutside) && isUpSomewhere && !subject.isLeftAsDegraded,
             isOnlyFenced: row == .fencedDegraded,
             isFenced: local.fencedSeen,
-            isServerLost: row == .serverLost,
+            serverFault: local.serverFault,
             hasFault: row.verdict != .healthy || local.hasFault
                 || vantage.count { $0.1.hasFault } >= quorum && !vantage.isEmpty
         )

@@ -100,7 +100,7 @@ extension Recovery {
             }
             overdueMoves.proven[proposal.application] = proposal.number
             let reason: String =
-                "rolling back to \(proposal.target) without loss: \(proposal.cause.operatorRequest?.reason ?? "")"
+                "rolling back to \(proposal.target) without loss (see holdfast status): \(proposal.cause.operatorRequest?.reason ?? "")"
             advance(move.header.id, .abortRequested(by: nil, reason: reason))
         }
         // Steps on the hung target are not awaited: it is fenced. One in the source could fence that again.

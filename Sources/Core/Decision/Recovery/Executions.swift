@@ -158,9 +158,15 @@ extension Recovery {
             )
             settleDrill(endedBy: header)
         case .failed, .compensated, .aborted:
+            let cause: FailoverCause? = cluster.applications[header.application].flatMap {
+                $0.openProposal?.cause ?? $0.movedBy
+            }
+            let outcome: String =
+                cause?.operatorRequest?.undoes == header.id
+                ? "took too long, and is rolled back to \(header.source)" : "ended: \(ending.rawValue)"
             raise(
                 .execution(execution.id, header.application),
-                header.headline("\(execution.id) ended: \(ending.rawValue)"),
+                header.headline("\(execution.id) \(outcome)"),
                 details: [execution.state.endingReason] + left(by: header) + rest(ofDrillAfter: header)
             )
         }

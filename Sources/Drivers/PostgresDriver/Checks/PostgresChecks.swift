@@ -279,7 +279,7 @@ extension ReplicationState.Primary {
 extension ReplicationState.Fenced {
     /// Whether another server accepts writes, or is to take them, only the controllers know.
     fileprivate static let remedy = """
-        rejoin it to the server that takes writes; if there is none, finish or roll back the move as holdfast status says, or \
+        rejoin it to the server that takes writes; if there is none, finish or roll back the move (see holdfast status), or \
         unfence it where no move is open
         """
 

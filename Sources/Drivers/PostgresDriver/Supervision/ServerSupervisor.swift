@@ -122,7 +122,7 @@ package final class ServerSupervisor: Sendable {
             case .lost where isDiskHung: "its server does not answer, nor does the disk with its data"
             case .stopped: "it was shut down, so it is not restarted; \(observation.summary)"
             case .lost:
-                "its server has failed, and restarting it did not help: \(state.startFailure ?? "it keeps crashing")"
+                "its server has failed, and restarting it did not help: \(state.startFailure ?? "it exits again, and its log says why")"
             }
         return result
     }

@@ -19,7 +19,7 @@ import Testing
     }
 
     private func notes(of cluster: Cluster) throws -> [String] {
-        try cluster.readiness().notes.filter { $0.hasPrefix("not covered") }
+        (try cluster.readiness().notes ?? []).filter { $0.hasPrefix("not covered") }
     }
 
     @Test func lostPrimaryFailsOverWithoutWaitingForTheRestartGrace() {
@@ -39,6 +39,7 @@ import Testing
         cluster.serving.remove("a")
         cluster.run(for: .seconds(35))
         #expect(cluster.epoch == 1 && !cluster.shown.isEmpty)
+        #expect(cluster.briefing?.need == (fault == .recovering ? .patience : .action))
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "b" } != nil)
     }

@@ -31,7 +31,7 @@ struct BriefingBuilder {
     var briefing: Briefing {
         let situations = [
             withoutQuorum, afterRestore, behindAgents, asked, proposed, watching,
-            { (executing() ?? unfinished()).map(withAlternatives) }, notServing,
+            { (executing() ?? unfinished()).map(withAlternatives) }, restarting, notServing,
         ]
         var found = situations.firstNonNil { $0() } ?? serving()
         found.wrong.insert(contentsOf: recovery.alerting.rebootHints(for: state), at: 0)
@@ -152,6 +152,18 @@ struct BriefingBuilder {
             next: Briefing.Next("to watch it", "holdfast executions follow \(view.id)")
         )
         briefing.waitsFor = view.waitingFor.first
+        return briefing
+    }
+
+    /// A failover would lose writes that the restart keeps, so none is offered.
+    private func restarting() -> Briefing? {
+        guard monitoring.assessment(of: active, for: application)?.serverFault == .recovering else { return nil }
+        var briefing: Briefing = make(
+            .patience,
+            "its database in \(active) is restarting",
+            next: explanation(of: active)
+        )
+        briefing.waitsFor = "the server to recover, which loses nothing; if it cannot, \(active) counts as failed"
         return briefing
     }
 

@@ -36,8 +36,20 @@ extension GraphBuilder {
         node.label = role(seenIn: seen) ?? (owners.contains { $0.database.takesWrites == true } ? "primary" : nil)
         let remedy: Remedy = .manual("repair \(title); for the evidence", check: "holdfast explain \(region)")
         var impact: DependencyGraph.Impact = impact(in: region)
-        if isInTransition(region) {
+        let supervised: Result? = down.first { [.recovering, .lost].contains($0.report.latest.serverFault) }
+        if isInTransition(region) || isFencedByMove(region, seen) {
             node.state = down.isEmpty && !seen.isEmpty ? .healthy : .unknown
+        } else if let supervised, region == active {
+            (node.label, node.dependsOn) = ("down", hosts)
+            node.mark(
+                .failed,
+                "\(title) \(supervised.report.latest.serverFault == .lost ? "cannot be restarted" : "is restarting")",
+                evidence: [supervised.text],
+                remedy: .manual(
+                    "find the cause in the server's log on the host of \(supervised.agent); for the evidence",
+                    check: "holdfast explain \(region)"
+                )
+            )
         } else if let owner = owners.first(where: { $0.database.startCommand != nil }),
             let command = owner.database.startCommand, !owners.contains(where: { $0.database.takesWrites == true })
         {
@@ -94,6 +106,13 @@ extension GraphBuilder {
             node.evidence = seen.prefix(2).map(\.text)
         }
         graph.add(node, impact, failing: (down + idle).map(\.check.id))
+    }
+
+    /// Whether the server there answers, and is fenced only because of the planned move under way, or until its rollback is done.
+    private func isFencedByMove(_ region: RegionID, _ seen: [Result]) -> Bool {
+        let isSource: Bool =
+            region == active ? state.movedBy?.operatorRequest?.undoes != nil : state.movedBy?.isPlanned == true
+        return move != nil && isSource && seen.contains { $0.report.latest.figure(.fenced) == 1 }
     }
 
     /// Whether starting a stopped server can neither add a second writer nor disturb a runbook.
