@@ -41,6 +41,14 @@ extension [HookAgent] {
     func agent(for action: Action, only: AgentID? = nil) -> HookAgent? {
         let able = filter { $0.awaitedUntil == nil && $0.canRun(action) == true && (only == nil || $0.id == only) }
         guard let database = action.with["database"]?.scalarText else { return able.first }
+        let hosting: [HookName] = DatabaseAction.unfence.hooks(for: DatabaseName(database))
+        let hosts: [AgentID] = filter { $0.canRun(action) == true && $0.hooks?.isDisjoint(with: hosting) == false }.map(
+            \.id
+        )
+        // Without its own agent, the server would stay fenced, and its promotion would rule out a rollback (safety contract, 3.12).
+        if action.databaseAction == .promote, action.with["at_least"] != nil, !hosts.isEmpty {
+            return able.first { hosts.contains($0.id) }
+        }
         let guarding = DatabaseAction.fence.hooks(for: DatabaseName(database))
         return able.first { $0.hooks.map { guarding.contains(where: $0.contains) } == true } ?? able.first
     }

@@ -195,7 +195,8 @@ package final class ServerSupervisor: Sendable {
             try await ServerProcesses(data: files.data).kill(local.processes)
             if mayRestart() { try await files.start() }
         } catch {
-            state.withLock { $0.startFailure = error.message }
+            // A start that has definitely failed need not wait for the next check.
+            state.withLock { ($0.startFailure, $0.isRestartDue) = (error.message, true) }
         }
     }
 

@@ -76,6 +76,15 @@ import Testing
         #expect(cluster.pages.flatMap(\.details).contains { $0.contains("b was not promoted within 10s") })
     }
 
+    @Test func noOtherAgentPromotesAServerWhoseOwnAgentIsGone() throws {
+        cluster.introduce("b2") { $0.hooks += DatabaseAction.promote.hooks(for: "main") }
+        _ = cluster.ask(.move(request))
+        try #require(cluster.run(atMost: .seconds(5)) { cluster.epoch == 2 } != nil)
+        cluster.kill(agent: "b1")
+        #expect(cluster.run(atMost: .seconds(30)) { cluster.dnsRegion == "a" } != nil)
+        #expect(!cluster.deeds.contains { $0.hasPrefix("run hook postgres.promote.main on b") })
+    }
+
     @Test func promotionThatWinsTheRaceIsKept() throws {
         hangInPromotion()
         try #require(cluster.run(atMost: .seconds(10)) { proposals == 2 } != nil)
