@@ -519,6 +519,15 @@ let all: [Target] = [product, testing, testSupport, unitSuites, integrationSuite
     return all.filter { reached.contains($0.name) }
 }
 
+// SwiftPM rebuilds a target only when a direct dependency changes, but tests import indirect ones too. Their stale objects would crash.
+for target in testSupport + unitSuites + integrationSuites {
+    var known: Set<String> = [target.name]
+    for case .byNameItem(let name, _) in target.dependencies { known.insert(name) }
+    target.dependencies += withDependencies([target.name]).filter { !known.contains($0.name) }.map {
+        .byName(name: $0.name)
+    }
+}
+
 let package = Package(
     name: "holdfast",
     products: [],
