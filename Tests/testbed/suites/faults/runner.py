@@ -139,6 +139,7 @@ class FaultTest(Incident):
             hold(2, not self.home.file(f"{self.servers.data}/postmaster.pid").exists(), "a cleanly stopped server was started")
         if outcome is Outcome.FAILED_OVER:
             hold(3, self.writer is self.away, "the standby has not taken over")
+        hold(4, self.move.code != DONE or self.taken(self.away), "the switchover succeeded, and the target has never taken a write")
         if outcome is Outcome.LOSSLESS and self.case.phase in STEPS and not self.taken(self.away):
             hold(4, self.exit_code() != DONE, f"the move was rolled back, and its command succeeded: {self.move.output}")
             with by_rule(5):
