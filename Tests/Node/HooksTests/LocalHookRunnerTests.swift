@@ -77,7 +77,7 @@ struct LocalHookRunnerTests {
     }
 
     @Test func theRequestReachesTheCommandAsEnvironment() async throws {
-        let runner = try await runner("env | grep HOLDFAST_ | sort")
+        let runner = try await runner("env | grep ^HOLDFAST_ | grep -v ^HOLDFAST_LONG_TESTS= | sort")
         let lines = Mutex("")
         let status = await runner.carryOut(makeRequest(parameters: ["replica-lag": "5 m\n$(id)"])) { piece in
             lines.withLock { $0 += piece.text }
