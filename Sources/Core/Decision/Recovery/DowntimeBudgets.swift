@@ -27,14 +27,27 @@ extension Recovery {
         return plan.downtimeBudget(of: scenario)
     }
 
+    /// The planned move under way, if it has a budget.
+    private func budgetedMove(of state: ApplicationState) -> (move: ExecutionState, budget: Duration)? {
+        guard !state.assignment.isActivated, let move = cluster.openRecovery(of: state.plan.application)?.state,
+            move.header.isMove, move.header.order == nil, move.phase == .forward, let cause = state.movedBy,
+            let budget = downtimeBudget(for: cause, from: move.header.source, state.plan)
+        else { return nil }
+        return (move, budget)
+    }
+
+    /// The budget after which the move under way may be rolled back; `nil` once operators were paged that it cannot be.
+    func budgetBeforeRollback(of state: ApplicationState) -> Duration? {
+        guard let (move, budget) = budgetedMove(of: state),
+            overdueMoves.paged[state.plan.application] != move.header.id,
+            promotionState(of: move, state, since: now.instant - state.plan.maxSampleAge) == .notPromoted
+        else { return nil }
+        return budget
+    }
+
     mutating func reviewDowntime(of state: ApplicationState) {
         let application: ApplicationID = state.plan.application
-        guard !state.assignment.isActivated, let move = cluster.openRecovery(of: application)?.state,
-            move.header.isMove,
-            move.header.order == nil, move.phase == .forward, let cause = state.movedBy,
-            let budget = downtimeBudget(for: cause, from: move.header.source, state.plan),
-            let since = state.recoveries.requestedAt
-        else { return }
+        guard let (move, budget) = budgetedMove(of: state), let since = state.recoveries.requestedAt else { return }
         let promotion: PromotionState = promotionState(of: move, state, since: now.instant - state.plan.maxSampleAge)
         guard promotion != .promoted else { return }
         scheduleReview()

@@ -85,6 +85,13 @@ import Testing
         #expect(!cluster.deeds.contains { $0.hasPrefix("run hook postgres.promote.main on b") })
     }
 
+    @Test func haltedMoveAnnouncesItsRollback() throws {
+        cluster.agents["b1"]?.hookEnding = .failed(exitCode: 1, summary: "no space left on device")
+        _ = cluster.ask(.move(request))
+        cluster.run(for: .seconds(8))
+        #expect(try #require(cluster.briefing?.waitsFor).contains("automatic rollback without loss 10s"))
+    }
+
     @Test func promotionThatWinsTheRaceIsKept() throws {
         hangInPromotion()
         try #require(cluster.run(atMost: .seconds(10)) { proposals == 2 } != nil)

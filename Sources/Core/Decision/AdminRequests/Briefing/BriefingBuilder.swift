@@ -179,7 +179,10 @@ struct BriefingBuilder {
         let what = halt.isInDoubt ? "may or may not have been done" : "has failed"
         var briefing = make(.action, "the step \(step) of \(id) \(what)", next: next)
         briefing.wrong.insert("\(step) \(halt.isInDoubt ? "is in doubt" : "failed"): \(halt.reason)", at: 0)
-        briefing.waitsFor = "your decision: nothing happens automatically"
+        briefing.waitsFor =
+            recovery.budgetBeforeRollback(of: state).map {
+                "your decision, or an automatic rollback without loss \($0.text) into the move (max_downtime)"
+            } ?? "your decision: nothing happens automatically"
         briefing.choices =
             (halt.mayTryAgain
                 ? [Briefing.Choice("retry", cost: "the step runs again, and the rest after it\(then)", command: retry)]
