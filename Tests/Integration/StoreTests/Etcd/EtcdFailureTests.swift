@@ -157,7 +157,8 @@ import Testing
             let client = try EtcdClient(members.settings(), timeLimit: .milliseconds(500))
             let question = RangeRequest(key: Data([1]))
             try members.pause(0)
-            _ = try await client.range(question)
+            // If it was the leader, the others hold an election first.
+            try await eventually("another member answers") { (try? await client.range(question)) != nil }
             await client.returnToFirst(question)
             #expect(client.preferred.index != 0)
             try members.resume(0)
