@@ -110,11 +110,10 @@ extension RFC2136Provider: PreflightProvider {
     }
 
     private func askPrimary(_ question: DNSQuestion) async throws(PortError) -> DNSMessage {
-        do throws(PortError) { return try await client.ask(question, at: settings.server, key: key).message } catch {
-            // It does not know the key.
-            guard error.code == .rejected else { throw error }
-            return try await client.ask(question, at: settings.server, key: nil).message
-        }
+        let reply: DNSReply = try await client.ask(question, at: settings.server, key: key)
+        guard failure(of: reply, "the question for \(question.name)") != nil else { return reply.message }
+        // It may not know the key.
+        return try await client.ask(question, at: settings.server, key: nil).message
     }
 
     // MARK: Preflight
