@@ -25,6 +25,8 @@ import Testing
             west.become(.standby, in: 3)
             east.become(.open, in: 3)
             try await east.replica.promote(in: 3)
+            // A pass that has waited for the promotion's lock still has the old role.
+            try await east.replica.pull(as: HostRole(.standby, in: 2), east.identity)
             try #require(await eventually { east.runsJobs })
             if progress == .written { try west.shell("echo stray >c") }
             try east.shell("echo new >a")

@@ -96,7 +96,8 @@ struct ReplicaState: Hashable, Sendable, Codable {
     /// A known standby needs no controller to go on. Any other copy may be the only good one.
     func pulls(as role: HostRole) -> Bool {
         switch role.phase {
-        case .standby: true
+        // The role may predate a promotion that held the lock meanwhile.
+        case .standby: !isPrimary || role.epoch >= epoch
         case .fenced: !isPrimary && lineage != nil
         case .open, .active, .changing: false
         }
