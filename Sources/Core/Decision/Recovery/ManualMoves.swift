@@ -83,7 +83,7 @@ extension Recovery {
         answer(request, .done, "moving \(moveRequest.application) to \(chosen)\(needless)", body: .move(view))
     }
 
-    /// Each is judged anew, so that no gate can have closed during the wait.
+    /// Each is judged again, so that no gate can have closed during the wait.
     mutating func reviewDeferredMoves() {
         for deferred in exchange(&deferredMoves, with: []) {
             if let refusal = refusalWhileWatching(.move(deferred.move)) {

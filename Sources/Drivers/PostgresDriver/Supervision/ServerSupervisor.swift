@@ -127,7 +127,7 @@ package final class ServerSupervisor: Sendable {
         return result
     }
 
-    /// Controllers order these facts by the time of the probe, so they are read anew for each.
+    /// Controllers order these facts by the time of the probe, so they are read again for each.
     private func addingHalt(to observation: Observation) async -> Observation {
         let began: Instant = clock.instant
         let local: LocalServer = await DedicatedThread.run { LocalServer(self.files) }
