@@ -5,14 +5,13 @@ import Host
 import Ports
 
 /// Backups behind an operator's program. `deploy/guide/restore-commands.md` specifies the contract.
-package struct CommandBackups: ListedBackupDriver {
+package struct CommandBackups: BackupDriver {
     private enum Verb: String {
         case list, check, restore, verify, undo, discard
         case switchOver = "switch"
     }
 
     package let name: BackupName
-    package let inspections = BackupInspections()
     private let definition: CommandBackupDefinition
     private let environment: [String: String]
 
@@ -22,30 +21,33 @@ package struct CommandBackups: ListedBackupDriver {
         self.environment = environment
     }
 
-    package var restoreDefect: String? {
+    package func restoreDefect() async -> String? {
         let variables: [String: String] = environment.merging(definition.environment ?? [:]) { $1 }
-        return Command(definition.run.words, user: definition.user).defect(in: variables).map { "\(key): \($0)" }
+        let command = Command(definition.run.words, user: definition.user)
+        return await DedicatedThread.run { command.defect(in: variables) }.map { "\(key): \($0)" }
     }
 
-    package func list(within limit: Duration) async throws(PortError) -> [RecoveryPoint] {
-        try await run(.list, [:], within: limit).points
+    package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        BackupListing(try await run(.list, [:], within: request.limit).points.map { BackupFacts($0) })
     }
 
-    package func inspect(_ point: RecoveryPoint, isForCheck _: Bool) async throws(PortError) -> BackupContents {
-        let outputs: [String: String] = try await run(.check, ["BACKUP": point.backup]).outputs
+    package func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {
+        let outputs: [String: String] = try await run(.check, ["BACKUP": backup.name]).outputs
         let bytes: UInt64? = outputs["bytes"].flatMap { UInt64($0) }
         if let text = outputs["bytes"], bytes == nil {
             throw PortError(.unavailable, "\(key): check printed bytes=\(text); print a whole number")
         }
-        return BackupContents(bytes: bytes, details: outputs)
+        var facts: BackupFacts = backup
+        (facts.condition, facts.space, facts.details) = (.intact, bytes, outputs)
+        (facts.point.bytes, facts.size) = (backup.point.bytes ?? bytes, backup.size ?? bytes)
+        return facts
     }
 
     package func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy {
         let point: RecoveryPoint = request.selection.point
-        let contents: BackupContents = try await contents(of: point)
         try await discard(nil, context)
-        if let directory = contents.details["directory"] {
-            try FreeSpace(path: directory).require(Int64(clamping: contents.bytes ?? 0))
+        if let directory = request.backup.details["directory"] {
+            try FreeSpace(path: directory).require(Int64(clamping: request.backup.space ?? 0))
         }
         let until: String = request.selection.reaches > point.time ? request.selection.reaches.description : ""
         let outputs: [String: String] = try await run(

@@ -50,7 +50,7 @@ struct CommandResponse: Sendable {
             let time = fields["time"].flatMap({ Timestamp(written: $0) }),
             (until == nil) == (fields["until"] == nil), (bytes == nil) == (fields["bytes"] == nil)
         else { return form }
-        guard points.count < RecoveryPoint.maxListed else { return "list at most \(RecoveryPoint.maxListed) backups" }
+        guard points.count < BackupFacts.maxListed else { return "list at most \(BackupFacts.maxListed) backups" }
         guard names.insert(name).inserted else { return "give each backup its own name" }
         points.append(RecoveryPoint(backup: name, time: time, until: until, bytes: bytes))
         return nil

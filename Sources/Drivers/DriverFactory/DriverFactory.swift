@@ -30,7 +30,7 @@ extension DatabaseDefinition {
 }
 
 extension BackupDefinition {
-    /// The driver for these backups, which have `name` in agent.yaml. Restores need its `databases`; checks do not.
+    /// The driver for these backups, which have `name` in agent.yaml. Restores and profiles need its `databases`.
     package func makeDriver(
         named name: BackupName,
         databases: [DatabaseName: DatabaseDefinition] = [:],

@@ -14,7 +14,7 @@ import PostgreSQL
 /// The automated backups and snapshots of an Amazon RDS instance.
 package struct RDSBackups: BackupDriver {
     private let rds: BackupDefinition.RDS
-    private let name: BackupName
+    package let name: BackupName
     private let web: WebClient
 
     package init(_ rds: BackupDefinition.RDS, named name: BackupName, over web: WebClient) {
@@ -23,19 +23,26 @@ package struct RDSBackups: BackupDriver {
         self.web = web
     }
 
-    package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
-        let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: limit)
-        let deadline: Instant = SystemTime().instant + min(limit * 3 / 4, RDSWatch.maxAudit)
+    package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        let client: RDSClient =
+            request.isForCheck
+            ? RDSClient(rds.own.instance, at: rds.shared, over: web, within: request.limit)
+            : RDSClient(rds.own.instance, at: rds.shared, over: web)
+        let deadline: Instant = SystemTime().instant + min(request.limit * 3 / 4, RDSWatch.maxAudit)
         do throws(AWSFailure) {
             let catalog = try await RDSCatalog(of: rds.own, asking: client)
-            let notes: [String] = catalog.listsSnapshots ? await notes(about: catalog, until: deadline) : []
-            var judgement: BackupJudgement = catalog.judge(by: limits, at: SystemTime().wall)
-            judgement.notes = notes
-            return .success(judgement)
+            var listing: BackupListing = catalog.listing
+            if request.isForCheck, catalog.listsSnapshots {
+                listing.notes += await notes(about: catalog, until: deadline)
+            }
+            return listing
         } catch {
-            return .failure(BackupFault(message: "RDS cannot be queried: \(error.message)", isOurs: true))
+            throw PortError(error.isTransient ? .unavailable : .rejected, "RDS cannot be queried: \(error.message)")
         }
     }
+
+    /// RDS lists only complete backups, and offers no way to read one.
+    package func inspect(_ backup: BackupFacts, checksRepository _: Bool) -> BackupFacts { backup }
 
     /// Covers cold regions and restored instances. ``RDSWatch`` covers replicas and promoted instances.
     private func notes(about catalog: RDSCatalog, until deadline: Instant) async -> [String] {
@@ -64,31 +71,20 @@ package struct RDSBackups: BackupDriver {
         return await audit.gaps(among: catalog.instances, peer: peer) + kept
     }
 
-    package var restoreDefect: String? {
-        do throws(PortError) { _ = try rds.own.login(of: name) } catch { return error.message }
-        return nil
-    }
-
-    package func testRestore(
-        queries: [String],
-        noting directories: AgentDirectories,
-        print: @escaping @Sendable (String) -> Void
-    ) async throws(PortError) {
-        try await RDSBackupTest(of: rds, named: name, queries: queries, noting: directories, print: print).run()
+    package func restoreDefect() async -> String? {
+        await DedicatedThread.run {
+            do throws(PortError) { _ = try rds.own.login(of: name) } catch { return error.message }
+            return nil
+        }
     }
 }
 
 extension RDSBackups: Restorer {
-    package func recoveryPoints() async throws(PortError) -> [RecoveryPoint] {
-        let client = RDSClient(rds.own.instance, at: rds.shared, over: web)
-        do throws(AWSFailure) { return try await RDSCatalog(of: rds.own, asking: client).points } catch {
-            throw PortError(error.isTransient ? .unavailable : .rejected, "RDS cannot be queried: \(error.message)")
-        }
-    }
-
     package func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy {
         let login: ConnectionString? = try rds.own.login(of: name, for: request.queries)
-        return try await withCopy(context) { copy async throws(AWSFailure) in try await copy.restore(request, as: login)
+        return try await withCopy(context) { copy async throws(AWSFailure) in
+            if context.isTest { return try await RDSTestCopy(of: rds, context, over: web).restore(request, as: login) }
+            return try await copy.restore(request, as: login)
         }
     }
 
@@ -111,7 +107,10 @@ extension RDSBackups: Restorer {
     }
 
     package func discard(_ record: RestoredCopy?, _ context: RestoreContext) async throws(PortError) {
-        try await withCopy(context) { copy async throws(AWSFailure) in try await copy.discard(record) }
+        try await withCopy(context) { copy async throws(AWSFailure) in
+            if context.isTest { return try await RDSTestCopy(of: rds, context, over: web).discard() }
+            try await copy.discard(record)
+        }
     }
 
     private func withCopy<Value>(
@@ -119,7 +118,7 @@ extension RDSBackups: Restorer {
         _ work: (RDSCopy) async throws(AWSFailure) -> Value
     ) async throws(PortError) -> Value {
         do throws(AWSFailure) { return try await work(RDSCopy(of: rds, context, over: web)) } catch {
-            throw PortError(error, about: rds.own.name)
+            throw PortError(error, about: context.isTest ? RDSNames.test(of: rds.own.name) : rds.own.name)
         }
     }
 }

@@ -78,35 +78,25 @@ struct RDSCatalog: Sendable {
     var absence: String {
         guard backups.isEmpty else { return "the first backup is not complete" }
         let remedy: String = "turn on its automated backups, or copy them here"
+        let omission: String = listsSnapshots ? "" : "; \(Self.omission)"
         return "there is no backup of \(names.joined(separator: " or ")) in \(region): \(remedy)\(omission)"
     }
 
-    func judge(by limits: BackupLimits, at now: Timestamp) -> BackupJudgement {
+    var listing: BackupListing {
         let points: [RecoveryPoint] = self.points
+        var listing = BackupListing(points.map { BackupFacts($0, condition: .intact) })
+        // RDS reports the allocated storage, which says nothing about the data.
+        for index in listing.backups.indices { listing.backups[index].size = nil }
         // One forgotten snapshot must not hide a short retention period.
-        let continuous: Timestamp? = points.filter { $0.until != nil }.map(\.time).min()
-        guard let latest = points.map(\.latest).max(), let earliest = continuous ?? points.map(\.time).min() else {
-            return BackupJudgement(problems: [absence], summary: absence, figures: [:])
+        if let start = points.filter({ $0.until != nil }).map(\.time).min() {
+            listing.retention = .continuous(since: start)
         }
-        let (loss, depth): (Duration, Duration) = (max(now - latest, .zero), now - earliest)
-        var problems: [String] = []
-        if let limit = limits.age, loss > limit {
-            problems.append("a restore would lose \(loss.rough), the limit is \(limit.text)")
-        }
-        if let limit = limits.depth, depth < limit {
-            problems.append("restores reach back only \(depth.rough), not \(limit.text)")
-        }
-        return BackupJudgement(
-            problems: problems,
-            summary: "a restore would lose \(loss.rough), restores reach back \(depth.rough)\(omission)",
-            figures: ["depth_seconds": depth / .seconds(1), ReplicationFigure.restorable.rawValue: loss / .seconds(1)],
-            points: points
-        )
+        (listing.absence, listing.notes) = (absence, listsSnapshots ? [] : [Self.omission])
+        return listing
     }
 
-    private var omission: String {
-        listsSnapshots ? "" : "; snapshots count only with rds:DescribeDBSnapshots and rds:DescribeDBInstances"
-    }
+    private static let omission: String =
+        "snapshots count only with rds:DescribeDBSnapshots and rds:DescribeDBInstances"
 
     /// Those that roll a backup forward.
     private func automatedBackups(covering backup: RDSBackup) -> RDSBackup? {

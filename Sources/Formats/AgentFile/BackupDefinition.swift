@@ -19,6 +19,8 @@ package struct BackupDefinition: Sendable, Codable {
     package var log: ConfiguredPath?
     /// How to restore PostgreSQL; `nil` if that is not configured.
     package var restore: RestoreDefinition?
+    /// Patterns of the tables or directories that a restored copy may lack (glob(7)).
+    package var ignore: [String]?
 
     package typealias RDS = SideBySide<RDSBackupDefinition, AWSServiceDefinition>
 }

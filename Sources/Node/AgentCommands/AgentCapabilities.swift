@@ -64,6 +64,7 @@ package struct AgentCapabilities: Sendable {
             parameters: parameters,
             replicas: roleResources.replicas,
             supervisors: supervisors,
+            directories: file.fencing.directories,
             environment: environment
         )
     }

@@ -32,7 +32,7 @@ struct BackupListCommand: AsyncParsableCommand {
     @OptionGroup var options: BackupOptions
 
     func run() async throws {
-        let (driver, directories) = try options.load()
+        let (driver, directories, _) = try options.load()
         // First, because they are known even if the backups cannot be read.
         let copies: [[String]] = try RestoreLedger(of: options.backup, in: directories).records().map { record in
             let place: String? = record.phase == .verified ? record.copy?.connection : record.outputs["kept"]
@@ -40,11 +40,12 @@ struct BackupListCommand: AsyncParsableCommand {
         }
         show(copies, under: ["COPY", "PHASE", "BACKUP", "REACHES", "KEPT AT"], ifEmpty: "no restored copies")
         StepOutput.say("")
-        let points: [RecoveryPoint] = try await driver.recoveryPoints().sorted { $0.time < $1.time }
-        let rows: [[String]] = points.map {
+        let catalog: BackupCatalog = try await BackupSet(driver, in: directories).catalog()
+        let rows: [[String]] = catalog.points.map {
             [$0.backup, "\($0.time)", $0.until?.description ?? "-", $0.bytes.map { Int64(clamping: $0).asSize } ?? "-"]
         }
         show(rows, under: ["BACKUP", "TIME", "UNTIL", "SIZE"], ifEmpty: "no recovery points")
+        for one in catalog.skipped { StepOutput.say("skipped \(one.backup): \(one.reason)") }
     }
 
     private func show(_ rows: [[String]], under header: [String], ifEmpty message: String) {
@@ -68,10 +69,10 @@ struct BackupTestCommand: AsyncParsableCommand {
     @OptionGroup var queries: QueryOptions
 
     func run() async throws {
-        let (driver, directories) = try options.load()
-        let queries: [String] = queries.all
+        let (driver, directories, ignored) = try options.load()
+        let request = RestoreOptions(queries: queries.all, ignoring: ignored)
         try await unlessStopped {
-            try await driver.testRestore(queries: queries, noting: directories, print: StepOutput.say)
+            try await RestoreTest(of: driver, in: directories, print: StepOutput.say).run(request)
         }
     }
 }
@@ -88,6 +89,13 @@ struct BackupRestoreCommand: AsyncParsableCommand {
     @Option(help: "A time such as 2026-11-23T08:15:00Z, the name of a backup, or latest (the default).")
     var to: String?
 
+    @Option(help: "Restore a backup although it, or its copy, is suspect.")
+    var override: Override?
+
+    enum Override: String, CaseIterable, ExpressibleByArgument {
+        case suspectBackup = "suspect-backup"
+    }
+
     func run() async throws {
         let target: RecoveryTarget = (to ?? stepParameter(BackupAction.target)).map { RecoveryTarget($0) } ?? .latest
         let announced: String? = stepParameter(BackupAction.notBefore)
@@ -95,7 +103,10 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         if let announced, notBefore == nil {
             throw PortError(.rejected, "HOLDFAST_NOT_BEFORE: \(announced) is not a time, such as 2026-11-23T08:15:00Z")
         }
-        try await options.run(.restore(target, notBefore: notBefore, queries: queries.all))
+        var request = RestoreOptions(queries: queries.all, ignoring: (try? options.options.load().ignored) ?? [])
+        (request.target, request.notBefore, request.base) = (target, notBefore, stepParameter(BackupAction.base))
+        request.acceptsSuspect = override != nil || stepParameter(BackupAction.acceptSuspect) == "true"
+        try await options.run(.restore(request))
     }
 }
 
@@ -143,7 +154,9 @@ struct BackupOptions: ParsableArguments {
     @Option(help: "The configuration file.")
     var config: String = AgentConfiguration.defaultPath
 
-    func load(toSwitch: Bool = false) throws(PortError) -> (driver: any BackupDriver, directories: AgentDirectories) {
+    func load(toSwitch: Bool = false) throws(PortError) -> (
+        driver: any BackupDriver, directories: AgentDirectories, ignored: [String]
+    ) {
         // The command finishes, and cleans up, even when its output is no longer read.
         signal(SIGPIPE, SIG_IGN)
         let (definitions, databases, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
@@ -160,7 +173,7 @@ struct BackupOptions: ParsableArguments {
                 definition.command == nil ? "restore.replaces, and restore again" : "command.switches to true"
             throw PortError(.rejected, "\(config) allows no switch for \(backup); set backups.\(backup).\(setting)")
         }
-        return (definition.makeDriver(named: backup, databases: databases), directories)
+        return (definition.makeDriver(named: backup, databases: databases), directories, definition.ignore ?? [])
     }
 }
 
@@ -180,7 +193,7 @@ struct CopyOptions: ParsableArguments {
     }
 
     private func makeWorkflow(for operation: RestoreOperation) throws -> RestoreWorkflow {
-        let (driver, directories) = try options.load(toSwitch: operation == .switchOver)
+        let (driver, directories, _) = try options.load(toSwitch: operation == .switchOver)
         let origin: HookOrigin? = HookOrigin(ProcessInfo.processInfo.environment)
         let ledger = RestoreLedger(of: options.backup, in: directories)
         let named: String? = copy ?? stepParameter(BackupAction.copy) ?? origin?.execution.rawValue
@@ -201,6 +214,13 @@ struct QueryOptions: ParsableArguments {
     var all: [String] {
         let numbered = (1...).lazy.map { stepParameter("\(BackupName.query)\($0)") }
         return query + Array(numbered.prefix { $0 != nil }.compactMap { $0 })
+    }
+}
+
+extension RestoreOptions {
+    fileprivate init(queries: [String], ignoring ignored: [String]) {
+        self.init(queries: queries)
+        (self.ignored, precedesSwitch) = (ignored, stepParameter(BackupAction.precedesSwitch) == "true")
     }
 }
 

@@ -3,6 +3,7 @@ import Driver
 import Hooks
 import StatusEndpoint
 import AgentFile
+import AgentState
 import Domain
 import FileDriver
 import HTTP
@@ -16,7 +17,7 @@ package struct LocalCheckRunner: CheckRunner {
     private let dialer: Dialer
     private let hooks: [HookName: HookDefinition]
     private let databases: [DatabaseName: any DatabaseDriver]
-    let backups: [BackupName: any BackupDriver]
+    let backups: [BackupName: BackupSet]
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     private let replicas: [Replica]
@@ -33,6 +34,7 @@ package struct LocalCheckRunner: CheckRunner {
     ///   - parameters: likewise.
     ///   - replicas: likewise.
     ///   - supervisors: those of the databases whose servers run on this host.
+    ///   - directories: where the agent keeps its state.
     ///   - environment: variables that may contain connection strings.
     ///   - dialer: opens the connections.
     package init(
@@ -43,6 +45,7 @@ package struct LocalCheckRunner: CheckRunner {
         parameters: [ParameterName: ParameterDefinition] = [:],
         replicas: [Replica] = [],
         supervisors: [ServerSupervisor] = [],
+        directories: AgentDirectories? = nil,
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
     ) {
@@ -51,7 +54,9 @@ package struct LocalCheckRunner: CheckRunner {
         self.databases = databases.reduce(into: [:]) {
             $0[$1.key] = $1.value.makeDriver(named: $1.key, environment: environment, over: web)
         }
-        self.backups = backups.reduce(into: [:]) { $0[$1.key] = $1.value.makeDriver(named: $1.key, over: web) }
+        self.backups = backups.reduce(into: [:]) {
+            $0[$1.key] = BackupSet($1.value.makeDriver(named: $1.key, databases: databases, over: web), in: directories)
+        }
         self.services = services
         self.parameters = parameters
         self.replicas = replicas

@@ -107,7 +107,7 @@ extension LocalCheckRunner {
                 took: took,
                 figures: judgement.figures
             )
-            observation.recoveryPoints = RecoveryPointList(judgement.points)
+            observation.recoveryPoints = RecoveryPointList(judgement.points, skipped: judgement.skipped)
             observation.notes = judgement.notes.isEmpty ? nil : judgement.notes
             return observation
         }

@@ -17,8 +17,8 @@ extension BackupDefinition {
         let web = WebClient()
         defer { web.close() }
         let driver = makeDriver(named: name, over: web)
-        var findings: [SetupFinding] = driver.restoreDefect.map { [.error($0)] } ?? []
-        switch await driver.judge(by: BackupLimits(), within: .seconds(10)) {
+        var findings: [SetupFinding] = await driver.restoreDefect().map { [.error($0)] } ?? []
+        switch await BackupSet(driver).judge(by: BackupLimits(), within: .seconds(10)) {
         case .failure(let fault): findings.append(.error("backups.\(name): \(fault.message)"))
         case .success(let judgement):
             let problem = judgement.problems.first.map { SetupFinding.warning("backups.\(name): \($0)") }

@@ -103,10 +103,10 @@ package struct BuiltinActions: Sendable {
             let web = WebClient()
             defer { web.close() }
             let driver: any BackupDriver = backup.makeDriver(named: name, databases: databases, over: web)
-            let defect: String? = await DedicatedThread.run { driver.restoreDefect }
+            let defect: String? = await driver.restoreDefect()
             for action in [BackupAction.test, .restore] { defects[action.hook(for: name)] = defect }
             guard backup.actions.contains(.switchOver) else { continue }
-            defects[BackupAction.switchOver.hook(for: name)] = await DedicatedThread.run { driver.switchDefect }
+            defects[BackupAction.switchOver.hook(for: name)] = await driver.switchDefect()
         }
         for (name, parameter) in parameters { defects[name.setHook] = await parameter.defectNow() }
         for (name, service) in services where service.kubernetes == nil {

@@ -151,7 +151,7 @@ struct AgentCheck {
                     named: name,
                     databases: (try? file.databaseDefinitions) ?? [:]
                 )
-                if let defect = driver.switchDefect { findings.append(.warning(defect)) }
+                if let defect = await driver.switchDefect() { findings.append(.warning(defect)) }
             }
             for (name, parameter) in try file.parameterDefinitions.sorted(by: { $0.key < $1.key }) {
                 findings.append(await parameter.finding(named: name))

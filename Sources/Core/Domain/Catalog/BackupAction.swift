@@ -15,10 +15,16 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     package static let target: String = "to"
     /// The parameter with the earliest acceptable recovery point. The controller sets it to the one that it has announced.
     package static let notBefore: String = "not_before"
+    /// The parameter with the only backup that a restore may start from. The controller sets it.
+    package static let base: String = "base"
+    /// The flag with which a suspect backup causes only a warning. The controller sets it.
+    package static let acceptSuspect: String = "accept_suspect"
+    /// The flag with which a restore or test fails if a switch would. The controller sets it.
+    package static let precedesSwitch: String = "precedes_switch"
     /// The parameter with the name of the restored copy.
     package static let copy: String = "copy"
     /// The outputs that are journalled even if the step does not declare them: operators need them afterwards.
-    package static let recordedOutputs: [String] = ["backup", "connection", "copy", "kept", "reaches"]
+    package static let recordedOutputs: [String] = ["backup", "comparison", "connection", "copy", "kept", "reaches"]
 
     /// Whether it replaces production data.
     package var changesProduction: Bool { self == .switchOver || self == .undo }

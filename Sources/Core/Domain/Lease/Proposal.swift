@@ -136,6 +136,8 @@ package enum GateOverride: String, Hashable, Codable, Sendable, CaseIterable {
     /// The target's database was a primary itself: what the source wrote is not there. If the source's database is
     /// lost, a failover with this override is a rollback: the old primary accepts writes again.
     case oldPrimary = "old-primary"
+    /// A backup or its restored copy is suspect, and is to be restored anyway.
+    case suspectBackup = "suspect-backup"
 }
 
 /// A controller's promise that all its grants for an epoch have expired (safety contract, 3.1 rule 3).

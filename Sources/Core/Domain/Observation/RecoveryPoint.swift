@@ -4,6 +4,8 @@ package struct RecoveryPoint: Hashable, Codable, Sendable {
     package var backup: String
     /// The time of its data: restored by itself, it has every write before then.
     package var time: Timestamp
+    /// It may also have writes up to this time, because it took that long or its time is uncertain; `nil` if not known.
+    package var ended: Timestamp?
     /// The latest time to which archived WAL rolls it forward without a gap; `nil` if it cannot be rolled forward.
     package var until: Timestamp?
     /// The size of the backup, if known.
@@ -17,6 +19,29 @@ package struct RecoveryPoint: Hashable, Codable, Sendable {
     }
 
     package var latest: Timestamp { max(until ?? time, time) }
+
+    /// Whether it has no write from after that time. Its own time, as a listing prints it, stands for the backup.
+    fileprivate func precedes(_ target: Timestamp) -> Bool {
+        guard until == nil, let ended, target < ended else { return time <= target }
+        // A whole second may be a coincidence.
+        return target == time && (ended - time <= .seconds(1) || time.floored(to: .seconds(1)) != time)
+    }
+}
+
+/// A backup that is no recovery point.
+package struct SkippedBackup: Hashable, Codable, Sendable {
+    /// Its name in the backup tool.
+    package var backup: String
+    /// The time of its data.
+    package var time: Timestamp
+    /// Why it is skipped.
+    package var reason: String
+    /// Whether an operator can restore it with the override `suspect-backup`.
+    package var isSuspect: Bool
+
+    package init(_ point: RecoveryPoint, reason: String, isSuspect: Bool) {
+        (backup, time, self.reason, self.isSuspect) = (point.backup, point.time, reason, isSuspect)
+    }
 }
 
 /// The recovery points of one set of backups, as far as they fit into a report.
@@ -25,12 +50,16 @@ package struct RecoveryPointList: Hashable, Codable, Sendable {
     package var points: [RecoveryPoint]
     /// How many are left out between the oldest and the next.
     package var omitted: Int
+    /// The newest backups that are no recovery points, oldest first; `nil` if there are none.
+    package var skipped: [SkippedBackup]?
 
     /// A month of daily backups. Every report repeats them.
     package static let maxCount: Int = 32
+    private static let maxSkipped: Int = 8
 
     /// Keeps the oldest and the newest ones.
-    package init(_ all: [RecoveryPoint], omitted: Int = 0) {
+    package init(_ all: [RecoveryPoint], omitted: Int = 0, skipped: [SkippedBackup] = []) {
+        self.skipped = skipped.isEmpty ? nil : Array(skipped.suffix(Self.maxSkipped))
         let sorted = all.sorted { ($0.time, $0.backup) < ($1.time, $1.backup) }
         points = Array(sorted.prefix(1)) + sorted.dropFirst().suffix(Self.maxCount - 1)
         self.omitted = omitted + all.count - points.count
@@ -41,7 +70,7 @@ package struct RecoveryPointList: Hashable, Codable, Sendable {
         guard omitted > 0, points.count > 1 else { return false }
         return switch target {
         case .latest: false
-        case .time(let time): points[0].latest < time && time < points[1].time
+        case .time(let time): points[0].latest < time && !points[1].precedes(time)
         case .backup(let name): !points.contains { $0.backup == name }
         }
     }
@@ -100,11 +129,12 @@ package enum RecoveryTarget: Hashable, Sendable, CustomStringConvertible {
             }
             return Selection(point: point, reaches: point.time)
         case .time(let time):
-            if let point = points.last(where: { $0.time <= time && time <= $0.latest }) {
+            if let point = points.last(where: { $0.precedes(time) && time <= $0.latest }) {
                 return Selection(point: point, reaches: time)
             }
-            guard let point = points.last(where: { $0.time <= time }) else {
-                throw Unavailable(message: "\(time) is before the oldest backup; choose \(oldest.time) or later")
+            guard let point = points.last(where: { $0.precedes(time) }) else {
+                let first: Timestamp = oldest.until == nil ? oldest.ended ?? oldest.time : oldest.time
+                throw Unavailable(message: "\(time) is before the oldest backup; choose \(first) or later")
             }
             guard point.until == nil else {
                 throw Unavailable(

@@ -1,87 +1,47 @@
-import AgentState
 import Domain
 import Ports
 
-/// One set of backups of agent.yaml. `DriverFactory` chooses the implementation.
+/// One set of backups of agent.yaml. A driver reports facts and moves data: ``BackupSet`` derives the check from that,
+/// and ``RestoreWorkflow`` restores and drills. `DriverFactory` chooses the implementation.
 package protocol BackupDriver: Restorer, Sendable {
-    /// Compares the backups with the limits, or says why that is not possible. Always returns within `limit`.
-    func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault>
+    /// Its name in agent.yaml.
+    var name: BackupName { get }
 
-    /// Why a restore, or a test of one, would fail; `nil` if no reason is known. It may block on a disk.
-    var restoreDefect: String? { get }
-
-    /// Why a restored copy could not replace the original; `nil` if no reason is known. It may block on a disk.
-    var switchDefect: String? { get }
-
-    /// Restores the newest backup into a temporary server, runs the queries there, and removes the server.
+    /// Everything that may be a backup.
     ///
-    /// - Parameters:
-    ///   - queries: none may return NULL, false, 0 or no row.
-    ///   - directories: where the agent keeps its state.
-    ///   - print: prints a line of hook output.
-    /// - Throws: why the backup is unusable or could not be tested.
-    func testRestore(
-        queries: [String],
-        noting directories: AgentDirectories,
-        print: @escaping @Sendable (String) -> Void
-    ) async throws(PortError)
+    /// - Throws: ``PortError/Code/damaged`` if their storage is known to be missing. Other errors say nothing about them.
+    func list(_ request: ListingRequest) async throws(PortError) -> BackupListing
+
+    /// Reads a backup that was listed as unread, and returns it with its condition and all else that this has shown.
+    ///
+    /// - Throws: ``PortError/Code/damaged`` if it cannot be restored. Other errors mean that it could not find out.
+    func inspect(_ backup: BackupFacts, checksRepository: Bool) async throws(PortError) -> BackupFacts
+
+    /// `nil` if production is not on this host, or cannot be profiled. It changes nothing, and takes two minutes at most.
+    func profileProduction() async throws(PortError) -> DataProfile?
+
+    /// Why a restore, or a test of one, would fail; `nil` if no reason is known. It changes nothing.
+    func restoreDefect() async -> String?
+
+    /// Why a restored copy could not replace the original; `nil` if no reason is known. It changes nothing.
+    func switchDefect() async -> String?
 }
 
 extension BackupDriver {
-    package var switchDefect: String? { nil }
+    package func profileProduction() async throws(PortError) -> DataProfile? { nil }
+    package func switchDefect() async -> String? { nil }
 }
 
-/// What a check of backups demands.
-package struct BackupLimits: Hashable, Sendable {
-    /// How much a restore may lose.
-    package var age: Duration?
-    /// How far back a restore must be possible.
-    package var depth: Duration?
-    /// The least size of the newest backup, in percent of its predecessors' size.
-    package var size: Int
+package struct ListingRequest: Sendable {
+    /// How long the listing may take.
+    package var limit: Duration
+    /// Only the check reports notes and the location.
+    package var isForCheck: Bool
+    /// The ``DataProfile/lineage`` that production had when it was last profiled.
+    package var lineage: String?
 
-    package init(age: Duration? = nil, depth: Duration? = nil, size: Int = 50) {
-        self.age = age
-        self.depth = depth
-        self.size = size
-    }
-
-    package init(_ parameters: Parameters) {
-        func duration(_ name: String) -> Duration? { parameters[name]?.scalarText.flatMap { Duration(text: $0) } }
-        let size = parameters["size_below"]?.scalarText.flatMap { Int($0) }
-        self.init(age: duration("age_above"), depth: duration("keep"), size: size ?? BackupLimits().size)
-    }
-}
-
-/// The state of backups, measured against the limits of a check.
-package struct BackupJudgement: Hashable, Sendable {
-    /// Everything that is wrong with them.
-    package var problems: [String]
-    /// Shown to operators if there are no complaints.
-    package var summary: String
-    package var figures: [String: Double]
-    /// The backups that can be restored.
-    package var points: [RecoveryPoint]
-    /// Advice for `holdfast ready`.
-    package var notes: [String] = []
-
-    package init(problems: [String], summary: String, figures: [String: Double], points: [RecoveryPoint] = []) {
-        self.points = points
-        self.problems = problems
-        self.summary = summary
-        self.figures = figures
-    }
-}
-
-/// Why backups cannot be judged.
-package struct BackupFault: Error, Hashable {
-    package var message: String
-    /// The agent lacks the permission or the means to read them, which says nothing about the backups.
-    package var isOurs: Bool
-
-    package init(message: String, isOurs: Bool) {
-        self.message = message
-        self.isOurs = isOurs
+    package init(limit: Duration = .seconds(3600), isForCheck: Bool = false, lineage: String? = nil) {
+        (self.limit, self.isForCheck, self.lineage) = (limit, isForCheck, lineage)
     }
 }
 

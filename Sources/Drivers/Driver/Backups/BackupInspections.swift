@@ -2,82 +2,61 @@ import Domain
 import Host
 import Ports
 
-/// What reading one backup has shown.
-package struct BackupContents: Sendable {
-    /// The disk space that a restored copy needs.
-    package var bytes: UInt64?
-    /// What its driver needs to restore it.
-    package var details: [String: String]
+/// Remembers what reading a backup has shown, because that may take much longer than a check.
+actor BackupInspections {
+    typealias Inspection = @Sendable () async throws(PortError) -> BackupFacts
 
-    package init(bytes: UInt64?, details: [String: String]) {
-        self.bytes = bytes
-        self.details = details
-    }
-}
-
-/// Remembers which backups are intact, because reading one may take much longer than a check.
-package actor BackupInspections {
-    typealias Outcome = Result<BackupContents, PortError>
-    typealias Inspection = @Sendable () async throws(PortError) -> BackupContents
-
-    private var outcomes: [RecoveryPoint: (outcome: Outcome, expiry: Instant)] = [:]
+    private var results: [BackupHistory.Key: (facts: BackupFacts, expiry: Instant)] = [:]
     private var isBusy: Bool = false
     private let clock = SystemTime()
 
-    package init() {}
-
-    /// The remembered outcome, or else that of a new inspection.
-    func outcome(for point: RecoveryPoint, of inspect: Inspection) async -> Outcome {
-        if let known = current(for: point) { return known }
-        let outcome: Outcome
-        do throws(PortError) { outcome = .success(try await inspect()) } catch { outcome = .failure(error) }
-        outcomes[point.identity] = (outcome, clock.instant + Self.lifetime(of: outcome))
-        return outcome
+    /// The listed backups, with what is known about the unread ones. It forgets all others.
+    func applied(to listed: [BackupFacts]) -> [BackupFacts] {
+        let keys: Set<BackupHistory.Key> = Set(listed.filter { $0.condition == .unread }.map(\.key))
+        results = results.filter { keys.contains($0.key) }
+        return listed.map { backup in
+            guard var known = results[backup.key]?.facts else { return backup }
+            // The log grows while the backup stays the same.
+            known.point.until = backup.point.until
+            return known
+        }
     }
 
-    /// The same, but at the deadline it returns the previous outcome, if any. The inspection continues for a later call.
-    func outcome(for point: RecoveryPoint, until deadline: Instant, of inspect: @escaping Inspection) async -> Outcome?
-    {
-        while current(for: point) == nil {
+    /// Whether it is unread, or was read too long ago.
+    func isDue(_ backup: BackupFacts) -> Bool {
+        results[backup.key].map { $0.expiry <= clock.instant } ?? (backup.condition == .unread)
+    }
+
+    func read(_ backup: BackupFacts, by inspect: Inspection) async {
+        var facts: BackupFacts = backup
+        do throws(PortError) { facts = try await inspect() } catch {
+            facts.condition = error.code == .damaged ? .damaged(error.message) : .unreadable(error.message)
+        }
+        results[backup.key] = (facts, clock.instant + Self.lifetime(of: facts))
+    }
+
+    /// The same, but it returns false at the deadline. The inspection then continues for a later call.
+    func read(_ backup: BackupFacts, until deadline: Instant, by inspect: @escaping Inspection) async -> Bool {
+        while isDue(backup) {
             if !isBusy {
                 isBusy = true
                 Task {
-                    _ = await outcome(for: point, of: inspect)
+                    await read(backup, by: inspect)
                     isBusy = false
                 }
             }
-            guard clock.instant < deadline, (try? await Task.sleep(for: .milliseconds(50))) != nil else { break }
+            guard clock.instant < deadline, (try? await Task.sleep(for: .milliseconds(10))) != nil else { return false }
         }
-        return outcomes[point.identity]?.outcome
-    }
-
-    /// The points without those that are known to be damaged. It forgets all other backups.
-    func intact(among points: [RecoveryPoint]) -> [RecoveryPoint] {
-        let listed: Set<RecoveryPoint> = Set(points.map(\.identity))
-        outcomes = outcomes.filter { listed.contains($0.key) }
-        return points.compactMap { point in
-            var sized: RecoveryPoint = point
-            switch outcomes[point.identity]?.outcome {
-            case .failure(let error): if error.code == .damaged { return nil }
-            case .success(let contents): sized.bytes = point.bytes ?? contents.bytes
-            case nil: break
-            }
-            return sized
-        }
-    }
-
-    private func current(for point: RecoveryPoint) -> Outcome? {
-        outcomes[point.identity].flatMap { $0.expiry > clock.instant ? $0.outcome : nil }
+        return true
     }
 
     /// Storage decays slowly, operators repair it within minutes, and an outage may end at any time.
-    private static func lifetime(of outcome: Outcome) -> Duration {
-        guard case .failure(let error) = outcome else { return CommandLimits.day }
-        return error.code == .unavailable ? .seconds(20) : .seconds(300)
+    private static func lifetime(of backup: BackupFacts) -> Duration {
+        switch backup.condition {
+        case .intact: backup.problem == nil ? CommandLimits.day : .seconds(300)
+        case .damaged, .unrecognized: .seconds(300)
+        case .unread, .unreadable: .seconds(20)
+        case .unfinished: .seconds(1)
+        }
     }
-}
-
-extension RecoveryPoint {
-    /// Without what may change while the backup stays the same.
-    fileprivate var identity: RecoveryPoint { RecoveryPoint(backup: backup, time: time) }
 }

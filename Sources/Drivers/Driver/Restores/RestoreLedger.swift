@@ -7,7 +7,7 @@ import Ports
 package struct RestoreRecord: Hashable, Codable, Sendable {
     /// A phase that ends in -ing is stored before its work begins. Repeating the command finishes it.
     package enum Phase: String, Codable, Sendable {
-        /// Incomplete. Next: `verified` or `discarding`.
+        /// Incomplete, or suspect. Next: `verified` or `discarding`.
         case restoring
         /// Complete, beside the original. Next: `switching` or `discarding`.
         case verified
@@ -43,9 +43,13 @@ package struct RestoreRecord: Hashable, Codable, Sendable {
     var queries: UInt64
     package var point: RecoveryPoint
     package var reaches: Timestamp
-    /// `nil` until it is verified.
+    /// `nil` until it is restored.
     package var copy: RestoredCopy?
+    /// The name under which the driver has restored it, if a later restore has taken it over.
+    var originalName: String?
     var took: String?
+    /// The result of comparing it with production.
+    var comparison: String?
     /// Orders the switches; `nil` if it has never been in production.
     var switchNumber: Int?
     /// The outputs of its last finished switch or undo.
@@ -81,9 +85,9 @@ package struct RestoreLedger: Sendable {
         return lock
     }
 
-    func store(_ record: RestoreRecord) throws(PortError) {
+    func store(_ record: RestoreRecord, replacing name: String? = nil) throws(PortError) {
         var records: [RestoreRecord] = try records()
-        if let index = records.firstIndex(where: { $0.name == record.name }) {
+        if let index = records.firstIndex(where: { $0.name == name ?? record.name }) {
             records[index] = record
         } else {
             if records.count >= Self.maxRecords {

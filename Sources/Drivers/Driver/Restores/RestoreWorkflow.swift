@@ -5,8 +5,7 @@ import Ports
 
 /// What can be done with a restored copy.
 package enum RestoreOperation: Hashable, Sendable {
-    /// It is refused if the selected backup does not reach `notBefore`.
-    case restore(RecoveryTarget, notBefore: Timestamp?, queries: [String])
+    case restore(RestoreOptions)
     case switchOver
     case undo
     case discard(deletesKeptData: Bool)
@@ -42,7 +41,7 @@ package struct RestoreWorkflow: Sendable {
         }
         if try reportIfDone(operation) { return }
         switch operation {
-        case .restore(let target, let notBefore, let queries): try await restore(target, notBefore, queries)
+        case .restore(let options): try await restore(options)
         case .switchOver: try await switchOver()
         case .undo: try await undo()
         case .discard(let deletesKeptData): try await discard(deletesKeptData: deletesKeptData)
@@ -61,15 +60,17 @@ package struct RestoreWorkflow: Sendable {
     private func outputs(of operation: RestoreOperation) throws(PortError) -> [String: String]? {
         let record: RestoreRecord? = try ledger.record(named: context.copy)
         switch operation {
-        case .restore(let target, let notBefore, let queries):
+        case .restore(let options):
             guard let record, let copy = record.copy, [.verified, .switching, .switched].contains(record.phase),
-                record.target == target.description, record.queries == queries.fingerprint,
-                record.reaches >= notBefore ?? record.reaches
+                record.target == options.target.description, record.queries == options.queries.fingerprint,
+                record.reaches >= options.notBefore ?? record.reaches
             else { return nil }
             return [
                 "backup": record.point.backup, "reaches": record.reaches.description, "connection": copy.connection,
                 "took": record.took ?? "", "bytes": String(record.point.bytes ?? 0),
-                "summary": "restored \(backup) to \(record.reaches): \(copy.connection)",
+                "comparison": record.comparison ?? "",
+                "summary":
+                    "restored \(backup) to \(record.reaches)\(record.comparison.map { " (\($0))" } ?? ""): \(copy.connection)",
             ]
         case .switchOver:
             guard let record, [.switched, .finalizing, .finalized].contains(record.phase), try newestSwitch() == record
@@ -90,44 +91,77 @@ package struct RestoreWorkflow: Sendable {
         }
     }
 
-    private func restore(_ target: RecoveryTarget, _ notBefore: Timestamp?, _ queries: [String]) async throws(PortError)
-    {
-        if let old = try ledger.record(named: context.copy), old.phase != .restoring {
+    private func restore(_ options: RestoreOptions) async throws(PortError) {
+        let records: [RestoreRecord] = try ledger.records()
+        let own: RestoreRecord? = records.first { $0.name == context.copy }
+        if let old = records.first(where: { $0.originalName == context.copy }) ?? own,
+            old.phase != .restoring || old != own
+        {
             let state: String = "\(old.phase), restored to \(old.reaches)"
             throw PortError(.rejected, "\(subject) exists already (\(state)); choose another name, or discard it")
         }
-        let selection: RecoveryTarget.Selection = try target.select(from: await driver.recoveryPoints(), of: backup)
-        if let notBefore, selection.reaches < notBefore {
-            let problem: String =
-                "\(backup) can be restored only to \(selection.reaches), but \(notBefore) was announced"
-            throw PortError(.rejected, "\(problem); check the backups, and start the restore again")
+        // A retry judges its suspect copy again, instead of silently moving on to an older backup.
+        var selecting: RestoreOptions = options
+        if let own, own.copy != nil, own.target == options.target.description {
+            (selecting.base, selecting.acceptsSuspect) = (own.point.backup, true)
+        }
+        let request: RestoreRequest = try await CopyPreparation(driver, selecting, context).plan()
+        let suspect: RestoreRecord? = (own.map { [$0] } ?? (options.acceptsSuspect ? records : [])).last {
+            $0.phase == .restoring && $0.copy != nil && $0.point.backup == request.backup.name
+                && $0.reaches == request.selection.reaches && $0.queries == options.queries.fingerprint
         }
         var record = RestoreRecord(
             name: context.copy,
             phase: .restoring,
-            target: target.description,
-            queries: queries.fingerprint,
-            point: selection.point,
-            reaches: selection.reaches
+            target: options.target.description,
+            queries: options.queries.fingerprint,
+            point: request.selection.point,
+            reaches: request.selection.reaches,
+            copy: suspect?.copy,
+            originalName: own == nil ? suspect.map { $0.originalName ?? $0.name } : own?.originalName,
+            took: suspect?.took
         )
-        try ledger.store(record)
-        context.print("restoring \(selection.point.backup) to \(selection.reaches), as \(subject)")
-        let start: Instant = SystemTime().instant
-        do throws(PortError) {
-            let request = RestoreRequest(target: target, selection: selection, queries: queries)
-            record.copy = try await driver.restore(request, context)
-        } catch {
-            // After any other error the driver may be able to resume.
-            if error.code == .rejected, !Task.isCancelled { await removeFailedCopy() }
-            throw error
+        try ledger.store(record, replacing: suspect?.name)
+        let preparation = CopyPreparation(driver, options, driverContext(of: record))
+        let copy: RestoredCopy = try await load(&record, request, by: preparation)
+        do throws(PortError) { record.comparison = try await preparation.compare(copy, request) } catch {
+            context.print("the copy is kept at \(copy.connection); to remove it: \(command(.discard))")
+            throw PortError(error.code, "\(error.message); \(RestoreOptions.overrideAdvice)")
         }
-        record.took = (SystemTime().instant - start).text
         try advance(&record, to: .verified)
     }
 
-    private func removeFailedCopy() async {
+    private func load(_ record: inout RestoreRecord, _ request: RestoreRequest, by preparation: CopyPreparation)
+        async throws(PortError) -> RestoredCopy
+    {
+        if let copy = record.copy {
+            context.print("\(request.backup.name) is restored already: using that copy")
+            return copy
+        }
+        context.print("restoring \(request.backup.name) to \(record.reaches), as \(subject)")
+        let start: Instant = SystemTime().instant
         do throws(PortError) {
-            try await driver.discard(nil, context)
+            let copy: RestoredCopy = try await preparation.restore(request)
+            (record.copy, record.took) = (copy, (SystemTime().instant - start).text)
+            try ledger.store(record)
+            return copy
+        } catch {
+            // After any other error the driver may be able to resume.
+            if error.code == .rejected, !Task.isCancelled { await removeFailedCopy(record) }
+            throw error
+        }
+    }
+
+    /// With the name by which the driver knows the copy.
+    private func driverContext(of record: RestoreRecord) -> RestoreContext {
+        var context: RestoreContext = self.context
+        context.copy = record.originalName ?? record.name
+        return context
+    }
+
+    private func removeFailedCopy(_ record: RestoreRecord) async {
+        do throws(PortError) {
+            try await driver.discard(nil, driverContext(of: record))
             try ledger.remove(context.copy)
         } catch {
             context.print("a partial copy may remain; to remove it: \(command(.discard))")
@@ -144,11 +178,11 @@ package struct RestoreWorkflow: Sendable {
         }
         if record.phase == .verified {
             try requireNoInterruptedSwitch()
-            if let defect = driver.switchDefect { throw PortError(.rejected, defect) }
+            if let defect = await driver.switchDefect() { throw PortError(.rejected, defect) }
             record.switchNumber = (try ledger.records().lastSwitched?.switchNumber ?? 0) + 1
         }
         try advance(&record, to: .switching)
-        record.outputs = try await driver.switchOver(to: copy, context)
+        record.outputs = try await driver.switchOver(to: copy, driverContext(of: record))
         try advance(&record, to: .switched)
     }
 
@@ -166,7 +200,7 @@ package struct RestoreWorkflow: Sendable {
             throw PortError(.rejected, "\(subject) has been replaced by \(newest.name); \(remedy)")
         }
         try advance(&record, to: .undoing)
-        record.outputs = try await driver.undoSwitch(to: copy, context)
+        record.outputs = try await driver.undoSwitch(to: copy, driverContext(of: record))
         try advance(&record, to: .undone)
     }
 
@@ -182,7 +216,7 @@ package struct RestoreWorkflow: Sendable {
         }
         let deletesOriginal: Bool = record.phase.displacesOriginal
         try advance(&record, to: deletesOriginal ? .finalizing : .discarding)
-        try await driver.discard(record.copy, context)
+        try await driver.discard(record.copy, driverContext(of: record))
         guard deletesOriginal else { return try ledger.remove(record.name) }
         record.outputs["kept"] = nil
         try advance(&record, to: .finalized)

@@ -7,13 +7,17 @@ import Ports
 /// The process may be killed at any point. The same call is then made again, and must finish the work. Only
 /// ``discard(_:_:)`` deletes data that has been in production. The caller holds a lock on the set of backups.
 package protocol Restorer {
-    /// All backups that can be restored now.
-    func recoveryPoints() async throws(PortError) -> [RecoveryPoint]
-
     /// Creates the copy and verifies it, without changing the original. It replaces what an interrupted call has left.
     ///
-    /// - Throws: ``PortError/Code/rejected`` before anything is written, if the restore cannot succeed.
+    /// - Throws: ``PortError/Code/rejected`` if the restore cannot succeed, and ``PortError/Code/damaged`` if the cause
+    ///   is certain to be the backup itself.
     func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy
+
+    /// The copy as production would be after a switch; `nil` if it cannot be profiled, or is a block-level image.
+    func profile(of copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> DataProfile?
+
+    /// Does as much of a switch as is possible without changing production. The copy is discarded afterwards.
+    func rehearseSwitch(to copy: RestoredCopy, _ context: RestoreContext) async throws(PortError)
 
     /// Stops writes to the original, keeps it, and puts the copy in its place. A new region has no original.
     ///
@@ -34,24 +38,28 @@ package protocol Restorer {
     func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError)
 }
 
-extension RecoveryTarget {
-    func select(from points: [RecoveryPoint], of backup: BackupName) throws(PortError) -> Selection {
-        do { return try select(from: points) } catch { throw PortError(.rejected, "\(backup): \(error.message)") }
-    }
+extension Restorer {
+    package func profile(of _: RestoredCopy, _: RestoreContext) async throws(PortError) -> DataProfile? { nil }
+    package func rehearseSwitch(to _: RestoredCopy, _: RestoreContext) async throws(PortError) {}
 }
 
 /// What to restore, and how to verify it.
 package struct RestoreRequest: Hashable, Sendable {
+    /// The selected backup, after its inspection.
+    package var backup: BackupFacts
     package var target: RecoveryTarget
-    /// What the target selects from ``Restorer/recoveryPoints()``.
     package var selection: RecoveryTarget.Selection
     /// None may return NULL, false, 0 or no row.
     package var queries: [String]
+    /// Whether the plan switches to such a copy.
+    package var precedesSwitch: Bool = false
+    /// Why the catalog doubts the backup's size.
+    var shrinkage: String?
+    var isNewest: Bool = true
 
-    package init(target: RecoveryTarget, selection: RecoveryTarget.Selection, queries: [String]) {
-        self.target = target
-        self.selection = selection
-        self.queries = queries
+    package init(_ backup: BackupFacts, target: RecoveryTarget, selection: RecoveryTarget.Selection, queries: [String])
+    {
+        (self.backup, self.target, self.selection, self.queries) = (backup, target, selection, queries)
     }
 }
 
@@ -77,6 +85,12 @@ package struct RestoreContext: Sendable {
         self.print = print
     }
 
+    /// Whether it is the copy of a drill, which never goes into production.
+    package var isTest: Bool { copy == Self.testCopy }
+
+    /// No other copy can have a name that begins with an underscore.
+    static let testCopy: String = "_test"
+
     /// Prints outputs of the step, each on one line.
     func report(_ outputs: [String: String]) {
         for (name, value) in outputs.sorted(by: { $0.key < $1.key }) {
@@ -91,6 +105,9 @@ package struct RestoredCopy: Hashable, Codable, Sendable {
     package var connection: String
     /// What the driver needs for later steps, such as the identity of the copy.
     package var details: [String: String]
+    /// What a drill reports as the backup and its recovery point, if the driver knows better than the listing.
+    package var backup: String?
+    package var reaches: Timestamp?
 
     package init(connection: String, details: [String: String] = [:]) {
         self.connection = connection

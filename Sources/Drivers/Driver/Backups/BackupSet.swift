@@ -1,0 +1,139 @@
+import AgentState
+import Domain
+import Glibc
+import Host
+import Ports
+
+/// Gathers the facts about one set of backups for its ``BackupCatalog``, and reads only the backups that matter.
+package struct BackupSet: Sendable {
+    private let driver: any BackupDriver
+    private let records: BackupRecords?
+    private let inspections = BackupInspections()
+    private let sampler: ProfileSampler?
+    private let clock = SystemTime()
+
+    /// Without the agent's directories, it neither uses nor leaves records.
+    package init(_ driver: any BackupDriver, in directories: AgentDirectories? = nil) {
+        self.driver = driver
+        records = directories.map { BackupRecords(of: driver.name, in: $0) }
+        sampler = records.map { ProfileSampler(driver: driver, records: $0) }
+    }
+
+    /// Compares the backups with the limits, or says why that is not possible. Always returns within `limit`.
+    package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
+        let deadline: Instant = clock.instant + limit * 0.9
+        let (lineage, failure): (String?, String?) = await sampler?.refresh(within: limit / 4) ?? (nil, nil)
+        let listing: BackupListing
+        do throws(PortError) {
+            let request = ListingRequest(limit: deadline - clock.instant, isForCheck: true, lineage: lineage)
+            listing = try await driver.list(request)
+        } catch {
+            return .failure(BackupFault(message: error.message, isOurs: error.code != .damaged))
+        }
+        var history: BackupHistory = await DedicatedThread.run { records?.history ?? BackupHistory() }
+        history.minSizePercent = limits.size
+        let catalog: BackupCatalog = await resolve(listing, history, until: deadline) { [history] in
+            $0.relevant(to: RestoreOptions()) + $0.unsized(history)
+        }
+        if let newest = try? catalog.select(RestoreOptions()).entry.facts,
+            case .unreadable(let reason) = newest.condition, catalog.skipped(after: newest.point).isEmpty
+        {
+            return .failure(BackupFault(message: reason, isOurs: true))
+        }
+        var judgement = BackupJudgement(of: catalog, named: driver.name, by: limits)
+        let unsaved: String? = await record {
+            $0.minSizePercent = limits.size
+            $0.recordSizes(in: catalog)
+        }
+        judgement.notes += [failure, unsaved].compactMap { $0.map { "backups \(driver.name): \($0)" } }
+        return .success(judgement)
+    }
+
+    /// The catalog, with every backup read that the options may select. It waits for a file that has just been written.
+    package func catalog(
+        for options: RestoreOptions = RestoreOptions(),
+        print: (@Sendable (String) -> Void)? = nil
+    ) async throws(PortError) -> BackupCatalog {
+        let now: Timestamp = clock.wall
+        let (history, lineage): (BackupHistory?, String?) = await DedicatedThread.run {
+            (records?.history, records?.profile(before: now)?.lineage)
+        }
+        let listing: BackupListing = try await driver.list(ListingRequest(lineage: lineage))
+        let catalog: BackupCatalog = await resolve(listing, history ?? BackupHistory(), until: nil) {
+            $0.relevant(to: options)
+        }
+        guard let print else { return catalog }
+        for backup in catalog.relevant(to: options) {
+            guard case .unfinished(_, let settles?) = backup.condition else { continue }
+            let rest: Duration = min(max(settles - clock.wall, .zero), BackupFacts.settling) + .seconds(1)
+            print("\(backup.name) has just been written: waiting \(rest.rough) to see that it is complete")
+            try? await Task.sleep(for: rest)
+            return try await self.catalog(for: options)
+        }
+        return catalog
+    }
+
+    /// - Returns: why the change could not be stored.
+    func record(_ change: @escaping @Sendable (inout BackupHistory) -> Void) async -> String? {
+        await DedicatedThread.run {
+            do throws(PortError) { try records?.update(change) } catch { return error.message }
+            return nil
+        }
+    }
+
+    /// Reading a backup may change which is the next that matters. Only a check has a deadline.
+    private func resolve(
+        _ listed: BackupListing,
+        _ history: BackupHistory,
+        until deadline: Instant?,
+        reading relevant: (BackupCatalog) -> [BackupFacts]
+    ) async -> BackupCatalog {
+        var listing: BackupListing = listed
+        var read: Set<String> = []
+        while true {
+            listing.backups = await inspections.applied(to: listed.backups)
+            let catalog = BackupCatalog(listing, history: history, at: clock.wall, in: Self.zone)
+            var due: String?
+            for backup in relevant(catalog) where due == nil && !read.contains(backup.name) {
+                if await inspections.isDue(backup) { due = backup.name }
+            }
+            guard let next = listed.backups.first(where: { $0.name == due }), !Task.isCancelled else { return catalog }
+            read.insert(next.name)
+            let isThorough: Bool = deadline != nil && (try? catalog.select(RestoreOptions()))?.entry.facts.name == due
+            let inspect: BackupInspections.Inspection = { [driver] () async throws(PortError) in
+                try await driver.inspect(next, checksRepository: isThorough)
+            }
+            if let deadline {
+                guard await inspections.read(next, until: deadline, by: inspect) else { return catalog }
+            } else {
+                await inspections.read(next, by: inspect)
+            }
+        }
+    }
+
+    private static var zone: Duration {
+        var (now, parts): (time_t, tm) = (time(nil), tm())
+        return localtime_r(&now, &parts) == nil ? .zero : .seconds(parts.tm_gmtoff)
+    }
+}
+
+extension BackupCatalog {
+    /// The selected backup, and then those that are nearer to the target: they may have been repaired or completed.
+    fileprivate func relevant(to options: RestoreOptions) -> [BackupFacts] {
+        let selected: BackupFacts? = try? select(options).entry.facts
+        let nearer: [Entry] = entries.reversed().filter { entry in
+            if case .suspect(.foreign, _) = entry.standing { return false }
+            return entry.facts.point.isNearer(to: options.target, than: selected?.point)
+        }
+        return [selected].compactMap(\.self) + nearer.prefix(Self.maxRetried).map(\.facts)
+    }
+
+    /// The recent backups whose size only an inspection shows.
+    fileprivate func unsized(_ history: BackupHistory) -> [BackupFacts] {
+        let recent: [BackupFacts] = entries.filter(\.isTestable).suffix(Self.comparedSizes + 1).reversed().map(\.facts)
+        return recent.first?.size == nil ? [] : recent.filter { history.size(of: $0) == nil }
+    }
+
+    /// Each may take as long to read as a restore.
+    private static let maxRetried: Int = 3
+}

@@ -1,0 +1,87 @@
+import Domain
+import Glibc
+
+/// A summary of production or of a restored copy, by which the two are compared.
+package struct DataProfile: Hashable, Codable, Sendable {
+    /// A table, a database or a directory.
+    package struct Item: Hashable, Codable, Sendable {
+        /// Its rows or files, which may be capped; `nil` if it has none of its own, or if they could not be counted.
+        package var count: UInt64?
+        /// What a copy must have too, worded to follow "lacks": `the owner app`, `INSERT for app`.
+        package var properties: [String]
+
+        package init(count: UInt64?, properties: [String] = []) { (self.count, self.properties) = (count, properties) }
+    }
+
+    package var time: Timestamp
+    /// What is counted: `rows` or `files`.
+    package var unit: String
+    /// By the name that messages show and `ignore` matches.
+    package var items: [String: Item]
+    /// The identity of the data, in a form that only its driver reads.
+    package var lineage: String?
+
+    package init(at time: Timestamp, counting unit: String, _ items: [String: Item], lineage: String? = nil) {
+        (self.time, self.unit, self.items, self.lineage) = (time, unit, items, lineage)
+    }
+
+    var total: UInt64 { items.values.reduce(0) { $0 &+ ($1.count ?? 0) } }
+
+    /// Without the items that match a glob(7) pattern.
+    func ignoring(_ patterns: [String]) -> DataProfile {
+        var profile: DataProfile = self
+        profile.items = items.filter { name, _ in !patterns.contains { fnmatch($0, name, 0) == 0 } }
+        return profile
+    }
+}
+
+/// What a restored copy lacks, measured against production before and after the time of its data.
+///
+/// What production had on both sides, it presumably had in between. One side proves less, because production changes.
+/// Having more than production is never suspect.
+struct ProfileComparison {
+    /// These make the copy suspect.
+    private(set) var doubts: [String] = []
+    /// Differences that a change of production may explain.
+    private(set) var differences: [String] = []
+    /// Whether there was anything to compare it with.
+    let isCompared: Bool
+
+    /// `isRecent` says that no newer backup exists, so production has had little time to grow.
+    init(of copy: DataProfile, before: DataProfile?, after: DataProfile?, isRecent: Bool) {
+        // An empty database or directory is what a disaster leaves behind.
+        let sides: [DataProfile] = [before, after].compactMap(\.self).filter { $0.total > 0 }
+        isCompared = !sides.isEmpty
+        guard let first = sides.first, let last = sides.last else {
+            if copy.total == 0, before == nil { doubts = ["it has no \(copy.unit)"] }
+            return
+        }
+        let isTwoSided: Bool = sides.count == 2
+        let (own, total): (UInt64, UInt64) = (copy.total, min(first.total, last.total))
+        let isFarSmaller: Bool = !isTwoSided && isRecent && total >= Self.minCount && own <= total / Self.maxGrowth
+        if own == 0 || isFarSmaller { doubts = ["it has \(own) \(copy.unit), and production at least \(total)"] }
+        for (name, item) in first.items.sorted(by: { $0.key < $1.key }) {
+            guard let later = last.items[name] else { continue }
+            let expected: UInt64 = min(item.count ?? 0, later.count ?? 0)
+            var shortfall: String? = copy.items[name] == nil ? "it lacks \(name)" : nil
+            if let count = copy.items[name]?.count, expected >= Self.minCount, count < expected / 2 {
+                shortfall = "\(name) has \(count) \(copy.unit), and in production at least \(expected)"
+            }
+            if let shortfall { if isTwoSided { doubts.append(shortfall) } else { differences.append(shortfall) } }
+            guard let present = copy.items[name]?.properties else { continue }
+            let missing: [String] = Set(item.properties).intersection(later.properties).subtracting(present).sorted()
+            if !missing.isEmpty { doubts.append("\(name) lacks \(missing.excerpt(separator: ", "))") }
+        }
+    }
+
+    /// Smaller counts halve and double in normal operation.
+    private static let minCount: UInt64 = 10
+    private static let maxGrowth: UInt64 = 5
+}
+
+extension [String] {
+    /// The first few, and how many more there are.
+    func excerpt(separator: String = "; ") -> String {
+        prefix(3).joined(separator: separator) + (count > 3 ? "\(separator)and \(count - 3) more" : "")
+    }
+}

@@ -1,0 +1,149 @@
+import AgentState
+import Domain
+import Host
+import Ports
+
+/// What an operator or a runbook asks of a restore.
+package struct RestoreOptions: Hashable, Sendable {
+    package var target: RecoveryTarget
+    /// The restore is refused if the selected backup does not reach this time.
+    package var notBefore: Timestamp?
+    /// None may return NULL, false, 0 or no row.
+    package var queries: [String]
+    /// The only backup that it may start from.
+    package var base: String?
+    /// Patterns of the tables or directories that are not compared with production.
+    package var ignored: [String] = []
+    /// Whether a suspect backup or copy causes only a warning.
+    package var acceptsSuspect: Bool = false
+    /// Whether the plan switches to such a copy. If not, an obstacle to a switch causes only a warning.
+    package var precedesSwitch: Bool = false
+
+    package init(_ target: RecoveryTarget = .latest, notBefore: Timestamp? = nil, queries: [String] = []) {
+        (self.target, self.notBefore, self.queries) = (target, notBefore, queries)
+    }
+
+    static let overrideAdvice: String =
+        "to restore it anyway, choose it by name and add --override \(GateOverride.suspectBackup.rawValue)"
+}
+
+/// Everything before a switch: the preflight, the selection, the restore and the comparison with production. A drill
+/// and a recovery both run this, so that they cannot disagree (safety contract, 3.7).
+struct CopyPreparation: Sendable {
+    private let driver: any BackupDriver
+    private let options: RestoreOptions
+    private let context: RestoreContext
+    private let backups: BackupSet
+
+    init(_ driver: any BackupDriver, _ options: RestoreOptions, _ context: RestoreContext) {
+        (self.driver, self.options, self.context) = (driver, options, context)
+        backups = BackupSet(driver, in: context.directories)
+    }
+
+    /// Selects the backup, and refuses what is known to fail.
+    func plan() async throws(PortError) -> RestoreRequest {
+        if let defect = await driver.switchDefect() {
+            if options.precedesSwitch { throw PortError(.rejected, "the switch would fail: \(defect)") }
+            context.print("warning: a switch would fail: \(defect)")
+        }
+        let catalog: BackupCatalog = try await backups.catalog(for: options, print: context.print)
+        let (entry, selection): (BackupCatalog.Entry, RecoveryTarget.Selection)
+        do throws(PortError) {
+            (entry, selection) = try context.isTest ? catalog.selectForTest() : catalog.select(options)
+        } catch {
+            throw PortError(.rejected, "\(driver.name): \(error.message)")
+        }
+        let skipped: [String] = catalog.skipped(after: selection.point, for: options.target).map(\.explanation)
+        if context.isTest, let newest = skipped.first { throw PortError(.rejected, newest) }
+        if !skipped.isEmpty { context.print("skipped: \(skipped.excerpt())") }
+        if case .unreadable(let reason) = entry.facts.condition { throw PortError(.unavailable, reason) }
+        if let notBefore = options.notBefore, selection.reaches < notBefore {
+            let problem: String =
+                "\(driver.name) can be restored only to \(selection.reaches), but \(notBefore) was announced"
+            let cause: String = skipped.first.map { " (\($0))" } ?? ""
+            throw PortError(.rejected, "\(problem)\(cause); check the backups, and start the restore again")
+        }
+        if entry.standing != .usable { context.print("warning: \(entry.explanation)") }
+        var request = RestoreRequest(
+            entry.facts,
+            target: options.target,
+            selection: selection,
+            queries: options.queries
+        )
+        request.precedesSwitch = options.precedesSwitch
+        if case .suspect(.shrunken, let reason) = entry.standing { request.shrinkage = reason }
+        request.isNewest = catalog.points.allSatisfy { $0.time <= selection.point.time }
+        return request
+    }
+
+    /// Remembers a backup that turns out to be damaged, so that the check fails and `latest` skips it.
+    func restore(_ request: RestoreRequest) async throws(PortError) -> RestoredCopy {
+        do throws(PortError) { return try await driver.restore(request, context) } catch {
+            guard error.code == .damaged else { throw error }
+            if !Task.isCancelled { await record { $0.recordRestore(of: request.backup, failure: error.message) } }
+            throw PortError(.rejected, error.message)
+        }
+    }
+
+    /// Compares the copy with production.
+    ///
+    /// - Returns: the result, for the step's output.
+    /// - Throws: ``PortError/Code/rejected`` if the copy is suspect.
+    func compare(_ copy: RestoredCopy, _ request: RestoreRequest) async throws(PortError) -> String {
+        let comparison: ProfileComparison? = try await comparison(of: copy, request)
+        var doubts: [String] = comparison?.doubts ?? []
+        let isCompared: Bool = comparison?.isCompared == true
+        if let shrinkage = request.shrinkage {
+            // Only a copy that matches production in full shows that production has shrunk too.
+            doubts += isCompared ? comparison?.differences ?? [] : [shrinkage]
+        }
+        let failure: String? = doubts.isEmpty ? nil : doubts.excerpt()
+        await record {
+            $0.recordRestore(of: request.backup, failure: failure)
+            if failure == nil, request.shrinkage != nil { $0.recordVerifiedSize(of: request.backup) }
+        }
+        if let failure {
+            guard options.acceptsSuspect else {
+                let remedy: String =
+                    "fix the backup job, or list what it omits on purpose in backups.\(driver.name).ignore"
+                throw PortError(.rejected, "\(request.backup.name) is suspect: \(failure); \(remedy)")
+            }
+            return "suspect: \(failure)"
+        }
+        guard isCompared, let differences = comparison?.differences else { return "not compared with production" }
+        return differences.isEmpty
+            ? "matches production" : "production may have changed since: \(differences.excerpt())"
+    }
+
+    private func comparison(of copy: RestoredCopy, _ request: RestoreRequest) async throws(PortError)
+        -> ProfileComparison?
+    {
+        // In the target of a move, the local data is a stale replica or nothing.
+        guard context.origin?.isInPlace != false else { return nil }
+        let own: DataProfile?
+        do throws(PortError) { own = try await driver.profile(of: copy, context) } catch {
+            guard options.acceptsSuspect else { throw error }
+            context.print("warning: \(error.message)")
+            return nil
+        }
+        guard let own = own?.ignoring(options.ignored) else { return nil }
+        let records = BackupRecords(of: driver.name, in: context.directories)
+        let (start, point): (Timestamp, RecoveryPoint) = (request.selection.reaches, request.selection.point)
+        let end: Timestamp = max(start, point.ended ?? start)
+        if context.isTest || records.profile(after: end) == nil {
+            do throws(PortError) { _ = try await records.sampleProduction(of: driver) } catch {
+                context.print("warning: production cannot be profiled: \(error.message)")
+            }
+        }
+        return ProfileComparison(
+            of: own,
+            before: records.profile(before: start)?.ignoring(options.ignored),
+            after: records.profile(after: end)?.ignoring(options.ignored),
+            isRecent: request.isNewest
+        )
+    }
+
+    private func record(_ change: @escaping @Sendable (inout BackupHistory) -> Void) async {
+        if let failure = await backups.record(change) { context.print("warning: \(failure)") }
+    }
+}

@@ -1,0 +1,58 @@
+import AgentState
+import Domain
+import Host
+import Ports
+
+/// `backup.test`: restores the latest recovery point, rehearses the switch, and discards the copy.
+///
+/// It can be killed at any moment. The next test removes what is left.
+package struct RestoreTest: Sendable {
+    private let driver: any BackupDriver
+    private let context: RestoreContext
+
+    package init(
+        of driver: any BackupDriver,
+        in directories: AgentDirectories,
+        print: @escaping @Sendable (String) -> Void
+    ) {
+        self.driver = driver
+        context = RestoreContext(copy: RestoreContext.testCopy, directories: directories, print: print)
+    }
+
+    /// - Throws: why a recovery would fail, or why that could not be tested.
+    package func run(_ options: RestoreOptions = RestoreOptions()) async throws(PortError) {
+        try DurableFile.createDirectory(context.directories.restores)
+        let path: String = "\(context.directories.restores)/\(context.copy).\(driver.name).lock"
+        guard let lock = try FileLock.take(path, .exclusive) else {
+            throw PortError(.unavailable, "another process is already testing a backup of \(driver.name)")
+        }
+        defer { lock.release() }
+        let preparation = CopyPreparation(driver, options, context)
+        let request: RestoreRequest = try await preparation.plan()
+        let bytes: UInt64? = request.backup.point.bytes ?? request.backup.space
+        context.print("testing \(request.backup.name)\(bytes.map { ", \(Int64(clamping: $0).asSize)" } ?? "")")
+        var outputs: [String: String] = ["bytes": String(bytes ?? 0)]
+        var (copy, failure): (RestoredCopy?, PortError?) = (nil, nil)
+        do throws(PortError) {
+            let start: Instant = SystemTime().instant
+            let restored: RestoredCopy = try await preparation.restore(request)
+            let took: Duration = SystemTime().instant - start
+            copy = restored
+            let comparison: String = try await preparation.compare(restored, request)
+            try await driver.rehearseSwitch(to: restored, context)
+            let reaches: Timestamp = restored.reaches ?? request.selection.reaches
+            outputs.merge(["took": took.text, "reaches": reaches.description, "comparison": comparison]) { $1 }
+            outputs["backup"] = restored.backup ?? request.backup.name
+            outputs["summary"] = "restored \(request.backup.name) to \(reaches) in \(took.rough); \(comparison)"
+        } catch {
+            failure = error
+        }
+        // In a task of its own, so that a cancelled test cleans up too.
+        let leftover: PortError? = await Task { [copy] () async -> PortError? in
+            do throws(PortError) { try await driver.discard(copy, context) } catch { return error }
+            return nil
+        }.value
+        if let error = failure ?? leftover { throw error }
+        context.report(outputs)
+    }
+}
