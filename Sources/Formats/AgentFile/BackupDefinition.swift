@@ -17,6 +17,10 @@ package struct BackupDefinition: Sendable, Codable {
     package var names: String?
     /// The directory to which the backed up server archives its WAL; `nil` if it does not. For a bucket, `s3` says it.
     package var log: ConfiguredPath?
+    /// Decrypts its standard input to its standard output. The agent's own user runs it.
+    package var decrypt: ConfiguredCommand?
+    /// The path of the dump in a tar or zip archive that has several, with `*` and `?`.
+    package var member: String?
     /// How to restore PostgreSQL; `nil` if that is not configured.
     package var restore: RestoreDefinition?
     /// Patterns of the tables or directories that a restored copy may lack (glob(7)).
@@ -50,6 +54,12 @@ extension BackupDefinition {
         }
         if pgbackrest != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
+        }
+        if directory == nil, s3 == nil, decrypt != nil || member != nil {
+            throw PortError(.rejected, "\(key): decrypt and member work only with directory or s3; remove them")
+        }
+        if decrypt?.words.isEmpty == true {
+            throw PortError(.rejected, "\(key).decrypt is empty: write a command, such as [gpg, --batch, --decrypt]")
         }
         if let restore, restore.replaces != nil, restore.programs == nil {
             throw PortError(
