@@ -449,6 +449,7 @@ let unitSuites: [Target] = [
         ["LineTransport", "NetworkFixtures", "TransportFixtures", nioEmbedded],
         exclude: ["python_agent.py"]
     ),
+    suite("Drivers/DriverTests", ["Driver"]),
     suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures"]),
     suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),
     suite("Drivers/PostgresDriverTests", ["PostgresDriver", "TestSupport"]),

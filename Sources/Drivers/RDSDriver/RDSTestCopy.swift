@@ -30,6 +30,7 @@ struct RDSTestCopy: Sendable {
         )
         let restored: RDSInstance.State = try await instance.create(from: source, with: settings)
         if let place = try await instance.connect(to: restored, as: login) {
+            instance.print("verifying \(restored.name)")
             try await instance.verify(request.queries, at: place)
         }
         var copy = RestoredCopy(connection: restored.address ?? "")

@@ -1,6 +1,8 @@
 import ConfigurationFile
 import Domain
+import Driver
 import Foundation
+import HTTP
 import Ports
 import TestSupport
 import Testing
@@ -23,14 +25,9 @@ import Testing
         BackupDefinition(rds: rds.backups(in: region))
     }
 
-    private func test(_ queries: String..., in region: String = "us-east-1") -> RDSBackupTest {
-        RDSBackupTest(
-            of: rds.backups(in: region),
-            named: "main",
-            queries: queries,
-            noting: rds.directories,
-            print: rds.print
-        )
+    private func test(_ queries: String..., in region: String = "us-east-1") async throws {
+        let driver = RDSBackups(rds.backups(in: region), named: "main", over: WebClient())
+        try await RestoreTest(of: driver, in: rds.directories, print: rds.print).run(RestoreOptions(queries: queries))
     }
 
     private func isThere(_ name: String) throws -> Bool {
@@ -64,7 +61,7 @@ import Testing
 
     @Test(arguments: ["us-east-1", "us-west-2"])
     func latestRecoveryPointIsRestoredQueriedAndDeleted(region: String) async throws {
-        try await test("SELECT count(*) = 100 FROM orders", in: region).run()
+        try await test("SELECT count(*) = 100 FROM orders", in: region)
         let outputs = rds.printed
         #expect(outputs.contains("backup=\(instance)") && outputs.contains("bytes=21474836480"), "\(outputs)")
         #expect(outputs.contains("took=") && outputs.contains("reaches=2"), "\(outputs)")
@@ -75,13 +72,13 @@ import Testing
         try rds.copySnapshot(to: "eu-west-1")
         #expect(await probe(definition(in: "eu-west-1"), ["age_above": "1h"]).outcome == .passed)
         #expect(await probe(definition(in: "eu-west-1"), ["keep": "1d"]).outcome == .failed)
-        try await test("SELECT count(*) = 100 FROM orders", in: "eu-west-1").run()
+        try await test("SELECT count(*) = 100 FROM orders", in: "eu-west-1")
         #expect(rds.printed.contains("::output reaches=2"))
     }
 
     @Test func badDataFailTheTestAndNothingIsLeft() async throws {
         let refusal = await #expect(throws: PortError.self) {
-            try await test("SELECT 1", "SELECT count(*) > 100 FROM orders").run()
+            try await test("SELECT 1", "SELECT count(*) > 100 FROM orders")
         }
         #expect(refusal?.message.contains("count(*) > 100 FROM orders answers NULL, false, 0 or nothing") == true)
         #expect(try !isThere(copy))
@@ -89,9 +86,8 @@ import Testing
 
     /// A signal cancels it.
     @Test func aStoppedTestDeletesItsInstance() async throws {
-        let test = test("SELECT pg_sleep(600) IS NULL")
-        let work = Task { try await test.run() }
-        let isAsked = await eventually { rds.printed.contains("::output took=") }
+        let work = Task { try await test("SELECT pg_sleep(600) IS NULL") }
+        let isAsked = await eventually { rds.printed.contains("verifying") }
         work.cancel()
         #expect(isAsked)
         #expect(await work.result.isFailure)
@@ -100,10 +96,10 @@ import Testing
 
     @Test func onlyWhatATestHasLeftIsDeleted() async throws {
         try rds.make(copy, tags: ["holdfast-restore-test": instance])
-        try await test("SELECT 1").run()
+        try await test("SELECT 1")
         #expect(try !isThere(copy))
         try rds.make(copy)
-        let refusal = await #expect(throws: PortError.self) { try await test("SELECT 1").run() }
+        let refusal = await #expect(throws: PortError.self) { try await test("SELECT 1") }
         #expect(refusal?.message.contains("which Holdfast has not created") == true)
         #expect(try isThere(copy))
     }

@@ -106,7 +106,7 @@ import Testing
         #expect(kept.contains("--final-db-snapshot-identifier") && kept.contains("--no-delete-automated-backups"))
         // The new primary's restore window has only just begun.
         for region in [east, west] {
-            let judgement = try await RDSBackups(rds.backups(in: region), named: "main", over: WebClient())
+            let judgement = try await BackupSet(RDSBackups(rds.backups(in: region), named: "main", over: WebClient()))
                 .judge(by: BackupLimits(depth: .seconds(2 * 86_400)), within: .seconds(120)).get()
             #expect(judgement.problems.isEmpty && judgement.notes.joined().contains("copies_of") == (region == east))
         }
@@ -127,7 +127,7 @@ import Testing
 
     @Test func aColdRegionIsComparedWithThePrimary() async throws {
         try rds.replicateBackups(to: "eu-west-1", days: 7)
-        let found = try await RDSBackups(rds.backups(in: "eu-west-1"), named: "main", over: WebClient())
+        let found = try await BackupSet(RDSBackups(rds.backups(in: "eu-west-1"), named: "main", over: WebClient()))
             .judge(by: BackupLimits(), within: .seconds(120)).get().notes.joined()
         #expect(found.contains("set backup_days: 21") && found.contains("set multi_az: true"), "\(found)")
     }

@@ -72,8 +72,11 @@ import Testing
 
         let statement: String = #"{"Action": ["rds:DescribeDBInstanceAutomatedBackups"], "Resource": ["*"]}"#
         try rds.aws.allow(#"{"Statement": [\#(statement)]}"#)
-        let judgement: BackupJudgement = try await west.driver.judge(by: BackupLimits(), within: .seconds(120)).get()
-        #expect(judgement.points.count == 1 && judgement.summary.contains("only with rds:DescribeDBSnapshots"))
+        let judgement: BackupJudgement = try await BackupSet(west.driver).judge(
+            by: BackupLimits(),
+            within: .seconds(120)
+        ).get()
+        #expect(judgement.points.count == 1 && judgement.notes.joined().contains("only with rds:DescribeDBSnapshots"))
     }
 
     @Test func copiedSnapshotHasTheTimeOfItsData() async throws {
@@ -81,7 +84,7 @@ import Testing
         try far.rds.copySnapshot(to: "eu-west-1")
         let target: RecoveryTarget = .backup(far.rds.name)
         let taken: RecoveryPoint = try await Region(of: far.rds).request(target).selection.point
-        #expect(try await far.driver.recoveryPoints() == [taken])
+        #expect(try await BackupSet(far.driver).catalog().points == [taken])
         _ = try await far.switchOver(to: try await far.restore(target))
         #expect(try far.origin() == far.rds.name)
         // A snapshot within the restore window must not stand in for a time that the window does not reach.
@@ -155,7 +158,7 @@ import Testing
             ["SourceDBInstanceArn": try await west.production().arn]
         )
         try east.rds.copySnapshot(to: "eu-west-1")
-        #expect(try await !east.driver.recoveryPoints().map(\.backup).contains(east.rds.name))
+        #expect(try await !BackupSet(east.driver).catalog().points.map(\.backup).contains(east.rds.name))
         _ = try await east.switchOver(to: try await east.restore(.latest))
         #expect(try east.origin() == "us-west-2 latest")
     }
@@ -245,11 +248,8 @@ private struct Region: Sendable {
     }
 
     func request(_ target: RecoveryTarget, query: String = "SELECT 1") async throws -> RestoreRequest {
-        RestoreRequest(
-            target: target,
-            selection: try target.select(from: try await driver.recoveryPoints()),
-            queries: [query]
-        )
+        let selection = try target.select(from: try await BackupSet(driver).catalog().points)
+        return RestoreRequest(BackupFacts(selection.point), target: target, selection: selection, queries: [query])
     }
 
     func restore(_ target: RecoveryTarget, query: String = "SELECT count(*) = 100 FROM orders") async throws

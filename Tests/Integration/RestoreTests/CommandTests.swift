@@ -76,9 +76,9 @@ struct CommandTests {
     @Test(arguments: [
         ("true", "there is no backup"), ("point 9 9", "a restore would lose 9h"),
         ("point 1 9", "restores reach back only"),
-        ("point 9 9; point 1 4", "the newest backup, b1, has 4 bytes"),
+        ("point 9 9; point 1 9; point 0 4", "b0 is suspect: it has 4 bytes"),
         ("point 5 9; point 3 9; point 1 9", "just before the next backup"),
-        ("point 9 9; point -1 9", "a backup has a time in the future"),
+        ("point 9 9; point 1 9; point -1 9", "b-1 is suspect: it has a time in the future"),
     ])
     func checkReportsEachExceededLimit(list: String, problem: String) async throws {
         try store("list) \(list)")
@@ -97,9 +97,9 @@ struct CommandTests {
 
     @Test func slowVerificationRunsOnceAcrossChecks() async throws {
         try store("check) until [ -e go ]; do sleep 0.05; done; echo bad checksum; exit 65")
-        let driver: any BackupDriver = try host.definition.makeDriver(named: "main")
+        let backups = BackupSet(try host.definition.makeDriver(named: "main"))
         func judge() async -> BackupJudgement? {
-            try? await driver.judge(by: BackupLimits(), within: .seconds(1)).get()
+            try? await backups.judge(by: BackupLimits(), within: .seconds(1)).get()
         }
         #expect(await eventually { await judge()?.summary.hasSuffix("one is still being verified") == true })
         try host.scratch.write("go", "")

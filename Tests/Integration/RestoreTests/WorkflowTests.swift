@@ -49,7 +49,7 @@ struct WorkflowTests {
     @Test func manualRestoresInOneSecondGetDifferentNames() async throws {
         try await withHost { host throws in
             let now = Timestamp(milliseconds: 1_700_000_000_000)
-            let restore = RestoreOperation.restore(.latest, notBefore: nil, queries: [])
+            let restore = RestoreOperation.restore(RestoreOptions())
             for _ in 1...3 {
                 let name = try restore.defaultCopy(among: host.records, at: now)
                 try await host.succeed("restore --copy \(name)")

@@ -77,7 +77,14 @@ package struct BackupCatalog: Sendable {
             if let base = options.base {
                 throw PortError(.rejected, "\(base) was announced, but is gone; start the restore again")
             }
-            return try select(options.target) { $0.standing == .usable }
+            do { return try select(options.target) { $0.standing == .usable } } catch {
+                guard options.acceptsSuspect else { throw error }
+                // Naming a base backup would not roll it forward.
+                return try select(options.target) {
+                    $0.skipped?.isSuspect == true && !$0.facts.isForeign && $0.facts.point.until != nil
+                        || $0.standing == .usable
+                }
+            }
         }
         switch named.standing {
         case .usable: break
@@ -183,7 +190,8 @@ package struct BackupCatalog: Sendable {
         samples += history.sizes.filter { !listed.contains($0.key) && series.contains($0.series) }.map { ($0, nil) }
         var recent: [String: [UInt64]] = [:]
         for (size, index) in samples.sorted(by: { $0.size.time < $1.size.time }) {
-            if size.isVerified {
+            if size.isVerified || size.bytes == 0 && recent[size.format]?.isEmpty == true {
+                // From now on this size is normal, even if it is zero.
                 recent[size.format] = []
                 if let index { entries[index].standing = .usable }
             }

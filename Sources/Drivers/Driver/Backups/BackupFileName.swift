@@ -112,7 +112,10 @@ private struct DateScanner {
             if rest.first?.isDigit == true { rest = start }
             return time
         }
-        let second: Int64? = number(2, in: 0...59, after: "-_.:m")
+        let second: Int64? = attempt { scanner in
+            let value: Int64? = scanner.number(2, in: 0...59, after: "-_.:m")
+            return scanner.rest.first?.isDigit == true ? nil : value
+        }
         guard rest.first?.isDigit != true else {
             rest = start
             return time

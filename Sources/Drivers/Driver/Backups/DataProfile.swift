@@ -51,7 +51,7 @@ struct ProfileComparison {
     init(of copy: DataProfile, before: DataProfile?, after: DataProfile?, isRecent: Bool) {
         // An empty database or directory is what a disaster leaves behind.
         let sides: [DataProfile] = [before, after].compactMap(\.self).filter { $0.total > 0 }
-        isCompared = !sides.isEmpty
+        isCompared = !sides.isEmpty || before != nil && after != nil
         guard let first = sides.first, let last = sides.last else {
             if copy.total == 0, before == nil { doubts = ["it has no \(copy.unit)"] }
             return
