@@ -247,8 +247,8 @@ let node: [Target] = [
     library(
         "Node/Hooks",
         [
-            "AgentFile", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "HTTP", "Host", "ParameterDriver",
-            "Ports", "ServiceDriver", logging,
+            "AgentFile", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "FileDriver", "HTTP", "Host",
+            "ParameterDriver", "Ports", "ServiceDriver", logging,
         ],
         small
     ),
@@ -267,8 +267,8 @@ let node: [Target] = [
         "Node/AgentCommands",
         [
             "AgentFile", "AgentProtocol", "AgentState", "Checks", "ConfigurationFile", "Domain", "Driver",
-            "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports", "PostgresDriver",
-            "FileDriver", "Program", "ServiceDriver", "TLS", arguments, logging,
+            "DriverFactory", "Fences", "FileDriver", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports",
+            "PostgresDriver", "Program", "ServiceDriver", "TLS", "TimeZones", arguments, logging,
         ],
         small
     ),
@@ -305,7 +305,11 @@ let operatorTools: [Target] = [
     // The console's style sheet and script, which the compiler embeds.
     library("Operator/CPages", [], exclude: ["Pages"]),
     // The connection to the controllers, the environment, styled text, failures and output.
-    library("Operator/Client", ["Cryptography", "Domain", "OperatorAPI", "Ports", "YAML", arguments], small),
+    library(
+        "Operator/Client",
+        ["Cryptography", "Domain", "OperatorAPI", "Ports", "Runbook", "TimeZones", "YAML", arguments],
+        small
+    ),
     // Documents, IAM policies, and the renderings that the console and the CLI share.
     library(
         "Operator/Reports",
@@ -348,8 +352,7 @@ let operatorTools: [Target] = [
         "Operator/CLI",
         [
             "AgentFile", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile",
-            "PlanImport", "Ports",
-            "Reports", "Runbook", "Setup", arguments,
+            "PlanImport", "Ports", "Reports", "Runbook", "Setup", "TimeZones", arguments,
         ],
         small
     ),
@@ -434,7 +437,7 @@ let unitSuites: [Target] = [
     suite("Platform/DNSTests", ["DNS", "NetworkFixtures"]),
     suite("Platform/HTTPTests", ["HTTP", "NetworkFixtures"]),
     suite("Platform/HostTests", ["Host", "HostFixtures"]),
-    suite("Platform/ProgramTests", ["Program", "TestSupport"]),
+    suite("Platform/ProgramTests", ["Program", "TestSupport", logging]),
     suite("Platform/SQLiteTests", ["SQLite"]),
     suite("Platform/TLSTests", ["TLS", "TestSupport", nioEmbedded, nioPosix]),
     suite("Platform/TimeZonesTests", ["TimeZones"]),

@@ -54,7 +54,9 @@ struct RDSCatalog: Sendable {
         backups.compactMap { backup in
             guard let window = usableWindow(of: backup) else { return nil }
             let until: Timestamp? = automatedBackups(covering: backup).flatMap(usableWindow)?.upperBound
-            return RecoveryPoint(backup: backup.label, time: window.lowerBound, until: until, bytes: backup.bytes)
+            var point = RecoveryPoint(backup: backup.label, time: window.lowerBound, until: until, bytes: backup.bytes)
+            point.lineage = backup.resource.isEmpty ? nil : backup.resource
+            return point
         }
     }
 

@@ -237,7 +237,8 @@ extension BackupCatalog.Entry {
     fileprivate var skipped: SkippedBackup? {
         switch standing {
         case .usable, .ignored: nil
-        case .suspect(_, let reason): SkippedBackup(facts.point, reason: reason, isSuspect: true)
+        case .suspect(let doubt, let reason):
+            SkippedBackup(facts.point, reason: reason, isSuspect: true, hasFailedRestore: doubt == .failedRestore)
         case .unusable(let reason): SkippedBackup(facts.point, reason: reason, isSuspect: false)
         }
     }

@@ -52,11 +52,12 @@ struct BackupFileName: Hashable, Sendable {
     private static let suffixes: Set<Substring> = Set(
         """
         sql psql pgsql dump dmp pgdump pg_dump pgc custom backup bak dir tar tgz gz gzip zst zstd lz4 xz bz2 zip gpg pgp \
-        age enc
+        age enc asc tbz tbz2 txz tzst lz lzo lzma z
         """.split(separator: " ")
     )
     private static let generic: Set<String> = [
         "backup", "backups", "bak", "dump", "dumps", "db", "database", "pg", "pgdump", "postgres", "postgresql", "full",
+        "files", "archive",
     ]
     private static let schedule: Set<String> = Set(
         """

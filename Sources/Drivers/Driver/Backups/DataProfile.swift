@@ -20,12 +20,23 @@ package struct DataProfile: Hashable, Codable, Sendable {
     package var items: [String: Item]
     /// The identity of the data, in a form that only its driver reads.
     package var lineage: String?
+    /// For a copy: the prefixes of the items that its backup covers; `nil` for all.
+    package var scope: [String]?
 
     package init(at time: Timestamp, counting unit: String, _ items: [String: Item], lineage: String? = nil) {
         (self.time, self.unit, self.items, self.lineage) = (time, unit, items, lineage)
     }
 
     var total: UInt64 { items.values.reduce(0) { $0 &+ ($1.count ?? 0) } }
+
+    /// The part that the copy's backup covers; `nil` if there is none.
+    func comparable(with copy: DataProfile) -> DataProfile? {
+        guard unit == copy.unit else { return nil }
+        guard let scope = copy.scope else { return self }
+        var profile: DataProfile = self
+        profile.items = items.filter { name, _ in scope.contains(where: name.hasPrefix) }
+        return profile.items.isEmpty ? nil : profile
+    }
 
     /// Without the items that match a glob(7) pattern.
     func ignoring(_ patterns: [String]) -> DataProfile {

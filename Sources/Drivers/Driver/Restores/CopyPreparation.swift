@@ -137,8 +137,8 @@ struct CopyPreparation: Sendable {
         }
         return ProfileComparison(
             of: own,
-            before: records.profile(before: start)?.ignoring(options.ignored),
-            after: records.profile(after: end)?.ignoring(options.ignored),
+            before: records.profile(before: start)?.comparable(with: own)?.ignoring(options.ignored),
+            after: records.profile(after: end)?.comparable(with: own)?.ignoring(options.ignored),
             isRecent: request.isNewest
         )
     }
