@@ -266,7 +266,7 @@ enum TableFenceScript {
     static let commandLock = "1752132708, 2"
     private static let lockAgainstPreparing = "1752132708, 3"
     /// Has the permission until an agent gives the first one.
-    private static let nobody = 1
+    static let nobody = 1
     /// A million transactions.
     private static let maxBytes = 1 << 26
 }

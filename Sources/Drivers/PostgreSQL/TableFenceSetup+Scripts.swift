@@ -19,7 +19,7 @@ extension TableFenceSetup {
         \#(TableFenceScript.coverageOfNewTables);
         COMMIT;
         \set ON_ERROR_STOP off
-        SELECT format('SELECT holdfast.guard(%L)', name) FROM (\#(tables)) t WHERE NOT always \gexec
+        \#(guarding)
         \set ON_ERROR_STOP on
         DO $$
         BEGIN
@@ -76,6 +76,9 @@ extension TableFenceSetup {
         """#
     }
 
+    private static let guarding: String =
+        #"SELECT format('SELECT holdfast.guard(%L)', name) FROM (\#(tables)) t WHERE NOT always \gexec"#
+
     private static let isHeldOpen: String =
         "pg_sequence_last_value('holdfast.lease_server') IS NOT NULL AND holdfast.is_permitted()"
 
@@ -91,4 +94,26 @@ extension TableFenceSetup {
     private static func failing(if condition: String, _ message: String) -> String {
         "DO $$ BEGIN IF \(condition) THEN RAISE \(TableFenceScript.quoted(message)); END IF; END $$;"
     }
+}
+
+// For a restored database that is not in production yet.
+extension TableFenceSetup {
+    /// Ends its permission.
+    package static let expiry: String = "SELECT setval('holdfast.lease_end', 1);"
+
+    /// Permits writes until an agent gives its first command.
+    package static let release: String = "SELECT setval('holdfast.lease_holder', \(TableFenceScript.nobody));"
+
+    /// Puts all tables behind the fence in the schema `holdfast`.
+    package static let coverageScript: String = #"""
+        \o /dev/null
+        BEGIN; \#(TableFenceScript.coverageOfNewTables); COMMIT;
+        \#(guarding)
+        """#
+
+    /// Removes the fence, even a closed one.
+    package static let unconditionalRemovalScript: String = #"""
+        \#(dropping)
+        SELECT format('ALTER DATABASE %I RESET \#(TableFenceScript.marker)', current_database()) \gexec
+        """#
 }

@@ -230,7 +230,7 @@ package struct TableFenceSetup: Sendable {
     }
 
     /// Of the application: no temporary ones, none of extensions, none of the server.
-    static let tables = """
+    package static let tables = """
         SELECT c.oid::regclass::text AS name, coalesce(t.tgenabled IN ('O', 'A'), false) AS guarded,
             coalesce(t.tgenabled = 'A', false) AS always
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace

@@ -1,8 +1,8 @@
 import ConfigurationFile
 import Domain
+import Driver
 import Foundation
 import Ports
-import Synchronization
 import TestSupport
 import Testing
 
@@ -15,20 +15,14 @@ import Testing
     private static let asPostgres = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
     private let bin: String
     private let server: PostgresServer
-    private let printed = Printed()
+    private let host: ServerHost
+    private var printed: ServerHost.Printed { host.printed }
 
-    private final class Printed: Sendable {
-        private let lines = Mutex<[String]>([])
-        func add(_ line: String) { lines.withLock { $0.append(line) } }
-        var text: String { lines.withLock { $0.joined(separator: "\n") } }
-        func output(_ name: String) -> String? {
-            let mark = "::output \(name)="
-            return lines.withLock { $0.last { $0.hasPrefix(mark) } }.map { String($0.dropFirst(mark.count)) }
-        }
-    }
+    private typealias Drill = @Sendable () async throws -> Void
 
     /// A server that archives its WAL, with 100 rows.
     init() throws {
+        host = try ServerHost()
         bin = try #require(PostgresServer.programs)
         server = try PostgresServer(settings: [
             "archive_mode": "on", "archive_command": #"'mkdir -p "$PWD.archive" && cp %p "$PWD.archive/%f"'"#,
@@ -68,17 +62,18 @@ import Testing
         try #require(isWhole)
     }
 
-    private func test(_ queries: String...) -> BackupTest {
+    private func test(_ queries: String...) -> Drill {
         let definition = BackupDefinition(
             directory: ConfiguredPath(place("backups")),
             log: ConfiguredPath(place("archive")),
             restore: RestoreDefinition(scratch: ConfiguredPath(place("scratch")), programs: ConfiguredPath(bin))
         )
-        return BackupTest(backups: definition.postgres(), queries: queries, print: printed.add)
+        let test = RestoreTest(of: definition.postgres(), in: host.directories, print: printed.add)
+        return { try await test.run(RestoreOptions(queries: queries)) }
     }
 
-    private func expectFailure(_ message: String, of test: BackupTest) async throws {
-        let failure = await #expect(throws: PortError.self) { try await test.run() }
+    private func expectFailure(_ message: String, of test: Drill) async throws {
+        let failure = await #expect(throws: PortError.self) { try await test() }
         #expect(failure?.message.contains(message) == true, "\(failure?.message ?? "")\n\(printed.text)")
         try expectNothingLeft()
     }
@@ -95,7 +90,7 @@ import Testing
         try server.execute("INSERT INTO orders SELECT generate_series(101, 150)")
         let last = try server.execute("SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)")
         try await archive()
-        try await test("SELECT count(*) = 150 FROM orders;", "SELECT max(number) FROM orders").run()
+        try await test("SELECT count(*) = 150 FROM orders;", "SELECT max(number) FROM orders")()
         let reaches = try #require(printed.output("reaches").flatMap { Timestamp($0) }, "\(printed.text)")
         #expect(abs(reaches.milliseconds - (Int64(last) ?? 0)) < 5000, "\(reaches)")
         #expect(printed.output("took").flatMap { Duration(text: $0) } ?? .zero > .zero)
@@ -106,7 +101,7 @@ import Testing
     @Test func aMissingScratchDirectoryIsNamed() async throws {
         try back()
         try asPostgres("rmdir", place("scratch"))
-        let failure = await #expect(throws: PortError.self) { try await test().run() }
+        let failure = await #expect(throws: PortError.self) { try await test()() }
         #expect(
             failure?.message.contains("backups.main.restore.scratch: \(place("scratch")) is not a directory") == true
         )
@@ -118,7 +113,7 @@ import Testing
         try server.execute("CREATE TABLE users TABLESPACE space AS SELECT generate_series(1, 7) AS number")
         try back(up: "--format=tar", "--gzip")
         try await archive()
-        try await test("SELECT count(*) = 7 FROM users").run()
+        try await test("SELECT count(*) = 7 FROM users")()
         #expect(try server.execute("SELECT count(*) FROM users") == "7")
         try expectNothingLeft()
     }
@@ -170,9 +165,17 @@ import Testing
         // An earlier one was killed.
         try asPostgres("mkdir", "-p", place("scratch/holdfast-restore-main/data/base"))
         let test = test("SELECT pg_sleep(600) IS NULL")
+        let copy = CopyDirectory(
+            path: place("scratch/holdfast-restore-main"),
+            backups: "main",
+            definition: RestoreDefinition()
+        ) { _ in }.session.connection(to: "postgres")
+        let sleepers = "SELECT wait_event FROM pg_stat_activity"
         await withTaskGroup(of: Bool.self) { group in
-            group.addTask { (try? await test.run()) == nil }
-            let isOpen = await eventually { printed.output("took") != nil }
+            group.addTask { (try? await test()) == nil }
+            let isOpen = await eventually {
+                (try? Program("psql", "-XAt", "-d", copy, "-c", sleepers))?.output.contains("PgSleep") == true
+            }
             #expect(isOpen, "\(printed.text)")
             group.cancelAll()
             #expect(await group.next() == true)

@@ -37,31 +37,25 @@ import Testing
     @Test(arguments: ["pg_dump --clean | gzip >one", "pg_dump -Fd -f one", "pg_dump -Ft | xz >one"])
     func everyFormatPassesARestoreTest(job: String) async throws {
         try dump(job)
-        try await BackupTest(
-            backups: try site.backups(database: Self.name),
-            queries: ["SELECT count(*) = 7 FROM orders"]
-        ) { _ in }.run()
+        try await site.drill(site.backups(database: Self.name), "SELECT count(*) = 7 FROM orders")
+        #expect(site.host.printed.output("comparison") == "matches production")
     }
 
     @Test func checkFindsTruncatedDumpsAndNewerVersions() async throws {
         try dump(
             "pg_dump >a; pg_dump -Fc >b; pg_dump -Fd -f c; pg_dumpall >d; gzip <a >e; lz4 <a >f; bzip2 <b >g; echo text | gzip >h"
         )
-        #expect(try await site.backups().recoveryPoints().map(\.backup).sorted().joined() == "abcdefg")
+        for name in "abcdefgh".map(String.init) {
+            #expect(try await site.points(of: site.backups(names: name)).map(\.backup) == (name == "h" ? [] : [name]))
+        }
         try dump(
             "sed 's/pg_dump version [0-9]*/pg_dump version 99/' a >i; truncate -s -150 a b e; truncate -s -30 d; rm c/[0-9]*"
         )
         for name in ["a", "b", "c", "d", "e"] {
-            #expect(
-                try await site.problems(of: site.backups(names: name)).first?.hasPrefix("the dump \(name) is truncated")
-                    == true
-            )
+            let problems = try await site.problems(of: site.backups(names: name)).joined()
+            #expect(problems.contains("\(name) cannot be restored") && problems.contains("truncated"), "\(problems)")
         }
-        #expect(try await site.problems(of: site.backups(names: "h")) == [])
-        #expect(
-            try await site.problems(of: site.backups(names: "i")).first?.hasPrefix("i was made by PostgreSQL 99")
-                == true
-        )
+        #expect(try await site.problems(of: site.backups(names: "i")).joined().contains("i was made by PostgreSQL 99"))
     }
 
     @Test func switchReplacesOnlyTheDatabaseOfTheDump() async throws {

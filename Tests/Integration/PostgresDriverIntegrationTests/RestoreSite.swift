@@ -1,6 +1,5 @@
 import ConfigurationFile
 import Domain
-import Driver
 import Foundation
 import Host
 import Ports
@@ -8,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import AgentFile
+@testable import Driver
 @testable import PostgresDriver
 @testable import PostgresFixtures
 
@@ -16,11 +16,13 @@ final class RestoreSite {
     let host: ServerHost
     let server: PostgresServer
 
-    init() throws {
+    init(settings: [String: String] = [:]) throws {
         host = try ServerHost()
         let command = #"'mkdir -p "$PWD.archive" && test ! -f "$PWD.archive/%f" && cp %p "$PWD.archive/%f"'"#
         server = try PostgresServer(
-            settings: ServerHost.hints.merging(["archive_mode": "on", "archive_command": command]) { $1 }
+            settings: ServerHost.hints.merging(["archive_mode": "on", "archive_command": command]) { $1 }.merging(
+                settings
+            ) { $1 }
         )
         try Program(ServerHost.asPostgres + ["mkdir", "-p", path("backups"), path("scratch"), path("archive")])
             .expectSuccess()
@@ -118,15 +120,28 @@ final class RestoreSite {
         as copy: String = "a",
         query: String = "SELECT count(*) FROM orders"
     ) async throws -> RestoredCopy {
-        let selection = try target.select(from: try await backups.recoveryPoints())
+        let (entry, selection) = try await BackupSet(backups).catalog(for: RestoreOptions(target)).select(
+            RestoreOptions(target)
+        )
         return try await backups.restore(
-            RestoreRequest(target: target, selection: selection, queries: [query]),
+            RestoreRequest(entry.facts, target: target, selection: selection, queries: [query]),
             context(copy)
         )
     }
 
+    func drill(_ backups: PostgresBackups, _ queries: String...) async throws {
+        var options = RestoreOptions(queries: queries)
+        options.precedesSwitch = true
+        try await RestoreTest(of: backups, in: host.directories, print: host.printed.add).run(options)
+    }
+
+    func points(of backups: PostgresBackups) async throws -> [RecoveryPoint] {
+        try await BackupSet(backups).catalog().points
+    }
+
     func problems(of backups: PostgresBackups) async throws -> [String] {
-        try await backups.judge(by: BackupLimits(age: .seconds(3600), size: 0), within: .seconds(120)).get().problems
+        try await BackupSet(backups).judge(by: BackupLimits(age: .seconds(3600), size: 0), within: .seconds(120)).get()
+            .problems
     }
 
     /// Rejoins a standby as an operator does, who confirms that its diverged transactions may be replaced.

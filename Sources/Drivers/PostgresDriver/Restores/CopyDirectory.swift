@@ -2,6 +2,7 @@ import AgentFile
 import Cryptography
 import Domain
 import Driver
+import FoundationEssentials
 import Glibc
 import Host
 import Ports
@@ -36,6 +37,8 @@ struct CopyDirectory: Sendable {
     var savedSettings: String { "\(path)/postgresql.auto.conf.saved" }
     /// It exists once the copy may have been in production.
     var switchMark: String { "\(path)/switched" }
+    /// The ``DataProfile`` of a dump, taken before its server first stopped.
+    var profileFile: String { "\(path)/profile.json" }
 
     var owner: OwnerPrograms { OwnerPrograms(user: definition.owner) }
     var enclosed: ScratchPrograms {
@@ -94,61 +97,10 @@ struct CopyDirectory: Sendable {
 
     private static let maxRemovals: Int = 10
 
-    /// Restores a base backup with its `replay`, or a dump, runs the queries, and leaves the server stopped.
-    func restore(
-        _ backup: Backup,
-        from source: any BackupSource,
-        _ replay: WALReplay?,
-        queries: [String],
-        onRestored: @escaping @Sendable () -> Void = {}
-    ) async throws(PortError) -> Content {
-        try await requirePrograms(for: backup)
-        let finish: Verification = { database async throws(PortError) in
-            onRestored()
-            try await verify(database, by: queries)
-        }
-        if let replay { return try await replay.run(backup, from: source, in: self, then: finish) }
-        guard let dump = backup.dump, let store = source as? any BackupStore else {
-            throw PortError(.rejected, "\(backup.name) is neither a base backup nor a dump")
-        }
-        let file = try await store.fetch(backup, nil, into: path, for: definition.owner, print: print).path
-        var copy: CopyDirectory = self
-        // Unlike WAL, a dump is loaded without the paths of production.
-        if await !ScratchPrograms.areNamespacesAllowed {
-            guard definition.isolation == .preferred else {
-                throw PortError(
-                    .rejected,
-                    "this host allows no namespaces to isolate the copy: allow them, or set backups.\(backups).restore.isolation to preferred"
-                )
-            }
-            print("this host allows no namespaces: the dump is loaded without file system and network isolation")
-            copy.isIsolated = false
-        }
-        return try await DumpLoad(backup: backup, dump: dump, file: try await readable(file), copy: copy).run(
-            then: finish
-        )
-    }
-
-    /// The path of a dump, or of a private copy if only root may read it. tar follows no links, and writes as the owner.
-    private func readable(_ file: String) async throws(PortError) -> String {
-        guard geteuid() == 0, let account = Account(name: definition.owner), let name = file.split(separator: "/").last,
-            await owner.end(of: ["test", "-r", file]).0 == .exited(1)
-        else { return file }
-        print("copying the dump, which \(definition.owner) may not read")
-        let folder: String = "\(path)/fetched"
-        try await owner.run(["mkdir", "-p", folder])
-        let script: String = #"tar -C "${1%/*}" --no-unquote -cf - "./${1##*/}" | "${@:3}" tar -C "$2" -xf -"#
-        let command = Command(
-            Command.withoutSecrets + ["bash", "-o", "pipefail", "-c", script, "bash", file, folder] + account.setpriv
-        )
-        _ = try await BackupTool(command, named: "copying \(name)").output(atMost: 0)
-        return "\(folder)/\(name)"
-    }
-
     /// Runs the plan's queries in a database of the running server.
     typealias Verification = @Sendable (String) async throws(PortError) -> Void
 
-    private func verify(_ database: String, by queries: [String]) async throws(PortError) {
+    func verify(_ database: String, by queries: [String]) async throws(PortError) {
         let failed: String? = try await ask(database) { server throws(PostgresFailure) in
             if !queries.isEmpty {
                 try server.admitReader()
@@ -164,6 +116,28 @@ struct CopyDirectory: Sendable {
             "the restored data fail a query of the plan: \(failed) answers NULL, false, 0 or nothing"
         )
     }
+
+    // MARK: Its profile
+
+    /// The owner writes it, because root must not follow that user's links.
+    func store(_ profile: DataProfile) async throws(PortError) {
+        // In ASCII, which can be cut anywhere.
+        var rest: ArraySlice<UInt8> = Array(((try? JSONEncoder().encode(profile)) ?? Data()).base64EncodedData())[...]
+        while !rest.isEmpty {
+            let piece = String(decoding: rest.prefix(Command.maxInputSize), as: UTF8.self)
+            try await owner.run(["sh", "-c", #"base64 -d >>"$1""#, "sh", profileFile], input: piece)
+            rest = rest.dropFirst(Command.maxInputSize)
+        }
+    }
+
+    var profile: DataProfile? {
+        TextFile.bytes(profileFile, atMost: Self.maxProfileBytes).flatMap {
+            try? JSONDecoder().decode(DataProfile.self, from: Data($0))
+        }
+    }
+
+    /// Enough for the most items that a profile has.
+    private static let maxProfileBytes: Int = 64 << 20
 
     // MARK: Progress
 
@@ -245,9 +219,13 @@ struct CopyDirectory: Sendable {
         return ScratchServer(command: try programs.command(server + settings.asServerOptions))
     }
 
+    func removeDownloads() async throws(PortError) {
+        try await owner.shell(#"cd "$1"; rm -rf fetched archive expanded"#, path)
+    }
+
     /// Makes the restored files durable, and leaves the server running.
     func serve() async throws(PortError) {
-        try await owner.shell(#"cd "$1"; rm -rf fetched archive expanded; sync --file-system ."#, path)
+        try await owner.run(["sync", "--file-system", path])
         try await start()
     }
 

@@ -38,7 +38,8 @@ struct DirectorySwitch {
     /// - Throws: why the copy is not in production.
     func run(archived: () async throws(PortError) -> Int) async throws(PortError) -> [String: String] {
         if try files.exists(copy.data) {
-            try server.operation.requireOwnData()
+            try await server.production.requireOwnData()
+            try await files.requireMovable()
             try server.requireMayBecomePrimary()
             if try !hasBegun { try await retireOriginal(archived: try await archived()) }
             try await copy.stop()
@@ -93,7 +94,7 @@ struct DirectorySwitch {
     /// Gives the copy this host's configuration. What the host lacks comes from the backup.
     private func adoptConfiguration() async throws(PortError) {
         if try files.exists(files.data) { try await files.copyOwnFiles(to: copy.data) }
-        let hasData = try server.hasData
+        let hasData = try server.production.hasData
         var settings = hasData ? try files.settings : SystemSettings(TextFile.read(copy.savedSettings) ?? "")
         // Writes that the split-brain guard has blocked on this host stay blocked.
         if !hasData || settings.fence != nil { settings.unfence() }
@@ -104,6 +105,7 @@ struct DirectorySwitch {
     /// Like ``run(archived:)``, in the other direction.
     func undo(archived: () async -> Int) async throws(PortError) -> [String: String] {
         if try hasBegun {
+            try await server.production.requireOwnData()
             try server.requireMayBecomePrimary()
             if try !files.exists(copy.data) { try await retireCopy(archived: await archived()) }
             try await move(original, to: files.data)
@@ -121,7 +123,7 @@ struct DirectorySwitch {
             copy.savedSettings
         )
         // A refused switch has not stopped the server.
-        if try files.exists(copy.switchMark), try server.hasData {
+        if try files.exists(copy.switchMark), try server.production.hasData {
             if try await !files.isRunning(), try await files.mayWrite { try server.requireMayBecomePrimary() }
             try await server.start()
         }

@@ -5,6 +5,7 @@ import Glibc
 import Host
 import Ports
 import PostgreSQL
+import Synchronization
 
 extension PostgresBackups: Restorer {
     /// Keys of `RestoredCopy.details`.
@@ -14,38 +15,105 @@ extension PostgresBackups: Restorer {
         static let token: String = "dump_token"
     }
 
-    package func recoveryPoints() async throws(PortError) -> [RecoveryPoint] {
-        try await inventory().points(archivedWithin: source.archivingDelay)
-    }
-
     package func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy {
-        let server = try server(context)
-        let copy = try directory(beside: server, context)
+        if let checked = try await testChecksums(request, context) { return checked }
+        let server: ReplacedServer? = context.isTest ? nil : try server(context)
+        let copy: CopyDirectory =
+            context.isTest ? try await claimTestDirectory(context) : try directory(beside: server, context)
         guard access(copy.switchMark, F_OK) != 0 else {
             throw PortError(
                 .rejected,
                 "\(copy.path) has data that has been in production: choose another name with --copy"
             )
         }
-        let inventory = try await inventory()
-        let backup = try backup(for: request, in: inventory)
-        var replay = try WALReplay(of: backup, to: request.target, in: inventory.log)
-        if let server { try await server.prepare(for: copy) } else { try await requireScratch() }
-        let production = try? await server?.files.control()
-        replay?.production = production
-        let content = try await copy.create(needing: space(for: backup)) { [replay] () async throws(PortError) in
-            let content = try await copy.restore(backup, from: source, replay, queries: request.queries)
-            if case .time(let time) = request.target, let end = content.exhaustedAt, let production {
-                try await server?.requireNoCommit(after: end, upTo: time, production)
+        var input: RestoreInput = try await input(for: request)
+        if let server { try await server.createDirectoryForCopies() } else { try await requireScratch() }
+        let control: ControlData? = try? await production()?.files.control()
+        input.replay?.production = control
+        let content: CopyDirectory.Content = try await copy.create(needing: input.space) {
+            [input] () async throws(PortError) in
+            let content: CopyDirectory.Content = try await input.load(into: copy) { database async throws(PortError) in
+                try await RestoredFence.adapt(in: copy.session.using(database), to: try? production(), context)
+                try await copy.verify(database, by: request.queries)
+                try await requireSwitchable(copy, isDump: input.backup.dump != nil, request)
+                if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
             }
-            try await copy.serve()
+            if case .time(let time) = request.target, let end = content.exhaustedAt, let control {
+                try await server?.requireNoCommit(after: end, upTo: time, control)
+            }
+            try await copy.removeDownloads()
+            if !copy.isTest { try await copy.serve() }
             return content
         }
         if let time = content.lastCommit { context.print("the last restored transaction was committed at \(time)") }
-        var details: [String: String] = [:]
-        details[Detail.identity] = DirectorySwitch.identity(of: copy.data)
-        if backup.dump != nil { details[Detail.token] = String(UInt32.random(in: 1 << 28 ... .max), radix: 16) }
-        return RestoredCopy(connection: copy.server(content.database).connectionString, details: details)
+        var restored = RestoredCopy(connection: copy.server(content.database).connectionString)
+        restored.details[Detail.identity] = DirectorySwitch.identity(of: copy.data)
+        if input.backup.dump != nil {
+            restored.details[Detail.token] = String(UInt32.random(in: 1 << 28 ... .max), radix: 16)
+        }
+        restored.reaches = max(request.selection.point.time, content.lastCommit ?? request.selection.point.time)
+        return restored
+    }
+
+    /// The part of the preflight that depends on the backup.
+    private func requireSwitchable(_ copy: CopyDirectory, isDump: Bool, _ request: RestoreRequest)
+        async throws(PortError)
+    {
+        do throws(PortError) {
+            guard let preflight = try preflight() else { return }
+            let files: ServerFiles = preflight.server.files
+            if isDump { try await preflight.requireLoadable(copy) } else { try await files.requireMovable() }
+            // A drill's copy may be on another disk than that of a recovery.
+            let place: String = files.existingAncestor(of: preflight.server.copies)
+            var (own, other): (stat, stat) = (stat(), stat())
+            guard stat(copy.path, &own) == 0, stat(place, &other) == 0, own.st_dev != other.st_dev else { return }
+            try FreeSpace(path: place).require(Int64(clamping: await copy.size))
+        } catch {
+            let verdict: String = error.code == .rejected ? "would fail" : "cannot be checked"
+            guard request.precedesSwitch, error.code == .rejected || copy.isTest else {
+                return copy.print("warning: a switch \(verdict): \(error.message)")
+            }
+            throw PortError(error.code, "the switch \(verdict): \(error.message)")
+        }
+    }
+
+    /// A copy without a profile is reported as not compared.
+    private func storeProfile(of copy: CopyDirectory, isCluster: Bool) async {
+        do throws(PortError) {
+            let databases: [String] = try await copy.session.restoredDatabases()
+            var profile: DataProfile = try await DatabaseProfile(session: copy.session, isProduction: false).take(
+                of: databases
+            )
+            profile.scope = isCluster ? nil : databases.map { "\($0)." }
+            try await copy.store(profile)
+        } catch {
+            copy.print("warning: the copy cannot be profiled: \(error.message)")
+        }
+    }
+
+    package func profile(of copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> DataProfile? {
+        guard copy.details[Detail.token] != nil else { return nil }
+        return try directory(beside: context.isTest ? nil : try server(context), context).profile
+    }
+
+    package func rehearseSwitch(to restored: RestoredCopy, _ context: RestoreContext) async throws(PortError) {
+        guard let token = restored.details[Detail.token], replaced != nil else { return }
+        var copy: CopyDirectory = try directory(beside: nil, context)
+        // The restore has refused a host without namespaces, unless that is allowed.
+        copy.isIsolated = await ScratchPrograms.areNamespacesAllowed
+        let session: SuperuserSession? = try? await production()?.workingSession
+        let load = DatabaseLoad(copy: copy, production: session, target: copy.session)
+        do throws(PortError) {
+            try await FreeSpace(path: copy.parent).bound { () async throws(PortError) in
+                try await load.copy.temporaryServer(["full_page_writes": "off"]).run { () async throws(PortError) in
+                    try await load.run(
+                        DatabaseLoad.Names.all(of: try await load.target.restoredDatabases(), token: token)
+                    )
+                }
+            }
+        } catch {
+            throw PortError(error.code, "the rehearsal of the switch failed: \(error.message)")
+        }
     }
 
     package func switchOver(to copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> [String:
@@ -54,7 +122,9 @@ extension PostgresBackups: Restorer {
         let (directory, databases) = try switches(to: copy, context)
         var outputs: [String: String] = try await directory.server.locked { () async throws(PortError) in
             // On a host without data, the cluster into which a dump was loaded becomes the server.
-            if let databases, try directory.server.hasData, try !directory.hasBegun { return try await databases.run() }
+            if let databases, try directory.server.production.hasData, try !directory.hasBegun {
+                return try await databases.run()
+            }
             return try await directory.run { () async throws(PortError) in
                 databases == nil ? try await archivedTimeline() : 0
             }
@@ -77,6 +147,13 @@ extension PostgresBackups: Restorer {
     }
 
     package func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError) {
+        if context.isTest {
+            guard let copy = try? directory(beside: nil, context),
+                let lock = Self.testLocks.withLock({ $0.removeValue(forKey: copy.path) })
+            else { return }
+            defer { lock.release() }
+            return try await copy.remove()
+        }
         guard replaced != nil else {
             if definition?.scratch == nil { try await requireScratch() }
             return try await directory(beside: nil, context).remove()
@@ -92,22 +169,18 @@ extension PostgresBackups: Restorer {
         }
     }
 
-    /// A base backup is consistent only at its end, so a time before that needs an earlier backup.
-    private func backup(for request: RestoreRequest, in inventory: BackupInventory) throws(PortError) -> Backup {
-        let name = request.selection.point.backup
-        guard let selected = inventory.whole.last(where: { $0.name == name }) else {
-            throw PortError(.rejected, "\(name) is no longer in \(source.description): choose another backup")
+    /// The directory of a drill's copy, locked until that is discarded: plans with separate states may share `scratch`.
+    private func claimTestDirectory(_ context: RestoreContext) async throws(PortError) -> CopyDirectory {
+        try await requireScratch()
+        let copy: CopyDirectory = try directory(beside: nil, context)
+        guard let lock = try FileLock.take("\(copy.path).lock", .exclusive) else {
+            throw PortError(.unavailable, "another process is already testing a backup of \(name)")
         }
-        guard case .time(let time) = request.target, selected.log != nil, time < selected.end else { return selected }
-        let earlier = inventory.whole.last { backup in
-            backup.kind == .full && backup.end <= time && inventory.log?.ends[backup.name].map { time <= $0 } ?? false
-        }
-        return earlier ?? selected
+        Self.testLocks.withLock { $0[copy.path] = lock }
+        return copy
     }
 
-    private func archivedTimeline() async throws(PortError) -> Int {
-        try await scan(within: .seconds(120)).log?.archive?.newestTimeline ?? 0
-    }
+    private static let testLocks: Mutex<[String: FileLock]> = Mutex([:])
 
     private func server(_ context: RestoreContext) throws(PortError) -> ReplacedServer? {
         guard let replaced else { return nil }
@@ -117,11 +190,13 @@ extension PostgresBackups: Restorer {
     private func directory(beside server: ReplacedServer?, _ context: RestoreContext) throws(PortError) -> CopyDirectory
     {
         let definition = try requireDefinition()
-        let prefix = server.map { "\($0.copies)/" } ?? "\(definition.scratchPath)/holdfast-copy-"
+        let prefix = server.map { "\($0.production.copies)/" } ?? "\(definition.scratchPath)/holdfast-copy-"
         return CopyDirectory(
-            path: "\(prefix)\(name)+\(context.copy)",
+            path: context.isTest
+                ? "\(definition.scratchPath)/holdfast-restore-\(name)" : "\(prefix)\(name)+\(context.copy)",
             backups: name,
             definition: definition,
+            isTest: context.isTest,
             print: context.print
         )
     }

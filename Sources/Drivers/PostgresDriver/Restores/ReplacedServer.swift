@@ -20,10 +20,8 @@ struct ReplacedServer: Sendable {
         environment: [String: String],
         _ context: RestoreContext
     ) throws(PortError) {
-        var database = database
-        if let data = database.server?.data.path { database.server?.data = ConfiguredPath(Self.resolved(data)) }
         operation = try ServerOperation(
-            on: database,
+            on: Self.resolvingData(of: database),
             named: name,
             for: context.origin,
             knowing: context.directories,
@@ -32,6 +30,12 @@ struct ReplacedServer: Sendable {
         )
         files = operation.files()
         isFailover = context.origin?.isInPlace == false
+    }
+
+    static func resolvingData(of database: DatabaseDefinition) -> DatabaseDefinition {
+        var database: DatabaseDefinition = database
+        if let data = database.server?.data.path { database.server?.data = ConfiguredPath(resolved(data)) }
+        return database
     }
 
     /// Resolves links also while the directory is missing, as in the middle of a switch.
@@ -49,25 +53,10 @@ struct ReplacedServer: Sendable {
 
     private static let maxLinks: Int = 8
 
-    /// Where copies are restored: on the same file system, so that a switch only renames directories.
-    var copies: String { "\(files.data).restore" }
+    var production: ProductionServer { ProductionServer(name: operation.name, files: files, place: operation.place) }
 
-    var hasData: Bool { get throws(PortError) { try files.exists("\(files.data)/PG_VERSION") } }
-
-    /// Refuses a restore that could not be switched to, and creates ``copies``.
-    func prepare(for copy: CopyDirectory) async throws(PortError) {
-        let (own, other) = (files.definition, copy.definition)
-        var isAlike = own.owner == other.owner
-        if isAlike, own.programs != other.programs {
-            let version = await files.version
-            isAlike = await copy.owner.version(in: other.programsPath) == version
-        }
-        guard isAlike else {
-            let keys = "backups.\(copy.backups).restore and databases.\(operation.name).server"
-            throw PortError(.rejected, "\(keys) must have the same user, and programs of the same major version")
-        }
-        try operation.requireOwnData()
-        try await files.requireMovable()
+    func createDirectoryForCopies() async throws(PortError) {
+        let copies: String = production.copies
         guard try !files.exists(copies), (try? await files.programs.run(["mkdir", "-p", copies])) == nil else { return }
         try await files.makeDirectory(copies)
     }
@@ -97,7 +86,7 @@ struct ReplacedServer: Sendable {
             let lease = "this host does not hold the write lease of \(files.definition.application)"
             throw PortError(.rejected, "this server is fenced (\(reason)), and \(lease): \(remedy)")
         }
-        if hasLease, try hasData, try !files.isFenced { return }
+        if hasLease, try production.hasData, try !files.isFenced { return }
         for other in (try? operation.others().servers) ?? [] {
             guard case .primary? = try? ReplicationState(of: other.text, within: Self.probeTimeout) else { continue }
             // The list may name this server too.
@@ -120,12 +109,12 @@ struct ReplacedServer: Sendable {
     /// Starts the server and waits until it accepts connections. A closed fence may still refuse them.
     func start() async throws(PortError) {
         try operation.requireCurrentEpoch()
-        try await files.start()
+        if !production.isReady { try await files.start() }
         var (pace, lastSeen) = (Pace(), SystemTime().instant)
         while !["ready", "standby"].contains(files.pidFileLines.dropFirst(7).first)
             || ServerProcesses(data: files.data).isEmpty
         {
-            if try await files.isRunning() { lastSeen = SystemTime().instant }
+            if !ServerProcesses(data: files.data).isEmpty { lastSeen = SystemTime().instant }
             guard !Task.isCancelled, SystemTime().instant - lastSeen < Self.maxAbsence else {
                 throw PortError(.rejected, "the server in \(files.data) has not started: its log says why")
             }

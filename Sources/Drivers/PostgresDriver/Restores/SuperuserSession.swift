@@ -12,19 +12,29 @@ struct SuperuserSession: Sendable {
     let superuser: String
     /// The directory of PostgreSQL's programs.
     let programs: String
+    /// Statements that must succeed on each connection before it runs anything else.
+    var precondition: String?
+    /// By default the one database that a switch never renames.
+    var database: String = "template1"
+
+    func using(_ database: String) -> SuperuserSession {
+        var session: SuperuserSession = self
+        session.database = database
+        return session
+    }
 
     func connection(to database: String) -> String {
-        let options = "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on"
+        let options =
+            "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none"
         return [("host", host), ("port", "\(port)"), ("user", superuser), ("dbname", database), ("options", options)]
             .map { "\($0)=\(ConnectionString.quoted($1))" }.joined(separator: " ")
     }
 
-    /// It connects to the one database that a switch never renames.
     var client: [String] {
         [
             "env", "--chdir=/", "\(programs)/psql", "-XqAtw", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse",
-            "--dbname=\(connection(to: "template1")) client_encoding=UTF8",
-        ]
+            "--dbname=\(connection(to: database)) client_encoding=UTF8",
+        ] + (precondition.map { ["-c", $0, "-f", "-"] } ?? [])
     }
 
     /// Runs a script, and returns the lines that it prints.
@@ -33,49 +43,66 @@ struct SuperuserSession: Sendable {
 
     /// Runs the statements that a query prints on another server, without holding them in memory.
     func run(generatedBy query: String, on other: SuperuserSession) async throws(PortError) {
-        let pipeline = [other.client, client].map { $0.map(ShellText.word).joined(separator: " ") }.joined(
-            separator: " | "
-        )
-        try await owner.run(["bash", "-o", "pipefail", "-c", pipeline], input: query)
+        try await run(outputOf: other.client, input: query)
     }
 
-    /// All but the two templates, sorted.
-    func databases() async throws(PortError) -> [String] {
-        let query =
-            "SELECT encode(convert_to(datname, 'UTF8'), 'hex') FROM pg_database WHERE datname !~ '^template[01]$' ORDER BY 1"
-        return try await run(query).compactMap { Hex.decode($0) }.map { String(decoding: $0, as: UTF8.self) }
+    /// Runs the statements that a program prints.
+    func run(outputOf program: [String], input: String = "") async throws(PortError) {
+        let commands: [String] = [program, client].map { $0.map(ShellText.word).joined(separator: " ") }
+        try await owner.run(["bash", "-o", "pipefail", "-c", commands.joined(separator: " | ")], input: input)
+    }
+
+    /// The values of a query with one column, sorted. They may contain any character.
+    func texts(_ query: String) async throws(PortError) -> [String] {
+        try await run("SELECT encode(convert_to(text, 'UTF8'), 'hex') FROM (\(query)) q (text) ORDER BY 1")
+            .compactMap { Hex.decode($0) }.map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    func holds(_ condition: String) async throws(PortError) -> Bool { try await run("SELECT \(condition)").last == "t" }
+
+    /// Whether the database has more than provisioning creates: extensions and Holdfast's fence.
+    var hasTables: Bool {
+        get async throws(PortError) { try await holds("EXISTS (\(TableFenceSetup.tables))") }
+    }
+
+    /// All but the two templates.
+    func databases() async throws(PortError) -> [String] { try await texts(Self.databaseNames) }
+
+    /// Those that clients can connect to.
+    func openDatabases() async throws(PortError) -> [String] {
+        try await texts("\(Self.databaseNames) AND datallowconn AND datconnlimit NOT IN (0, -2)")
     }
 
     /// Those that a dump has put into a new cluster, which has an empty `postgres` anyway.
     func restoredDatabases() async throws(PortError) -> [String] {
-        let isUsed =
-            try await run("\\connect postgres\nSELECT EXISTS (SELECT FROM pg_class WHERE oid >= 16384)") == ["t"]
+        let isUsed: Bool = try await using("postgres").holds("EXISTS (SELECT FROM pg_class WHERE oid >= 16384)")
         return try await databases().filter { isUsed || $0 != "postgres" }
     }
-}
 
-extension SuperuserSession {
-    /// For a running server, whose `postmaster.pid` has its port, socket directory and address in lines 4 to 6.
-    init(_ files: ServerFiles) throws(PortError) {
-        let lines = files.pidFileLines
-        guard lines.count > 5, let port = Int(lines[3]) else {
-            throw PortError(.unavailable, "the server in \(files.data) does not run: start it, and try again")
+    /// Its subscriptions would prevent that. Their slots stay on the publishers, where production may use them.
+    func drop(_ database: String) async throws(PortError) {
+        let subscriptions: String =
+            "pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = \(database.sqlLiteral)"
+        if try await holds("EXISTS (SELECT FROM \(subscriptions))") {
+            // Their workers must not start, and consume changes that production needs.
+            try await run(
+                """
+                UPDATE pg_subscription SET subenabled = false, subslotname = NULL WHERE subdbid IN (SELECT d.oid FROM \(subscriptions));
+                ALTER DATABASE \(database.sqlIdentifier) ALLOW_CONNECTIONS true
+                """
+            )
+            try await using(database).run(
+                #"SELECT format('DROP SUBSCRIPTION %I', subname) FROM \#(subscriptions) \gexec"#
+            )
         }
-        let host = !lines[4].isEmpty ? lines[4] : lines[5] == "*" ? "localhost" : lines[5]
-        self.init(
-            host: host,
-            port: port,
-            owner: files.programs,
-            superuser: files.programs.user,
-            programs: files.definition.programs.path
-        )
+        try await run("DROP DATABASE IF EXISTS \(database.sqlIdentifier) WITH (FORCE)")
     }
+
+    private static let databaseNames: String = "SELECT datname FROM pg_database WHERE datname !~ '^template[01]$'"
 }
 
-extension ServerFiles {
-    var pidFileLines: [String] {
-        TextFile.read("\(data)/postmaster.pid")?.fields(separatedBy: "\n").map(\.trimmed) ?? []
-    }
+extension [String] {
+    var sqlArray: String { "ARRAY[\(map(\.sqlLiteral).joined(separator: ", "))]::text[]" }
 }
 
 extension String {

@@ -41,7 +41,7 @@ extension DatabaseDefinition.Place {
 
 extension ServerDefinition {
     /// The data directory is not checked: the agent must start even where its disk hangs.
-    fileprivate func defects(at key: String, in environment: [String: String]) -> [String] {
+    func defects(at key: String, in environment: [String: String]) -> [String] {
         var defects: [String] = []
         // A file that the agent has no permission to access may still exist.
         if access("\(programs)/pg_controldata", F_OK) != 0, errno == ENOENT {

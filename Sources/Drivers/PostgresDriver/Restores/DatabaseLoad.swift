@@ -1,0 +1,203 @@
+import Driver
+import Host
+import Ports
+
+/// Copies the databases of a restored dump into a server, under temporary names. A switch loads them into production, and
+/// a drill into the copy's own server.
+struct DatabaseLoad: Sendable {
+    /// The names of one database in production, and outside it.
+    struct Names: Sendable {
+        let live: String
+        let restored: String
+        let original: String
+
+        static func all(of databases: [String], token: String) -> [Names] {
+            databases.enumerated().map { index, name in
+                // A name has at most 63 bytes.
+                let stem = String(decoding: name.utf8.filter { $0 < 0x80 }.prefix(32), as: UTF8.self)
+                return Names(
+                    live: name,
+                    restored: "\(stem)_restored_\(token)\(index)",
+                    original: "\(stem)_before_\(token)\(index)"
+                )
+            }
+        }
+    }
+
+    let copy: CopyDirectory
+    /// It is only read; `nil` in a drill while production is stopped.
+    let production: SuperuserSession?
+    let target: SuperuserSession
+
+    /// For the databases, and for the intermediate dump and the WAL.
+    static func space(for copy: CopyDirectory) async -> Int64 { Int64(clamping: await copy.size) * 2 }
+
+    func run(_ databases: [Names]) async throws(PortError) {
+        let present: [String] = try await production?.databases() ?? []
+        if let production {
+            try await warnOfNewRoles(in: production)
+            if copy.isTest { try await target.run(generatedBy: Self.roleNames, on: production) }
+        }
+        try await target.run(generatedBy: Self.missingRoles, on: copy.session)
+        for database in databases {
+            try await load(database, replacing: present.contains(database.live) ? production : nil)
+        }
+    }
+
+    private func load(_ database: Names, replacing production: SuperuserSession?) async throws(PortError) {
+        // Most dumps lack the owner, locale, privileges and settings of the database itself.
+        let model: SuperuserSession = production ?? copy.session
+        try await target.run(generatedBy: Self.creation(of: database), on: model)
+        try await transfer(database)
+        // It may be too damaged to answer.
+        let live: SuperuserSession? = production?.using(database.live)
+        let hasTables: Bool? = try? await live?.hasTables
+        if let live, hasTables != nil {
+            try await RestoredFence.transfer(from: live, to: target.using(database.restored))
+        }
+        try await target.run(generatedBy: Self.limits(of: database) + Self.properties(of: database), on: model)
+        if hasTables == false {
+            // Provisioning has created it after the loss, so the dump knows better.
+            try await target.run(
+                generatedBy: Self.owner(of: database) + Self.properties(of: database),
+                on: copy.session
+            )
+        } else if let production {
+            try await compareSettings(of: database.live, with: production)
+        }
+    }
+
+    /// Only the proven server has a database with the temporary name, so these programs cannot change another.
+    private func transfer(_ database: Names) async throws(PortError) {
+        let (directory, jobs): (String, String) = ("\(copy.path)/transfer", "--jobs=\(CopyDirectory.jobs)")
+        let source: String = "--dbname=\(copy.session.connection(to: database.live))"
+        let destination: String = "--dbname=\(target.connection(to: database.restored))"
+        let total: UInt64 = await Self.size(of: database.live, in: copy.session)
+        let phase: String =
+            copy.isTest ? "rehearsing the switch of \(database.live)" : "loading \(database.live) into the server"
+        async let _ = copy.reportProgress(phase, of: total) { await Self.size(of: database.restored, in: target) }
+        try await copy.owner.run(["rm", "-rf", directory])
+        try await call(
+            "pg_dump",
+            "--format=directory",
+            "--compress=1",
+            "--no-sync",
+            jobs,
+            "--file=\(directory)",
+            source
+        )
+        try await call("pg_restore", "-w", "--exit-on-error", jobs, destination, directory)
+        try await call("vacuumdb", "-wq", "--analyze-only", jobs, destination)
+        try await copy.owner.run(["rm", "-rf", directory])
+    }
+
+    private func call(_ program: String, _ options: String...) async throws(PortError) {
+        let arguments: [String] = [copy.program(program)] + options
+        guard copy.isTest else { return try await copy.owner.run(arguments) }
+        let command: Command = try copy.enclosed.command(arguments)
+        _ = try await BackupTool(command, named: program, errorCodes: [1: .rejected]).output(atMost: 0)
+    }
+
+    private static func size(of database: String, in session: SuperuserSession) async -> UInt64 {
+        (try? await session.run("SELECT pg_database_size(\(database.sqlLiteral))"))?.first.flatMap { UInt64($0) } ?? 0
+    }
+
+    // MARK: Warnings
+
+    private func warnOfNewRoles(in production: SuperuserSession) async throws(PortError) {
+        let roles: String = "SELECT rolname FROM pg_roles"
+        let known: [String] = try await production.texts(roles)
+        let new: [String] = Set(try await copy.session.texts("\(roles) WHERE NOT rolcanlogin")).subtracting(known)
+            .sorted()
+        guard !new.isEmpty else { return }
+        copy.print("warning: a switch creates these roles without the right to log in: \(new.joined(separator: ", "))")
+    }
+
+    private func compareSettings(of database: String, with production: SuperuserSession) async throws(PortError) {
+        let query: String = "SELECT DISTINCT split_part(setting, '=', 1) FROM \(Self.settings(of: database))"
+        let (dumped, live): ([String], [String]) = (
+            try await copy.session.texts(query), try await production.texts(query)
+        )
+        for name in dumped where !live.contains(name) {
+            copy.print("warning: \(database) keeps production's settings, which lack the dump's \(name)")
+        }
+        for name in live where copy.isTest && !dumped.contains(name) {
+            copy.print(
+                "warning: the dump lacks the setting \(name), which would be lost with \(database): use pg_dump --create"
+            )
+        }
+    }
+
+    // MARK: Queries that print statements
+
+    /// Production's properties and fence refer to its roles. Their passwords stay there.
+    private static let roleNames: String = #"""
+        SELECT format('SELECT %L WHERE to_regrole(%L) IS NULL \gexec', format('CREATE ROLE %I', rolname), oid::regrole) FROM pg_roles
+        """#
+
+    /// Existing roles keep their passwords and memberships.
+    private static let missingRoles: String = #"""
+        SELECT 'BEGIN; CREATE TEMP TABLE known AS SELECT rolname FROM pg_roles;';
+        SELECT format('SELECT %L WHERE %L NOT IN (TABLE known) \gexec', statement, rolname) FROM (
+            SELECT 1, rolname, concat_ws(' ', format('CREATE ROLE %I PASSWORD %L CONNECTION LIMIT %s', rolname, rolpassword, rolconnlimit),
+                CASE WHEN rolsuper THEN 'SUPERUSER' END, CASE WHEN NOT rolinherit THEN 'NOINHERIT' END,
+                CASE WHEN rolcreaterole THEN 'CREATEROLE' END, CASE WHEN rolcreatedb THEN 'CREATEDB' END,
+                CASE WHEN rolcanlogin THEN 'LOGIN' END, CASE WHEN rolreplication THEN 'REPLICATION' END,
+                CASE WHEN rolbypassrls THEN 'BYPASSRLS' END, 'VALID UNTIL ' || quote_literal(rolvaliduntil)) FROM pg_authid
+            UNION ALL SELECT 2, rolname, format('GRANT %s TO %s %s', roleid::regrole, member::regrole,
+                CASE WHEN admin_option THEN 'WITH ADMIN OPTION' END) FROM pg_auth_members JOIN pg_authid a ON a.oid IN (member, roleid)
+            UNION ALL SELECT 3, rolname, format('INSERT INTO pg_db_role_setting VALUES (0, %L::regrole, %L)', setrole::regrole, setconfig)
+                FROM pg_db_role_setting JOIN pg_authid a ON a.oid = setrole WHERE setdatabase = 0
+        ) AS statements (step, rolname, statement) ORDER BY step;
+        SELECT 'COMMIT;';
+        """#
+
+    /// Only superusers can connect to it. The column of the locale was renamed in PostgreSQL 17.
+    private static func creation(of database: Names) -> String {
+        """
+        SELECT format('CREATE DATABASE %I TEMPLATE template0 CONNECTION LIMIT 0 OWNER %s ENCODING %s LC_COLLATE %L LC_CTYPE %L %s;',
+            \(database.restored.sqlLiteral), datdba::regrole, encoding, datcollate, datctype,
+            'LOCALE_PROVIDER ' || CASE datlocprovider WHEN 'i' THEN 'icu ICU_LOCALE ' WHEN 'b' THEN 'builtin BUILTIN_LOCALE ' ELSE 'libc' END
+                || coalesce(quote_literal(coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')), ''))
+        FROM pg_database d WHERE datname = \(database.live.sqlLiteral)
+        """
+    }
+
+    private static func limits(of database: Names) -> String {
+        let (name, model): (String, String) = (database.restored.sqlLiteral, "datname = \(database.live.sqlLiteral)")
+        // -2 marks a database whose DROP was interrupted.
+        return """
+            SELECT format('ALTER DATABASE %I ALLOW_CONNECTIONS false CONNECTION LIMIT %s;', \(name), greatest(datconnlimit, -1))
+                FROM pg_database WHERE \(model);
+            SELECT format('REVOKE ALL ON DATABASE %I FROM PUBLIC;', \(name)) FROM pg_database WHERE \(model) AND datacl IS NOT NULL;
+            """
+    }
+
+    /// A dump that names no owner leaves its database to the bootstrap superuser.
+    private static func owner(of database: Names) -> String {
+        """
+        SELECT format('ALTER DATABASE %I OWNER TO %s;', \(database.restored.sqlLiteral), datdba::regrole)
+            FROM pg_database WHERE datname = \(database.live.sqlLiteral) AND datdba >= 16384;
+        """
+    }
+
+    /// Settings are copied as rows, because `ALTER DATABASE … SET` quotes lists differently for each of them. An extension
+    /// may have set some already, and catalogs have no `ON CONFLICT`.
+    private static func properties(of database: Names) -> String {
+        let name: String = database.restored.sqlLiteral
+        return """
+            SELECT format('GRANT %s ON DATABASE %I TO %s %s;', privilege_type, \(name),
+                CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
+                FROM pg_database, aclexplode(datacl) WHERE datname = \(database.live.sqlLiteral);
+            SELECT format($$WITH loaded AS (SELECT oid FROM pg_database WHERE datname = %1$L), changed AS (
+                    UPDATE pg_db_role_setting SET setconfig = ARRAY(SELECT s FROM unnest(setconfig) s WHERE split_part(s, '=', 1) <> %4$L) || ARRAY[%3$L]
+                    WHERE setdatabase = (TABLE loaded) AND setrole = %2$L::regrole RETURNING 1)
+                INSERT INTO pg_db_role_setting SELECT oid, %2$L::regrole, ARRAY[%3$L] FROM loaded WHERE NOT EXISTS (TABLE changed);$$,
+                \(name), setrole::regrole, setting, split_part(setting, '=', 1)) FROM \(settings(of: database.live));
+            """
+    }
+
+    private static func settings(of database: String) -> String {
+        "pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting WHERE datname = \(database.sqlLiteral)"
+    }
+}

@@ -1,0 +1,121 @@
+import Cryptography
+import Domain
+import Driver
+import Host
+import Ports
+import Synchronization
+
+/// Summarizes the databases of a running server: what a faulty `pg_dump` job may omit.
+///
+/// Roles and the properties of a database are left out, because a switch takes them from production.
+struct DatabaseProfile: Sendable {
+    let session: SuperuserSession
+    /// If so, it gives way to the application, and leaves tables uncounted that would take too long.
+    let isProduction: Bool
+
+    func take(of databases: [String]) async throws(PortError) -> DataProfile {
+        let clock = SystemTime()
+        let start: Timestamp = clock.wall
+        var items: [String: DataProfile.Item] = [:]
+        for database in databases where items.count < Self.maxItems {
+            if isProduction, clock.wall - start > Self.maxCounting * 1.5 { break }
+            let own: [String: DataProfile.Item] = try await self.items(
+                of: database,
+                countingUntil: start + Self.maxCounting
+            )
+            // A dump has all owners and grants, or none. Single ones differ whenever production has changed.
+            let dumped: [String] = Set(own.values.flatMap(\.properties)).sorted()
+            for (name, item) in own {
+                items["\(database).\(name)"] =
+                    isProduction ? item : DataProfile.Item(count: item.count, properties: dumped)
+            }
+        }
+        guard items.count < Self.maxItems else {
+            throw PortError(.rejected, "the databases have more than \(Self.maxItems) tables and other objects")
+        }
+        return DataProfile(at: start, counting: "rows", items)
+    }
+
+    private func items(of database: String, countingUntil deadline: Timestamp) async throws(PortError) -> [String:
+        DataProfile.Item]
+    {
+        let items: Mutex<[String: DataProfile.Item]> = Mutex([:])
+        try await session.owner.run(session.using(database).client, input: script(countingUntil: deadline)) { line in
+            let fields: [String] = line.fields(separatedBy: "|")
+            guard fields.count > 1, let bytes = Hex.decode(fields[0]) else { return }
+            let name = String(decoding: bytes, as: UTF8.self)
+            items.withLock { items in
+                if let count = UInt64(fields[1]) {
+                    items[name]?.count = count
+                } else {
+                    items[name] = DataProfile.Item(count: nil, properties: fields.dropFirst().filter { !$0.isEmpty })
+                }
+            }
+        }
+        return items.withLock { $0 }
+    }
+
+    /// Each table is counted in its own transaction, so only one is locked at a time, and a busy one is skipped.
+    private func script(countingUntil deadline: Timestamp) -> String {
+        let isInTime: String = isProduction ? "now() < to_timestamp(\(deadline.milliseconds / 1000))" : "true"
+        return #"""
+            SET search_path = pg_catalog, pg_temp; SET default_transaction_read_only = on; SET jit = off;
+            SET default_transaction_isolation = 'read committed'; SET max_parallel_workers_per_gather = 0;
+            SET constraint_exclusion = off; SET log_min_error_statement = panic; SET log_statement = none;
+            \#(isProduction ? "SET lock_timeout = '1s'; SET statement_timeout = '20s';" : "")
+            \#(Self.objects)
+            SELECT encode(convert_to(name, 'UTF8'), 'hex'),
+                CASE WHEN owner IN (SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper) THEN 'its owner (pg_dump --no-owner)' END,
+                CASE WHEN EXISTS (SELECT FROM aclexplode(nullif(acl, '{}')) WHERE grantee <> owner
+                    AND (grantee = 0 AND is_private OR grantee IN (SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper)))
+                    THEN 'its grants (pg_dump --no-acl)' END
+            FROM objects LIMIT \#(Self.maxItems);
+            \set ON_ERROR_STOP off
+            \#(Self.objects)
+            SELECT statement FROM (
+                SELECT 0, $$SET lock_timeout = '2ms'; SET statement_timeout = '1s'$$ WHERE \#(isProduction)
+                UNION ALL SELECT 1, format('SELECT %L, (SELECT count(*) FROM (SELECT FROM ONLY %s LIMIT \#(Self.maxRows)) r) WHERE \#(isInTime)',
+                    encode(convert_to(name, 'UTF8'), 'hex'), counted::regclass)
+                FROM objects WHERE counted IS NOT NULL \#(isProduction ? "AND counted NOT IN (\(Self.tablesWithCode))" : "")
+            ) s (step, statement) ORDER BY step LIMIT \#(Self.maxItems) \gexec
+            """#
+    }
+
+    /// Those of the application. The sequence of a column is part of its table, so that one pattern ignores both.
+    private static let objects: String = """
+        WITH members AS (SELECT classid, objid FROM pg_depend WHERE deptype = 'e'),
+        schemas AS (
+            SELECT * FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema$|holdfast$)' AND (tableoid, oid) NOT IN (TABLE members)
+        ), relations AS (
+            SELECT c.*, nspname FROM pg_class c JOIN schemas n ON n.oid = relnamespace
+            WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND (c.tableoid, c.oid) NOT IN (TABLE members)
+                AND (relkind <> 'S' OR NOT EXISTS (SELECT FROM pg_depend WHERE (classid, objid) = (c.tableoid, c.oid) AND deptype IN ('a', 'i')))
+        ), objects (name, owner, acl, is_private, counted) AS (
+            SELECT nspname || '.' || relname, relowner, relacl || ARRAY(SELECT unnest(attacl) FROM pg_attribute WHERE attrelid = r.oid AND NOT attisdropped),
+                true, CASE WHEN relkind = 'r' AND relpersistence = 'p' THEN oid END FROM relations r
+            UNION ALL SELECT nspname || '.(schema)', nspowner, nspacl, true, NULL FROM schemas WHERE nspname <> 'public'
+            UNION ALL SELECT format('%s.%s(%s)', nspname, proname, oidvectortypes(proargtypes)), proowner, proacl, false, NULL
+                FROM pg_proc p JOIN schemas n ON n.oid = pronamespace
+                WHERE NOT EXISTS (SELECT FROM pg_depend WHERE (classid, objid) = (p.tableoid, p.oid) AND deptype IN ('e', 'i'))
+            UNION ALL SELECT nspname || part, NULL, NULL, NULL, NULL FROM relations r JOIN (
+                SELECT indrelid, '.(indexes)' FROM pg_index WHERE indisvalid
+                UNION SELECT conrelid, '.(foreign keys)' FROM pg_constraint WHERE contype = 'f'
+                UNION SELECT tgrelid, '.(triggers)' FROM pg_trigger WHERE NOT tgisinternal AND tgname <> 'holdfast_lease'
+                UNION SELECT polrelid, '.(policies)' FROM pg_policy
+            ) parts (relation, part) ON relation = r.oid GROUP BY 1
+            UNION ALL SELECT '(large objects)', NULL, NULL, NULL, 'pg_largeobject_metadata'::regclass WHERE EXISTS (TABLE pg_largeobject_metadata)
+        )
+        """
+
+    /// Planning a query may evaluate the expressions of indexes and statistics, and so run users' functions as the superuser.
+    private static let tablesWithCode: String = """
+        SELECT relation FROM (SELECT indexrelid, indrelid FROM pg_index UNION ALL SELECT oid, stxrelid FROM pg_statistic_ext) e (objid, relation)
+            JOIN pg_depend USING (objid)
+        WHERE refclassid IN ('pg_proc'::regclass, 'pg_operator'::regclass) AND (refclassid, refobjid) NOT IN (TABLE members)
+        """
+
+    private static let maxRows: Int = 10_000
+    /// Every stored profile has all of their names.
+    private static let maxItems: Int = 100_000
+    private static let maxCounting: Duration = .seconds(20)
+}
