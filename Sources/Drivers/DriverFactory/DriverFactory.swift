@@ -30,14 +30,16 @@ extension DatabaseDefinition {
 }
 
 extension BackupDefinition {
-    /// The driver for these backups, which have `name` in agent.yaml. Restores and profiles need its `databases`.
+    /// The driver for these backups, which have `name` in agent.yaml. Restores and profiles need its `databases`,
+    /// and switches the `paths` that they must not replace.
     package func makeDriver(
         named name: BackupName,
         databases: [DatabaseName: DatabaseDefinition] = [:],
+        protecting paths: [ProtectedPath] = [],
         over web: WebClient = WebClient()
     ) -> any BackupDriver {
         let environment: [String: String] = ProcessInfo.processInfo.environment
-        if let files, let driver = FileBackups(files, named: name, environment: environment) { return driver }
+        if let driver = FileBackups(self, named: name, protecting: paths, environment: environment) { return driver }
         if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }
         let replaced: (name: DatabaseName, definition: DatabaseDefinition)? = restore?.replaces.flatMap { name in

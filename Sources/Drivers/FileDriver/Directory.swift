@@ -1,5 +1,6 @@
 import AgentFile
 import CLinux
+import Domain
 import Driver
 import FoundationEssentials
 import Glibc
@@ -51,20 +52,50 @@ struct Directory: Hashable, CustomStringConvertible {
         return (try? FileManager.default.contentsOfDirectory(atPath: path))?.isEmpty == false
     }
 
-    var mountsBelow: Set<String> { Set(Mount.all().map(\.point).filter { $0 != self && contains($0) }.map(\.path)) }
+    var mountsBelow: Set<String> { Set(mountPoints).subtracting([path]) }
+
+    /// At or below it.
+    private var mountPoints: [String] { Mount.all().map(\.point).filter { contains(Directory(path: $0)) } }
 
     /// Why it cannot be exchanged with a sibling; `nil` if no reason is known.
     var exchangeDefect: String? {
+        if let defect = parent.nearestExisting.writeDefect { return defect }
         if exists, identity == nil { return "\(path) is not a directory; move it away" }
-        let mounts: [Mount] = Mount.all()
-        if let mount = mounts.first(where: { contains($0.point) }) {
-            return "\(mount.point) is a mount point, which a switch cannot replace; restore a directory below it"
+        if let point = mountPoints.first {
+            return "\(point) is a mount point, which a switch cannot replace; restore a directory below it"
         }
-        let enclosing: [Mount] = mounts.filter { $0.point.contains(self) }.reversed()
-        guard let type = enclosing.max(by: { $0.point.path.count < $1.point.path.count })?.type,
-            ["nfs", "nfs4", "cifs", "smb3"].contains(type)
-        else { return nil }
-        return "\(path) is on \(type), which cannot exchange directories; restore on the file server"
+        guard let mount = Mount.containing(path), mount.isNetwork else { return attributeDefect }
+        return "\(path) is on \(mount.type), which cannot exchange directories; restore on the file server"
+    }
+
+    /// Why no directory with its owner can be created beside it; `nil` if no reason is known.
+    var siblingDefect: String? {
+        if let defect = parent.nearestExisting.writeDefect { return defect }
+        guard geteuid() != 0, let status else { return nil }
+        var groups: [gid_t] = Array(repeating: getegid(), count: Int(max(getgroups(0, nil), 0)) + 1)
+        getgroups(Int32(groups.count - 1), &groups)
+        if let outer = parent.status, mode_t(outer.stx_mode) & S_ISGID != 0 { groups.append(outer.stx_gid) }
+        guard status.stx_uid != geteuid() || !groups.contains(status.stx_gid) else { return nil }
+        let owner: String = "\(status.stx_uid):\(status.stx_gid)"
+        return "\(path) belongs to \(owner), and this user cannot restore that owner; run Holdfast as root"
+    }
+
+    var siblingSpace: FreeSpace { FreeSpace(path: parent.nearestExisting.path) }
+
+    /// Why its entries cannot be created and renamed.
+    private var writeDefect: String? {
+        if let attributeDefect { return attributeDefect }
+        guard access(path, R_OK | W_OK | X_OK) != 0 else { return nil }
+        let number: Int32 = errno
+        let remedy: String = number == EROFS ? "mount it read-write" : "give this user access, or run Holdfast as root"
+        return "copies are kept in \(path), which cannot be written: \(errorText(number)); \(remedy)"
+    }
+
+    private var attributeDefect: String? {
+        guard let status, status.stx_attributes & UInt64(STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND) != 0 else {
+            return nil
+        }
+        return "\(path) is immutable or append-only; run chattr -ia \(ShellText.word(path))"
     }
 
     /// `nil` if it cannot be measured.
@@ -101,8 +132,8 @@ struct Directory: Hashable, CustomStringConvertible {
 
     func remove() async throws(PortError) {
         guard exists else { return }
-        if let mount = Mount.all().first(where: { contains($0.point) }) {
-            throw PortError(.rejected, "\(path) cannot be deleted while \(mount.point) is mounted; unmount it")
+        if let point = mountPoints.first {
+            throw PortError(.rejected, "\(path) cannot be deleted while \(point) is mounted; unmount it")
         }
         try await BackupTool.run("rm", "-rf", "--one-file-system", "--", path)
         try await parent.sync()
@@ -119,23 +150,4 @@ struct Directory: Hashable, CustomStringConvertible {
     private func failure(_ number: Int32, _ what: String) -> PortError {
         PortError(.rejected, "\(path) \(what): \(errorText(number))")
     }
-}
-
-/// A mounted file system (fstab(5)).
-private struct Mount {
-    let point: Directory
-    let type: Substring
-
-    static func all() -> [Mount] {
-        (TextFile.read("/proc/self/mounts") ?? "").split(separator: "\n").compactMap { line in
-            let fields: [Substring] = line.split(separator: " ")
-            guard fields.count > 2 else { return nil }
-            let path: String = escapes.reduce(String(fields[1])) { $0.replacing($1.key, with: $1.value) }
-            return Mount(point: Directory(path: path), type: fields[2])
-        }
-    }
-
-    private static let escapes: KeyValuePairs<String, String> = [
-        "\\040": " ", "\\011": "\t", "\\012": "\n", "\\134": "\\",
-    ]
 }

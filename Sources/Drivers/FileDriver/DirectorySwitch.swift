@@ -3,7 +3,7 @@ import Ports
 /// Exchanges a directory in production with a restored copy. Each step is one rename, and the copy is recognised by
 /// its identity, so an interrupted call can be repeated or reversed.
 struct DirectorySwitch {
-    let production: Directory
+    private(set) var production: Directory
     /// Where the tool extracts the backup.
     let staging: Directory
     /// The verified copy. Data that has been in production never has this name.
@@ -31,6 +31,14 @@ struct DirectorySwitch {
         // An empty original lets an undo distinguish "there was none" from "it has been deleted".
         if !production.exists { try production.create(like: kept) }
         try await kept.exchange(with: production)
+    }
+
+    /// Switches and undoes, with an empty sibling in the place of production.
+    func rehearse(with copy: String) async throws(PortError) {
+        var rehearsal: DirectorySwitch = self
+        rehearsal.production = staging
+        try await rehearsal.switchOver(to: copy)
+        _ = try await rehearsal.undoSwitch(to: copy)
     }
 
     /// - Returns: where the copy is now; `nil` if somebody has removed it.

@@ -4,78 +4,110 @@ import Driver
 import Glibc
 import Host
 import Ports
-
-/// A tool that keeps backups of a directory. It throws as ``ListedBackupDriver`` does.
-protocol FileArchive: Sendable {
-    /// Why the tool cannot run; `nil` if no reason is known.
-    func defect(in environment: [String: String]) -> String?
-    func list(within limit: Duration) async throws(PortError) -> [RecoveryPoint]
-    func inspect(_ point: RecoveryPoint, isForCheck: Bool) async throws(PortError) -> BackupContents
-    /// Extracts at least `root`, with its parents, into the directory.
-    func extract(_ point: RecoveryPoint, root: String, into directory: String) async throws(PortError)
-}
-
-extension BackupContents {
-    init(bytes: UInt64, root: [Substring]) {
-        self.init(bytes: bytes, details: ["root": root.map { "/\($0)" }.joined()])
-    }
-
-    /// The absolute path of the directory inside the backup; empty for its top level.
-    fileprivate var root: String { details["root"] ?? "" }
-}
-
-extension UInt64 {
-    /// Adds the space of one file or directory, in whole blocks. A size in a damaged backup cannot overflow it.
-    mutating func addEntry(ofSize size: UInt64) {
-        let (block, most): (UInt64, UInt64) = (4096, 1 << 60)
-        self = Swift.min(self + (Swift.min(size, most) / block + 1) * block, most)
-    }
-}
+import Synchronization
 
 /// Backups of a directory of files, made with tar or restic.
-package struct FileBackups: ListedBackupDriver {
+package final class FileBackups: BackupDriver {
     package let name: BackupName
-    package let inspections = BackupInspections()
     private let path: String
     private let archive: any FileArchive
+    private let ignored: IgnoredPaths
+    private let protected: [ProtectedPath]
     private let environment: [String: String]
+    /// An intact backup that does not fit on the disk. The check asks again soon, and need not read it again.
+    private let oversized: Mutex<BackupFacts?> = Mutex(nil)
 
-    /// `nil` if the definition names no tool.
-    package init?(_ definition: FileBackupDefinition, named name: BackupName, environment: [String: String]) {
-        let tar: (any FileArchive)? = definition.tar.map { TarArchives(files: definition, tar: $0) }
-        let restic: (any FileArchive)? = definition.restic.map { ResticRepository(files: definition, restic: $0) }
+    /// `nil` if the definition names no tool for files.
+    package init?(
+        _ definition: BackupDefinition,
+        named name: BackupName,
+        protecting protected: [ProtectedPath],
+        environment: [String: String]
+    ) {
+        guard let files = definition.files else { return nil }
+        let ignored = IgnoredPaths(patterns: definition.ignore ?? [])
+        let tar: (any FileArchive)? = files.tar.map {
+            TarArchives(name: name, files: files, tar: $0, decrypt: definition.decrypt?.words, ignored: ignored)
+        }
+        let restic: (any FileArchive)? = files.restic.map { ResticRepository(files: files, restic: $0) }
         guard let archive = tar ?? restic else { return nil }
         self.archive = archive
         self.name = name
+        self.ignored = ignored
+        self.protected = protected
         self.environment = environment
-        path = definition.path.path
+        path = files.path.path
     }
 
-    package var restoreDefect: String? { archive.defect(in: environment).map { "backups.\(name).files: \($0)" } }
+    // MARK: Facts
 
-    package var switchDefect: String? {
-        Directory(resolving: path).exchangeDefect.map { "backups.\(name).files.path: \($0)" }
+    package func restoreDefect() async -> String? {
+        let defect: String? = await DedicatedThread.run { [self] in
+            archive.defect(in: environment) ?? Directory(resolving: path).siblingDefect
+        }
+        return defect.map { "backups.\(name).files: \($0)" }
     }
 
-    package func list(within limit: Duration) async throws(PortError) -> [RecoveryPoint] {
-        try await archive.list(within: limit)
+    package func switchDefect() async -> String? {
+        let production: Directory = await DedicatedThread.run { [path] in Directory(resolving: path) }
+        var defect: String? = await DedicatedThread.run { production.exchangeDefect ?? production.siblingDefect }
+        if defect == nil { defect = await ProtectedPath.conflict(of: protected, with: production) }
+        return defect.map { "backups.\(name).files.path: \($0)" }
     }
 
-    package func inspect(_ point: RecoveryPoint, isForCheck: Bool) async throws(PortError) -> BackupContents {
-        try await archive.inspect(point, isForCheck: isForCheck)
+    package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        var listing: BackupListing = try await archive.list(request)
+        if request.isForCheck { listing.location = await DedicatedThread.run { [archive] in archive.location } }
+        return listing
     }
+
+    package func inspect(_ backup: BackupFacts, checksRepository: Bool) async throws(PortError) -> BackupFacts {
+        var facts: BackupFacts
+        if let known = oversized.withLock({ $0 }), known.name == backup.name, known.file == backup.file {
+            facts = known
+        } else {
+            facts = try await archive.inspect(backup, checksRepository: checksRepository)
+        }
+        guard checksRepository, facts.problem == nil, let space = facts.space else { return facts }
+        let shortage: String? = await DedicatedThread.run { [path] () -> String? in
+            let production = Directory(resolving: path)
+            // A host without the data may only watch the backups.
+            guard production.exists else { return nil }
+            do throws(PortError) { try production.siblingSpace.require(Int64(clamping: space)) } catch {
+                return "a restored copy would not fit: \(error.message)"
+            }
+            return nil
+        }
+        oversized.withLock { [facts] in $0 = shortage == nil ? nil : facts }
+        facts.problem = shortage
+        return facts
+    }
+
+    package func profileProduction() async throws(PortError) -> DataProfile? {
+        try await DirectoryProfile.take(of: path, as: .production, ignoring: ignored)
+    }
+
+    package func profile(of copy: RestoredCopy, _: RestoreContext) async throws(PortError) -> DataProfile? {
+        try await DirectoryProfile.take(of: copy.connection, as: .copy, ignoring: ignored)
+    }
+
+    // MARK: Restores
 
     package func restore(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy {
         let queries: [PathQuery] = try request.queries.map { text throws(PortError) in try PathQuery(text) }
         let places: DirectorySwitch = places(of: nil, context)
-        guard !places.kept.exists else {
+        guard context.isTest || !places.kept.exists else {
             throw PortError(.rejected, "\(places.kept) holds data from an earlier switch; give the copy another name")
         }
-        let contents: BackupContents = try await contents(of: request.selection.point)
+        let noRoot = PortError(
+            .rejected,
+            "\(request.backup.name) has no directory \(request.backup.root?.path ?? path); set files.root"
+        )
+        guard let root = request.backup.root else { throw noRoot }
+        if let defect = places.production.siblingDefect { throw PortError(.rejected, defect) }
         try await discard(nil, context)
-        let space = FreeSpace(path: places.production.parent.nearestExisting.path)
-        try space.require(Int64(clamping: contents.bytes ?? 0))
-        if let switchDefect { context.print("warning: a switch would fail: \(switchDefect)") }
+        let (space, bytes): (FreeSpace, UInt64) = (places.production.siblingSpace, request.backup.space ?? 0)
+        try space.require(Int64(clamping: bytes))
 
         // Other users must not see, or redirect, files that do not have their owners and modes yet.
         try await BackupTool.run("mkdir", "-p", "--", places.production.parent.path)
@@ -83,24 +115,29 @@ package struct FileBackups: ListedBackupDriver {
         let top = Directory(path: "\(places.staging)/files")
         try top.create(like: places.production)
         try await space.bound { () async throws(PortError) in
-            async let _ = reportProgress(in: top, of: contents.bytes ?? 0, context)
-            try await archive.extract(request.selection.point, root: contents.root, into: top.path)
+            async let _ = self.reportProgress(in: top, of: bytes, context)
+            try await self.archive.extract(request, into: top, context)
         }
-        let files = Directory(path: top.path + contents.root)
-        guard Directory(resolving: files.path) == files, let identity = files.identity else {
-            throw PortError(
-                .rejected,
-                "\(request.selection.point.backup) has no directory \(contents.root); set files.root"
-            )
-        }
+        let files = Directory(path: top.path + root.path)
+        guard Directory(resolving: files.path) == files, let identity = files.identity else { throw noRoot }
         for query in queries { try query.verify(in: files) }
         try await BackupTool.run("sync", "--file-system", "--", files.path)
         try await files.move(to: places.restored)
         try await places.staging.remove()
         return RestoredCopy(
             connection: places.restored.path,
-            details: ["path": places.production.path, "identity": identity]
+            details: ["path": places.production.path, "identity": identity, "switches": String(request.precedesSwitch)]
         )
+    }
+
+    package func rehearseSwitch(to copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) {
+        do throws(PortError) {
+            try await places(of: copy, context).rehearse(with: copy.details["identity"] ?? "")
+        } catch {
+            let message: String = "a switch would fail: \(error.message)"
+            if copy.details["switches"] == "true" || Task.isCancelled { throw PortError(error.code, message) }
+            context.print("warning: \(message)")
+        }
     }
 
     package func switchOver(to copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> [String:
@@ -120,7 +157,7 @@ package struct FileBackups: ListedBackupDriver {
 
     package func discard(_ copy: RestoredCopy?, _ context: RestoreContext) async throws(PortError) {
         let places: DirectorySwitch = places(of: copy, context)
-        for directory in [places.staging, places.restored] + (copy == nil ? [] : [places.kept]) {
+        for directory in [places.staging, places.restored] + (copy == nil && !context.isTest ? [] : [places.kept]) {
             guard !directory.contains(Directory(resolving: path)) else {
                 throw PortError(.rejected, "\(directory) is in production: backups.\(name).files.path leads there")
             }

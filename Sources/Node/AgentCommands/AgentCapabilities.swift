@@ -6,6 +6,7 @@ import Hooks
 import AgentFile
 import AgentProtocol
 import Domain
+import FileDriver
 import FoundationEssentials
 import Logging
 import Ports
@@ -21,6 +22,7 @@ package struct AgentCapabilities: Sendable {
     package let environment = ProcessInfo.processInfo.environment
     package let databases: [DatabaseName: DatabaseDefinition]
     private let backups: [BackupName: BackupDefinition]
+    private let protectedPaths: [ProtectedPath]
     private let parameters: [ParameterName: ParameterDefinition]
     private let services: [ServiceName: ServiceDefinition]
 
@@ -33,6 +35,7 @@ package struct AgentCapabilities: Sendable {
         databases = try file.databaseDefinitions
         parameters = try file.parameterDefinitions
         backups = try file.backupDefinitions
+        protectedPaths = file.protectedPaths(in: path)
         let hooks = try file.hookDefinitions
         services = try file.serviceDefinitions
         roleResources = try RoleResources(file)
@@ -74,6 +77,7 @@ package struct AgentCapabilities: Sendable {
         await BuiltinActions.defects(
             databases: databases,
             backups: backups,
+            protecting: protectedPaths,
             parameters: parameters,
             services: services,
             in: environment

@@ -97,7 +97,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let target: RecoveryTarget = (to ?? stepParameter(BackupAction.target)).map { RecoveryTarget($0) } ?? .latest
+        let target: RecoveryTarget = try await options.options.target(to ?? stepParameter(BackupAction.target))
         let announced: String? = stepParameter(BackupAction.notBefore)
         let notBefore: Timestamp? = announced.flatMap { Timestamp(written: $0) }
         if let announced, notBefore == nil {
@@ -159,11 +159,12 @@ struct BackupOptions: ParsableArguments {
     ) {
         // The command finishes, and cleans up, even when its output is no longer read.
         signal(SIGPIPE, SIG_IGN)
-        let (definitions, databases, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
+        let (definitions, databases, directories, paths) = try AgentConfiguration.read(config) {
+            file throws(PortError) in
             let backups: [BackupName: BackupDefinition] = try file.backupDefinitions
             let databases: [DatabaseName: DatabaseDefinition] =
                 backups[backup]?.restore?.replaces == nil ? [:] : try file.databaseDefinitions
-            return (backups, databases, file.fencing.directories)
+            return (backups, databases, file.fencing.directories, file.protectedPaths(in: config))
         }
         guard let definition = definitions[backup] else {
             throw PortError(.rejected, "\(config) defines no backups \(backup)")
@@ -173,7 +174,8 @@ struct BackupOptions: ParsableArguments {
                 definition.command == nil ? "restore.replaces, and restore again" : "command.switches to true"
             throw PortError(.rejected, "\(config) allows no switch for \(backup); set backups.\(backup).\(setting)")
         }
-        return (definition.makeDriver(named: backup, databases: databases), directories, definition.ignore ?? [])
+        let driver: any BackupDriver = definition.makeDriver(named: backup, databases: databases, protecting: paths)
+        return (driver, directories, definition.ignore ?? [])
     }
 }
 

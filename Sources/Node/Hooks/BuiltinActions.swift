@@ -5,6 +5,7 @@ import Driver
 import AgentFile
 import ConfigurationFile
 import Domain
+import FileDriver
 import HTTP
 import Host
 import Ports
@@ -84,6 +85,7 @@ package struct BuiltinActions: Sendable {
     package static func defects(
         databases: [DatabaseName: DatabaseDefinition],
         backups: [BackupName: BackupDefinition] = [:],
+        protecting paths: [ProtectedPath] = [],
         parameters: [ParameterName: ParameterDefinition],
         services: [ServiceName: ServiceDefinition],
         in environment: [String: String]
@@ -102,7 +104,12 @@ package struct BuiltinActions: Sendable {
         for (name, backup) in backups where backup.actions.contains(.restore) {
             let web = WebClient()
             defer { web.close() }
-            let driver: any BackupDriver = backup.makeDriver(named: name, databases: databases, over: web)
+            let driver: any BackupDriver = backup.makeDriver(
+                named: name,
+                databases: databases,
+                protecting: paths,
+                over: web
+            )
             let defect: String? = await driver.restoreDefect()
             for action in [BackupAction.test, .restore] { defects[action.hook(for: name)] = defect }
             guard backup.actions.contains(.switchOver) else { continue }

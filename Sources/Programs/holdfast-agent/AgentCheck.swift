@@ -149,7 +149,8 @@ struct AgentCheck {
                 guard backup.actions.contains(.switchOver) else { continue }
                 let driver: any BackupDriver = backup.makeDriver(
                     named: name,
-                    databases: (try? file.databaseDefinitions) ?? [:]
+                    databases: (try? file.databaseDefinitions) ?? [:],
+                    protecting: file.protectedPaths(in: path)
                 )
                 if let defect = await driver.switchDefect() { findings.append(.warning(defect)) }
             }

@@ -1,5 +1,6 @@
 import Domain
 import Driver
+import DriverFactory
 import Hooks
 import TestSupport
 import Testing
@@ -73,6 +74,7 @@ struct FileTests {
         let judgement: BackupJudgement = try await host.judge()
         #expect(judgement.problems == ["2.tar cannot be restored: the archive is truncated"])
         #expect(judgement.points.map(\.backup) == ["1.tar"])
+        try await host.sh("rm backups/4.tar")
         #expect(try await host.succeed("restore")["backup"] == "1.tar")
     }
 
@@ -94,7 +96,74 @@ struct FileTests {
         #expect(try host.phases == [.verified])
         try host.configure("{files: {path: data/below, tar: {directory: backups}}}")
         await host.fail("restore", with: "are needed there")
-        #expect(try await host.sh("ls -A data") == "")
+        #expect(try await host.sh("ls -A data; mkdir data/below") == "")
+        #expect(try await host.judge().problems.first?.contains("would not fit") == true)
+    }
+
+    @Test(arguments: [
+        ("chattr +i data/below", "chattr -ia"), ("chattr +a data", "chattr -ia"),
+        ("mount -o remount,ro data", "read-write"),
+    ])
+    func directoryThatCannotBeRenamedIsReportedBeforehand(fault: String, remedy: String) async throws {
+        let disk = try SmallDisk(at: host.scratch.file("data"), size: "1m")
+        defer { disk.remove() }
+        try host.configure("{files: {path: data/below, tar: {directory: backups}}}")
+        let driver = try host.definition.makeDriver(named: "main")
+        #expect(await driver.switchDefect() == nil)
+        try await host.sh("mkdir data/below; \(fault)")
+        #expect(await driver.switchDefect()?.contains(remedy) == true)
+    }
+
+    @Test(arguments: [
+        ("state_dir: data/state", "", "state_dir"),
+        ("state_dir: inward/state", "", "state_dir"),
+        ("state_dir: data/outward/state", "", "state_dir"),
+        ("state_dir: state, databases: {db: {dsn_file: data/dsn}}", "", "databases.db.dsn_file"),
+        ("state_dir: state", ", db: {directory: inward/dumps}", "backups.db.directory"),
+        ("state_dir: data/../data2", ", second: {files: {path: data, tar: {directory: other}}}", ""),
+    ])
+    func switchNeverReplacesWhatHoldfastNeeds(keys: String, sets: String, setting: String) async throws {
+        try await backUp()
+        try await host.sh("ln -s data inward; ln -s $PWD data/outward")
+        let backups = "{main: {files: {path: data, tar: {directory: backups}}}\(sets)}"
+        try host.scratch.write("agent.yaml", "{controllers: [], runtime_dir: run, \(keys), backups: \(backups)}")
+        try await host.succeed("restore")
+        if setting.isEmpty { try await host.succeed("switch") } else { await host.fail("switch", with: "(\(setting))") }
+    }
+
+    @Test func drillExchangesSiblingsAndSurvivesACrashThere() async throws {
+        try await backUp()
+        try await host.sh("mkdir bin")
+        _ = try host.scratch.script(
+            "bin/sync",
+            "[ ! -e \(host.scratch.path)/data.restoring-main@_test/value ] || kill -KILL $AGENT"
+        )
+        _ = await host.attempt("test", ["PATH": "\(host.scratch.path)/bin:/usr/bin:/bin"])
+        #expect(try host.copies.contains("data.kept-main@_test"))
+        try await host.succeed("test")
+        #expect(try host.copies == [] && host.scratch.text("data/value") == "new\n")
+    }
+
+    @Test(arguments: [
+        ("--owner=0 --group=0 data", "write access for uid"), ("--owner=0 data/value", "to its files"),
+        ("--mode=a-w data", "write access for uid"), ("--exclude=value data", "it has 0 files"),
+    ])
+    func copyThatTheApplicationCannotUseFailsTheDrill(members: String, message: String) async throws {
+        try await host.sh("chown -R nobody data")
+        try await backUp(members)
+        await host.fail("test", with: message)
+    }
+
+    @Test(arguments: [
+        "chmod -R 777 data", "rm -r data/*", "mkdir data/c; cd data/c; seq 99 | xargs touch CACHEDIR.TAG",
+        "mkdir -p data/var/tmp; cd data/var/tmp; seq 99 | xargs touch",
+    ])
+    func damageAndCachesInProductionCauseNoSuspicion(change: String) async throws {
+        try host.configure("{ignore: [tmp], files: {path: data, tar: {directory: backups}}}")
+        try await host.sh("chown -R nobody:daemon data")
+        try await backUp("data/value")
+        try await host.sh(change)
+        try await host.succeed("restore")
     }
 
     @Test func undoNeverOverwritesManualChanges() async throws {

@@ -55,7 +55,7 @@ struct RestoreHost {
     }
 
     func judge(by limits: BackupLimits = BackupLimits()) async throws -> BackupJudgement {
-        try await definition.makeDriver(named: "main").judge(by: limits, within: .seconds(120)).get()
+        try await BackupSet(definition.makeDriver(named: "main")).judge(by: limits, within: .seconds(120)).get()
     }
 
     /// Runs a script in the host's directory, and returns its output.

@@ -47,7 +47,12 @@ struct CommandsFile {
         let own: Sections? = contents.shared.regions?[region]
         let resources: AgentResources = contents.own.shared.overridden(by: own?.shared)
         var configuration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
-        try write(configuration, of: region)
+        try DurableFile.createDirectory(paths.agent(of: region))
+        try write(configuration, to: paths.agentFile(of: region))
+        try write(
+            StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state),
+            to: StandaloneFiles.path(beside: paths.agentFile(of: region))
+        )
         configuration.own.hooks = try hooks(of: contents.own, at: "")
             .merging(try hooks(of: own, at: "regions.\(region).")) { $1 }
         do throws(PortError) {
@@ -83,15 +88,14 @@ struct CommandsFile {
         return hooks
     }
 
-    private func write(_ configuration: AgentConfiguration, of region: RegionID) throws(PortError) {
+    private func write(_ value: some Encodable, to path: String) throws(PortError) {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let text: Data
-        do { text = try encoder.encode(configuration) } catch {
+        do { text = try encoder.encode(value) } catch {
             throw PortError(.rejected, "\(paths.commands) cannot be converted to JSON: \(error)")
         }
-        try DurableFile.createDirectory(paths.agent(of: region))
-        try DurableFile.update(paths.agentFile(of: region), to: String(decoding: text, as: UTF8.self))
+        try DurableFile.update(path, to: String(decoding: text, as: UTF8.self))
     }
 
     private func located(_ message: String) -> PortError {

@@ -25,6 +25,7 @@ backups:
     restore: {scratch: /var/lib/postgresql, programs: /usr/lib/postgresql/15/bin, database: gitea, replaces: main}
   files:
     files: {path: /home/gitea, tar: {directory: /var/backups/files}}
+    ignore: [queues]
 """
 ARCHIVE = "cp -p %p /var/backups/main.log/%f.new && mv /var/backups/main.log/%f.new /var/backups/main.log/%f"
 BASE_BACKUP = "d=/var/backups/main/main-$(date +%s); runuser -u postgres -- pg_basebackup -c fast -D $d.new && mv $d.new $d"
@@ -84,7 +85,7 @@ class RestoreTrial(Trial):
         self.wait_until_ready()
 
     def one_command_undoes_the_restore(self) -> None:
-        self.desk.do(f"holdfast executions undo {self.execution} --reason trial")
+        self.desk.do(f"holdfast executions undo {self.execution} --accept-loss 1h --reason trial")
         # At its start, Gitea creates the missing table again.
         first = self.loads[0].confirmed(self.home)[0].key
         wait_for("the standby has the empty table", lambda: self.has_table(self.away))

@@ -1,0 +1,187 @@
+import AgentFile
+import Domain
+import Driver
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+
+/// The snapshots of one directory in a restic repository. It takes no locks there, so read access is enough, and a
+/// killed restore never blocks the backup job.
+struct ResticRepository: FileArchive {
+    let files: FileBackupDefinition
+    let restic: FileBackupDefinition.Restic
+
+    func defect(in environment: [String: String]) -> String? {
+        guard access(restic.passwordFile.path, R_OK) == 0 else {
+            let reason: String = errorText(errno)
+            return "the password_file \(restic.passwordFile) cannot be read: \(reason)"
+        }
+        return Command(["restic"]).defect(in: environment.merging(restic.environment ?? [:]) { $1 })
+    }
+
+    var location: BackupListing.Location? {
+        if let directory { return BackupListing.Location(of: directory, seenFrom: files.path.path) }
+        guard Directory(path: files.path.path).exists else { return nil }
+        let isLoopback: Bool = restic.repository.contains(#/(:|://|@)(localhost|127(\.\d+){3}|\[::1\])([:/]|$)/#)
+        return isLoopback ? .sameHost : .remote
+    }
+
+    func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        let deadline: Instant = SystemTime().instant + request.limit
+        var listed: [(snapshot: ResticSnapshot, facts: BackupFacts)] = []
+        for snapshot in try await snapshots(within: request.limit) {
+            listed.append((snapshot, try snapshot.facts(about: files.path.path.pathSegments)))
+        }
+        listed.sort { $0.facts.point.time < $1.facts.point.time }
+        // Before 0.17 a snapshot does not record its end, but its file is the last that a backup writes.
+        let unended: [Int] = listed.indices.filter {
+            listed[$0].facts.point.ended == nil && listed[$0].snapshot.hasMeasuredTime
+        }
+        let written: [String: Timestamp] = unended.isEmpty ? [:] : await fileTimes(until: deadline)
+        var backups: [BackupFacts] = listed.map(\.facts)
+        for index in unended {
+            let (snapshot, start): (ResticSnapshot, Timestamp) = (listed[index].snapshot, backups[index].point.time)
+            let next: Timestamp = index + 1 < backups.count ? backups[index + 1].point.time : SystemTime().wall
+            let horizon: Timestamp = min(next, start + Self.maxDuration)
+            if snapshot.original == nil, let end = written[snapshot.id], start <= end, end <= horizon {
+                backups[index].point.ended = end
+            } else {
+                backups[index].details[Self.horizonKey] = horizon.description
+                backups[index].details[Self.previousKey] = index > 0 ? backups[index - 1].name : nil
+            }
+        }
+        var listing = BackupListing(backups)
+        listing.absence += ": no snapshot has \(files.root ?? files.path.path); check root, host and tag"
+        return listing
+    }
+
+    /// When each snapshot's file was written, if the repository is a directory.
+    private func fileTimes(until deadline: Instant) async -> [String: Timestamp] {
+        let rest: Duration = max(deadline - SystemTime().instant, .zero)
+        guard let directory, let found = try? await StoredFile.list(in: "\(directory)/snapshots", within: rest) else {
+            return [:]
+        }
+        return found.reduce(into: [:]) { $0[$1.path] = $1.modified }
+    }
+
+    private func snapshots(within limit: Duration) async throws(PortError) -> [ResticSnapshot] {
+        let filters: [String] = [restic.host.map { "--host=\($0)" }, restic.tag.map { "--tag=\($0)" }].compactMap { $0 }
+        // Since 0.17, exit code 10 means that there is no repository.
+        let tool = BackupTool(
+            command(["snapshots", "--json"] + filters),
+            within: limit,
+            errorCodes: [10: .damaged]
+        )
+        // Warnings may surround the one line of JSON.
+        let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(
+            separator: UInt8(ascii: "\n")
+        )
+        guard
+            let snapshots = lines.compactMap({ try? JSONDecoder().decode([ResticSnapshot].self, from: Data($0)) }).first
+        else {
+            throw PortError(
+                .rejected,
+                "restic: the list of snapshots is invalid or too long; narrow it with host or tag"
+            )
+        }
+        let own: [ResticSnapshot] = snapshots.filter(hasDirectory)
+        let hosts: [String] = Set(own.compactMap(\.hostname)).sorted()
+        // The newest snapshot could be of a staging host.
+        guard hosts.count < 2 || !filters.isEmpty else {
+            let names: String = hosts.prefix(2).joined(separator: " and ")
+            throw PortError(
+                .rejected,
+                "restic: both \(names) have snapshots of this directory; choose with host or tag"
+            )
+        }
+        return own
+    }
+
+    func inspect(_ backup: BackupFacts, checksRepository: Bool) async throws(PortError) -> BackupFacts {
+        var facts: BackupFacts = backup
+        let top = Directory(path: root.joined(separator: "/"))
+        (facts.condition, facts.root) = (.intact, top)
+        if checksRepository, restic.check ?? true { facts.problem = try await checkRepository() }
+        // Listing a damaged repository may retry for minutes.
+        guard facts.problem == nil else { return facts }
+        var ls: Command = command(["ls", "--long", "--recursive", backup.name, top.path])
+        ls.environment["TZ"] = "UTC"
+        let empty = ResticListing(of: root, horizon: backup.details[Self.horizonKey])
+        let listing: ResticListing = try await BackupTool(ls).reduce(into: empty) { $0.read($1) }
+        guard listing.hasHeader || listing.space > 0 else {
+            throw PortError(.unavailable, "restic: snapshot \(backup.name) cannot be read: \(listing.lastMessage)")
+        }
+        guard listing.space > 0 else {
+            throw PortError(.damaged, "it has no directory \(top); set files.root to the path that restic ls shows")
+        }
+        (facts.size, facts.point.bytes, facts.space) = (listing.size, listing.size, listing.space)
+        if let change = listing.lastChange, change > backup.point.time { facts.point.ended = change + .seconds(1) }
+        return facts
+    }
+
+    func extract(_ request: RestoreRequest, into directory: Directory, _ context: RestoreContext)
+        async throws(PortError)
+    {
+        let backup: BackupFacts = request.backup
+        let horizon: Timestamp? = backup.details[Self.horizonKey].flatMap { Timestamp(written: $0) }
+        if case .time(let target) = request.target, let horizon, target < horizon {
+            let risk: String = "\(backup.name) may have changes from after \(target)"
+            let choice: String = backup.details[Self.previousKey].map { "; the snapshot before it is \($0)" } ?? ""
+            context.print("warning: \(risk), because restic records the end of a backup only since 0.17\(choice)")
+        }
+        let filter: [String] = root.isEmpty ? [] : ["--include=/\(root.joined(separator: "/").escapedForGlob)"]
+        let restore: Command = command(["restore", backup.name, "--target=\(directory)"] + filter)
+        _ = try await BackupTool(restore, errorCodes: [1: .rejected]).output(atMost: 0)
+    }
+
+    /// Finds missing and truncated pack files, without downloading them.
+    private func checkRepository() async throws(PortError) -> String? {
+        let check: Command = command(["check", "--with-cache", "--quiet"])
+        do throws(PortError) {
+            _ = try await BackupTool(check, named: "restic check", errorCodes: [1: .rejected]).output(atMost: 0)
+            return nil
+        } catch {
+            guard error.code == .rejected else { throw error }
+            // The exit code is the same if the repository has become unreachable.
+            do throws(PortError) { _ = try await snapshots(within: .seconds(60)) } catch {
+                throw PortError(.unavailable, error.message)
+            }
+            return error.message
+        }
+    }
+
+    /// `nil` if the repository has another back end.
+    private var directory: String? {
+        let path: Substring = restic.repository.trimmingPrefix("local:")
+        return path.hasPrefix("/") ? String(path) : nil
+    }
+
+    private var root: [Substring] { (files.root ?? files.path.path).pathSegments }
+
+    /// A snapshot names absolute paths, even if its tree has relative ones.
+    private func hasDirectory(_ snapshot: ResticSnapshot) -> Bool {
+        snapshot.paths.map(\.pathSegments).contains {
+            root.starts(with: $0) || files.path.path.pathSegments.starts(with: $0)
+        }
+    }
+
+    /// The location may contain a password, so it is not an argument.
+    private func command(_ arguments: [String]) -> Command {
+        let own: [String: String] = [
+            "RESTIC_REPOSITORY": restic.repository, "RESTIC_PASSWORD_FILE": restic.passwordFile.path,
+        ]
+        return Command(
+            ["restic", "--no-lock"] + arguments,
+            environment: own.merging(restic.environment ?? [:]) { own, _ in own }
+        )
+    }
+
+    /// About 40,000 snapshots with their summaries.
+    private static let maxListSize: Int = 32 << 20
+    /// A later time is that of a copied repository, or of a wrong clock.
+    private static let maxDuration: Duration = .seconds(20 * 3600)
+    /// If a snapshot's end is unknown: the latest plausible one, and the snapshot before it.
+    private static let horizonKey: String = "horizon"
+    private static let previousKey: String = "previous"
+}

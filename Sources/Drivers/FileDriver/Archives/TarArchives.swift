@@ -1,0 +1,201 @@
+import AgentFile
+import Domain
+import Driver
+import Glibc
+import Host
+import Ports
+
+/// A directory of tar archives, which may be compressed and encrypted.
+struct TarArchives: FileArchive {
+    let name: BackupName
+    let files: FileBackupDefinition
+    let tar: FileBackupDefinition.Tar
+    let decrypt: [String]?
+    let ignored: IgnoredPaths
+
+    func defect(in environment: [String: String]) -> String? {
+        Command(["tar"]).defect(in: environment)
+            ?? decrypt.flatMap { Command($0).defect(in: environment) }.map { "decrypt: \($0)" }
+    }
+
+    var location: BackupListing.Location? { BackupListing.Location(of: tar.directory.path, seenFrom: files.path.path) }
+
+    // MARK: Listing
+
+    func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        let found: [StoredFile] = try await find(within: request.limit)
+        let paths: Set<String> = Set(found.map(\.path))
+        // Beside a readable archive, these are its signature or its copy for another site.
+        let archives: [StoredFile] = found.filter { file in
+            !ArchiveName.encrypted.contains { file.path.hasSuffix(".\($0)") && paths.contains(file.path.stem) }
+        }
+        let patterns: [String: Int] = archives.reduce(into: [:]) { $0[$1.path.withoutDigits, default: 0] += 1 }
+        let now: Timestamp = SystemTime().wall
+        let quiet: Duration = request.isForCheck ? BackupFacts.settling : Self.quietBeforeRestore
+        var listing = BackupListing(
+            archives.map { file in
+                var backup = BackupFacts(
+                    file: file.path,
+                    created: file.created,
+                    modified: file.modified,
+                    bytes: file.bytes
+                )
+                if patterns[file.path.withoutDigits] == 1 { backup.details[Self.strayKey] = "" }
+                if file.bytes > Self.maxSizeReadAtOnce, file.modified.isWithin(quiet, of: now) {
+                    backup.condition = .unfinished("it may still be growing", settles: file.modified + quiet)
+                }
+                return backup
+            }
+        )
+        listing.subject = files.path.path.pathSegments.last.map { String($0) }
+        listing.filterSetting = namesSetting
+        listing.absence += ": no archive in \(tar.directory) matches \(tar.names ?? "*.tar*") (\(namesSetting))"
+        return listing
+    }
+
+    /// Subdirectories without a date often belong to other jobs, so they are the last resort.
+    private func find(within limit: Duration) async throws(PortError) -> [StoredFile] {
+        let deadline: Instant = SystemTime().instant + limit
+        // Production and its copies may be below the directory, and their archives are users' data.
+        let (top, data): ([Substring], [Substring]) = (tar.directory.path.pathSegments, files.path.path.pathSegments)
+        let below: String = "./" + data.dropFirst(top.count).joined(separator: "/").escapedForGlob
+        let own: [String] = ["-name", "*.*-*@*"] + (data.starts(with: top) ? ["-o", "-path", below] : [])
+        let undated: [String] = ["-o"] + Self.datedDirectories.flatMap { ["!", "-ipath", $0] }
+        func candidates(pruning pruned: [String]) async throws(PortError) -> [StoredFile] {
+            let rest: Duration = max(deadline - SystemTime().instant, .zero)
+            return try await StoredFile.list(in: tar.directory.path, pruning: pruned, within: rest) { isCandidate($0) }
+        }
+        let usual: [StoredFile] = tar.names?.contains("/") == true ? [] : try await candidates(pruning: own + undated)
+        return usual.isEmpty ? try await candidates(pruning: own) : usual
+    }
+
+    private func isCandidate(_ path: String) -> Bool {
+        let segments: [Substring] = path.pathSegments
+        guard !segments.contains(where: { name in BackupDefinition.unfinishedSuffixes.contains { name.hasSuffix($0) } })
+        else {
+            return false
+        }
+        guard let pattern = tar.names else { return ArchiveName(path).isTar }
+        let base: String = segments.last.map { String($0) } ?? path
+        return !ArchiveName(path).isSidecar && (fnmatch(pattern, path, 0) == 0 || fnmatch(pattern, base, 0) == 0)
+    }
+
+    // MARK: Reading
+
+    /// A young file counts as soon as its content proves that it is complete.
+    func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {
+        let modified: Timestamp = backup.file?.written.upperBound ?? backup.point.time
+        let settles: Timestamp = modified + BackupFacts.settling
+        let isYoung: Bool = modified.isWithin(BackupFacts.settling, of: SystemTime().wall)
+        do throws(PortError) {
+            return try await read(backup, mustBeTar: isYoung || ArchiveName(backup.name).isTar)
+        } catch {
+            guard isYoung, error.code != .rejected else {
+                throw error.code == .damaged ? error : PortError(error.code, "\(backup.name): \(error.message)")
+            }
+            var facts: BackupFacts = backup
+            facts.condition = .unfinished("it may still be growing (\(error.message))", settles: settles)
+            return facts
+        }
+    }
+
+    private func read(_ backup: BackupFacts, mustBeTar: Bool) async throws(PortError) -> BackupFacts {
+        var facts: BackupFacts = backup
+        guard let stream = try await stream(of: backup) else {
+            if mustBeTar { throw PortError(.damaged, Self.notTar) }
+            facts.condition = .unrecognized(Self.notTar)
+            return facts
+        }
+        let expected: String = files.root ?? files.path.path
+        let empty = TarListing(expected: expected.pathSegments, isDetected: files.root == nil, ignored: ignored)
+        let listing: TarListing = try await stream.tool(TarListing.options, failure: .damaged).reduce(into: empty) {
+            $0.read($1)
+        }
+        guard listing.isTerminated else { throw PortError(.damaged, "the archive is truncated") }
+        guard listing.space > 0 else { throw PortError(.damaged, "the archive is empty") }
+        guard let root = listing.root else {
+            let remedy: String = "set files.root to the directory's path in the archive, or to . for all of it"
+            let reason: String = "\(expected) cannot be identified in it; \(remedy)"
+            facts.condition = .damaged(reason)
+            // In a series, it shows that the job is broken.
+            if backup.details[Self.strayKey] != nil { facts.origin = .other(reason) }
+            return facts
+        }
+        (facts.condition, facts.space) = (.intact, listing.space)
+        facts.root = Directory(path: root.path.joined(separator: "/"))
+        if !root.isMember { facts.details[Self.implicitRootKey] = "" }
+        if !root.hasFiles { facts.size = 0 }
+        if let omitted = root.omitted {
+            let remedy: String = "take full backups, or list what the job excludes in backups.\(name).ignore"
+            (facts.size, facts.doubt) = (nil, "it is incremental, and omits files such as \(omitted); \(remedy)")
+        }
+        return facts
+    }
+
+    /// Extracts everything, because hard links may lead out of the root.
+    func extract(_ request: RestoreRequest, into directory: Directory, _: RestoreContext) async throws(PortError) {
+        guard let stream = try await stream(of: request.backup) else { throw PortError(.rejected, Self.notTar) }
+        if let root = request.backup.root, root.path != "/", request.backup.details[Self.implicitRootKey] != nil {
+            let top = Directory(path: directory.path + root.path)
+            try await BackupTool.run("mkdir", "-p", "--", top.parent.path)
+            try top.create(like: Directory(resolving: files.path.path))
+        }
+        let options: [String] = [
+            "--extract", "--preserve-permissions", "--acls", "--xattrs", "--xattrs-include=*", "--no-unquote",
+            "--directory=\(directory)",
+        ]
+        _ = try await stream.tool(options, failure: .rejected).output(atMost: 0)
+    }
+
+    private func stream(of backup: BackupFacts) async throws(PortError) -> TarStream? {
+        try await TarStream.open("\(tar.directory)/\(backup.name)", decrypt: decrypt, of: name)
+    }
+
+    private var namesSetting: String { "backups.\(name).files.tar.names" }
+
+    private static let notTar: String = "it is not a tar archive"
+    /// No other archive has a similar name.
+    private static let strayKey: String = "stray"
+    /// The archive has the directory's contents, but not its owner and mode.
+    private static let implicitRootKey: String = "implicitRoot"
+    private static let datedDirectories: [String] = [
+        "*[0-9][0-9]*", "./hourly*", "./daily*", "./nightly*", "./weekly*", "./monthly*", "./yearly*",
+    ]
+    /// A larger archive is read only when it has stopped growing, or every check would read it again.
+    private static let maxSizeReadAtOnce: UInt64 = 32 << 20
+    private static let quietBeforeRestore: Duration = .seconds(2)
+}
+
+/// What the suffixes of a file say.
+private struct ArchiveName {
+    /// The last suffix before those of compressions and encryptions.
+    private let suffix: String
+
+    init(_ path: String) {
+        suffix = path.lowercased().fields(separatedBy: ".").dropFirst().last { !Self.encoded.contains($0) } ?? ""
+    }
+
+    var isTar: Bool { Self.archives.contains(suffix) }
+    /// What backup jobs write beside their archives.
+    var isSidecar: Bool { Self.sidecars.contains(suffix) || suffix.hasPrefix("sha") || suffix.hasPrefix("md5") }
+
+    static let encrypted: Set<String> = ["gpg", "pgp", "asc", "age", "enc"]
+    private static let encoded: Set<String> = encrypted.union([
+        "gz", "gzip", "z", "bz2", "xz", "lzma", "zst", "zstd", "lz4", "lz", "lzo",
+    ])
+    private static let archives: Set<String> = ["tar", "tgz", "tbz", "tbz2", "txz", "tzst"]
+    private static let sidecars: Set<String> = [
+        "sum", "checksum", "sig", "minisig", "par2", "log", "err", "txt", "json", "list", "lst", "index", "manifest",
+        "snar", "lock", "done", "ok", "sql", "dump",
+    ]
+}
+
+extension Timestamp {
+    /// In both directions, because the storage has a clock of its own.
+    fileprivate func isWithin(_ limit: Duration, of now: Timestamp) -> Bool { max(self - now, now - self) < limit }
+}
+
+extension String {
+    fileprivate var stem: String { String(self[..<(lastIndex(of: ".") ?? endIndex)]) }
+    fileprivate var withoutDigits: String { String(decoding: utf8.filter { $0 < 0x30 || $0 > 0x39 }, as: UTF8.self) }
+}

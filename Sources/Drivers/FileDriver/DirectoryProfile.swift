@@ -1,0 +1,221 @@
+import AgentFile
+import Domain
+import Driver
+import Glibc
+import Host
+import Ports
+
+/// The `ignore` patterns of a set of backups. Like `tar --exclude`, each matches a relative path or its last name.
+struct IgnoredPaths {
+    let patterns: [String]
+
+    func contains(_ path: @autoclosure () -> String) -> Bool {
+        guard !patterns.isEmpty else { return false }
+        let whole: String = path()
+        let name = String(whole.pathSegments.last ?? "")
+        return patterns.contains { fnmatch($0, whole, 0) == 0 || fnmatch($0, name, 0) == 0 }
+    }
+}
+
+/// Counts the files of each top-level directory, and samples who can use them. It reads no file.
+///
+/// For production it finds lower bounds, and for a copy upper ones, so that no limit makes a good copy suspect.
+struct DirectoryProfile {
+    enum Side {
+        case production, copy
+
+        /// Both take the names with the lowest hashes, so those of the copy include those of production.
+        fileprivate var maxDirectories: Int { self == .production ? 500 : 2000 }
+        /// A restore may wait for production's cold disk. A copy has just been written, and is in the cache.
+        fileprivate var timeLimit: Duration { .seconds(self == .production ? 5 : 120) }
+    }
+
+    private typealias Entry = (name: UnsafePointer<CChar>, isDirectory: Bool)
+
+    private let side: Side
+    private let ignored: IgnoredPaths
+    private let clock = SystemTime()
+    private let deadline: Instant
+
+    /// `nil` if there is no such directory.
+    static func take(of path: String, as side: Side, ignoring ignored: IgnoredPaths) async throws(PortError)
+        -> DataProfile?
+    {
+        try await DedicatedThread.run { () throws(PortError) -> DataProfile? in
+            let deadline: Instant = SystemTime().instant + side.timeLimit
+            return try DirectoryProfile(side: side, ignored: ignored, deadline: deadline).profile(of: path)
+        }
+    }
+
+    private var isLate: Bool { clock.instant > deadline }
+
+    private func profile(of path: String) throws(PortError) -> DataProfile? {
+        let time: Timestamp = clock.wall
+        guard let top = opendir(path) else {
+            let number: Int32 = errno
+            if number == ENOENT || number == ENOTDIR { return nil }
+            throw PortError(.unavailable, "\(path) cannot be read: \(errorText(number))")
+        }
+        defer { closedir(top) }
+        var own = Tally(of: dirfd(top))
+        var names: [(UInt64, String)] = []
+        while let entry = next(in: top, at: "") {
+            guard entry.isDirectory else {
+                own.add(entry.name, in: dirfd(top))
+                continue
+            }
+            let name = String(cString: entry.name)
+            names.append((name.fingerprint, name))
+            if names.count > 2 * side.maxDirectories { names = Array(names.sorted(by: <).prefix(side.maxDirectories)) }
+        }
+        var items: [String: DataProfile.Item] = ["the top directory": own.item(of: side)]
+        for (_, name) in names.sorted(by: <).prefix(side.maxDirectories) where !isLate {
+            guard let directory = enter(name, in: top) else { continue }
+            defer { closedir(directory) }
+            var tally = Tally(of: dirfd(directory))
+            count(directory, at: "\(name)/", depth: 1, into: &tally)
+            items[name] = tally.item(of: side)
+        }
+        return side == .copy && isLate ? nil : DataProfile(at: time, counting: "files", items)
+    }
+
+    private func count(_ directory: OpaquePointer, at prefix: String, depth: Int, into tally: inout Tally) {
+        while !tally.isFull, let entry = next(in: directory, at: prefix) {
+            if !entry.isDirectory {
+                tally.add(entry.name, in: dirfd(directory))
+            } else if depth < Self.maxDepth, let child = enter(entry.name, in: directory) {
+                defer { closedir(child) }
+                count(child, at: "\(prefix)\(String(cString: entry.name))/", depth: depth + 1, into: &tally)
+            }
+        }
+    }
+
+    /// The next directory, file or symbolic link. Its name is valid until the next call.
+    private func next(in directory: OpaquePointer, at prefix: String) -> Entry? {
+        while !isLate, let entry = readdir(directory), let field = entry.pointer(to: \.d_name) {
+            let name: UnsafePointer<CChar> = UnsafeRawPointer(field).assumingMemoryBound(to: CChar.self)
+            // DTTOIF of <dirent.h>. Some file systems report no type.
+            var type: mode_t = mode_t(entry.pointee.d_type) << 12
+            var status: stat = stat()
+            if type == 0, fstatat(dirfd(directory), name, &status, AT_SYMLINK_NOFOLLOW) == 0 {
+                type = status.st_mode & S_IFMT
+            }
+            let isData: Bool =
+                type == S_IFDIR ? !Self.system.contains(String(cString: name)) : type == S_IFREG || type == S_IFLNK
+            if isData, !ignored.contains(prefix + String(cString: name)) { return (name, type == S_IFDIR) }
+        }
+        return nil
+    }
+
+    /// `nil` for what backup tools commonly skip: another file system, or a directory that is tagged as a cache.
+    private func enter(_ name: UnsafePointer<CChar>, in parent: OpaquePointer) -> OpaquePointer? {
+        let file: Int32 = openat(dirfd(parent), name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+        guard file >= 0 else { return nil }
+        var (own, outer): (stat, stat) = (stat(), stat())
+        guard fstat(file, &own) == 0, fstat(dirfd(parent), &outer) == 0, own.st_dev == outer.st_dev,
+            faccessat(file, "CACHEDIR.TAG", F_OK, 0) != 0, let directory = fdopendir(file)
+        else {
+            close(file)
+            return nil
+        }
+        return directory
+    }
+
+    /// Each level holds a file descriptor.
+    private static let maxDepth: Int = 64
+    private static let system: Set<String> = [".", "..", "lost+found"]
+}
+
+/// The files below one directory.
+private struct Tally {
+    private var directory: stat = stat()
+    private var count: UInt64 = 0
+    private var samples: [stat] = []
+
+    init(of file: Int32) { fstat(file, &directory) }
+
+    var isFull: Bool { count >= Self.maxCount }
+
+    mutating func add(_ name: UnsafePointer<CChar>, in parent: Int32) {
+        guard !isFull else { return }
+        count += 1
+        var status: stat = stat()
+        // The first ones, and then a few from everywhere.
+        guard count <= Self.sampleStep || count.isMultiple(of: Self.sampleStep),
+            fstatat(parent, name, &status, AT_SYMLINK_NOFOLLOW) == 0, status.st_mode & S_IFMT == S_IFREG
+        else { return }
+        samples.append(status)
+    }
+
+    /// Production needs what all of its files allow, and a copy has what any of its files allows.
+    func item(of side: DirectoryProfile.Side) -> DataProfile.Item {
+        let own: Set<Access>
+        var files: Set<Access>
+        switch side {
+        case .production:
+            own = Access.needed(for: directory)
+            let each: [Set<Access>] = samples.map(Access.needed)
+            files = each.reduce(each.first ?? []) { $0.intersection($1) }
+            if each.count < Self.minSamples || directory.st_mode & S_IWOTH != 0 { files.formIntersection(own) }
+        case .copy:
+            own = Access.granted(by: directory)
+            files = samples.isEmpty ? own : Set(samples.flatMap(Access.granted))
+        }
+        let properties: [String] = own.map(\.description) + files.map { "\($0) to its files" }
+        return DataProfile.Item(count: count, properties: properties.sorted())
+    }
+
+    private static let maxCount: UInt64 = 10_000
+    private static let sampleStep: UInt64 = 50
+    /// Fewer files may have their owner by chance, unless the directory has the same.
+    private static let minSamples: Int = 10
+}
+
+/// A permission on which an application may depend.
+private struct Access: Hashable, CustomStringConvertible {
+    private enum Principal: Hashable {
+        case user(uid_t)
+        case group(gid_t)
+        case others
+    }
+
+    private let principal: Principal
+    private let isWrite: Bool
+
+    static func granted(by status: stat) -> Set<Access> {
+        let search: mode_t = status.st_mode & S_IFMT == S_IFDIR ? S_IXOTH : 0
+        let classes: [(Principal, mode_t)] = [
+            (.user(status.st_uid), status.st_mode >> 6), (.group(status.st_gid), status.st_mode >> 3),
+            (.others, status.st_mode),
+        ]
+        var granted: Set<Access> = []
+        for (principal, bits) in classes where bits & search == search {
+            if bits & S_IROTH != 0 { granted.insert(Access(principal: principal, isWrite: false)) }
+            if bits & S_IWOTH != 0 { granted.insert(Access(principal: principal, isWrite: true)) }
+        }
+        return granted
+    }
+
+    /// root needs no permission, and a mode such as 777 does not show who does.
+    static func needed(for status: stat) -> Set<Access> {
+        guard status.st_mode & S_IWOTH == 0 else { return [] }
+        let isPublic: Bool = status.st_mode & S_IROTH != 0
+        return granted(by: status).filter { access in
+            switch access.principal {
+            case .user(let id): id != 0 && (access.isWrite || !isPublic)
+            case .group(let id): id != 0 && id != status.st_uid && (access.isWrite || !isPublic)
+            case .others: status.st_uid == 0
+            }
+        }
+    }
+
+    var description: String {
+        let name: String =
+            switch principal {
+            case .user(let id): "uid \(id)"
+            case .group(let id): "gid \(id)"
+            case .others: "other users"
+            }
+        return "\(isWrite ? "write" : "read") access for \(name)"
+    }
+}

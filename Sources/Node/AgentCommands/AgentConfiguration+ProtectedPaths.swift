@@ -1,0 +1,85 @@
+import AgentFile
+import AgentState
+import ConfigurationFile
+import Domain
+import FileDriver
+import FoundationEssentials
+
+extension AgentConfiguration {
+    /// The state, the configuration, credentials, backups and databases: what no switch of a directory may replace.
+    /// Hooks, parameters and replicated directories belong to the application, and may be restored with it.
+    package func protectedPaths(in path: String) -> [ProtectedPath] {
+        guard shared.own.backups?.values.contains(where: { $0.files != nil }) == true else { return [] }
+        let standalone: StandaloneFiles? = FileManager.default.contents(atPath: StandaloneFiles.path(beside: path))
+            .flatMap { try? JSONDecoder().decode(StandaloneFiles.self, from: $0) }
+        let program: String? = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+        let settings: PathSettings? = try? JSONDecoder().decode(PathSettings.self, from: JSONEncoder().encode(self))
+        var paths: [ProtectedPath] = standalone?.protectedPaths ?? agentPaths(in: path)
+        if let program { paths.append(ProtectedPath(program, "Holdfast's program")) }
+        return paths + (settings?.paths ?? [])
+    }
+
+    private func agentPaths(in path: String) -> [ProtectedPath] {
+        let tls: CertificateFiles = certificates(beside: path)
+        return [
+            ProtectedPath(URL(filePath: path).path, "the configuration"),
+            ProtectedPath(fencing.directories.state, "state_dir"),
+            ProtectedPath(fencing.directories.runtime, "runtime_dir"),
+            ProtectedPath(tls.certificate.path, "tls.certificate"),
+            ProtectedPath(tls.key.path, "tls.key"),
+            ProtectedPath(tls.trust.path, "tls.trust"),
+        ]
+    }
+}
+
+/// The files of a standalone plan. Built-in steps are other processes, so this is stored beside their configuration.
+package struct StandaloneFiles: Codable {
+    private let plan: String
+    private let commands: String
+    private let state: String
+
+    package init(plan: String, commands: String, state: String) {
+        (self.plan, self.commands, self.state) = (plan, commands, state)
+    }
+
+    package static func path(beside configuration: String) -> String { "\(configuration).standalone" }
+
+    fileprivate var protectedPaths: [ProtectedPath] {
+        [
+            ProtectedPath(plan, "the plan", remedy: "move it elsewhere with its commands file and .holdfast"),
+            ProtectedPath(commands, "the commands file"),
+            ProtectedPath(state, "the journal", remedy: "move it elsewhere and pass --state-dir"),
+        ]
+    }
+}
+
+/// Collects paths from the encoded configuration, so that new settings, arguments and variables are covered too.
+private struct PathSettings: Decodable {
+    let paths: [ProtectedPath]
+
+    init(from decoder: any Decoder) throws {
+        if let text = try? String(from: decoder) {
+            let keys: [String] = decoder.codingPath.enumerated().filter { $0.offset < 2 || $0.element.intValue == nil }
+                .map(\.element.stringValue)
+            let prefix: Substring = text.prefix { $0 != "/" }
+            let isPath: Bool =
+                text.contains("/") && (["", "local:", "file:"].contains(prefix) || prefix.hasSuffix("="))
+            let path = ProtectedPath(String(text[prefix.endIndex...]), keys.joined(separator: "."))
+            paths = isPath && Self.isProtected(keys) ? [path] : []
+        } else if let section = try? [String: PathSettings](from: decoder) {
+            paths = section.sorted { $0.key < $1.key }.flatMap(\.value.paths)
+        } else {
+            paths = (try? [PathSettings](from: decoder))?.flatMap(\.paths) ?? []
+        }
+    }
+
+    private static func isProtected(_ keys: [String]) -> Bool {
+        guard let section = keys.first, let key = keys.last else { return false }
+        if section == "backups" || section == "databases" { return !exempt.contains(key) }
+        return credentials.contains(key)
+    }
+
+    /// Two sets may restore one directory, and commands may name the application's own files, such as compose.yaml.
+    private static let exempt: Set<String> = ["path", "root", "names", "ignore", "member", "prefix", "stop", "start"]
+    private static let credentials: Set<String> = ["dsn_file", "credentials_file", "kubeconfig", "revocation_list"]
+}
