@@ -55,8 +55,11 @@ extension BackupDefinition {
         if pgbackrest != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
         }
-        if directory == nil, s3 == nil, decrypt != nil || member != nil {
-            throw PortError(.rejected, "\(key): decrypt and member work only with directory or s3; remove them")
+        if directory == nil, s3 == nil, member != nil {
+            throw PortError(.rejected, "\(key).member works only with directory or s3; remove it")
+        }
+        if directory == nil, s3 == nil, files?.tar == nil, decrypt != nil {
+            throw PortError(.rejected, "\(key).decrypt works only with directory, s3 or files.tar; remove it")
         }
         if decrypt?.words.isEmpty == true {
             throw PortError(.rejected, "\(key).decrypt is empty: write a command, such as [gpg, --batch, --decrypt]")

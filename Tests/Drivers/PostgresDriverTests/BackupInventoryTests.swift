@@ -13,15 +13,42 @@ struct BackupInventoryTests {
 
     /// One that was begun so many minutes ago.
     private func backup(_ begun: Int, took: Int = 1, bytes: Int64 = 1_000_000) -> Backup {
-        Backup(name: "b\(begun)", begin: Self.time(begun), end: Self.time(begun - took), bytes: bytes)
+        Backup(
+            name: "b\(begun)",
+            begin: Self.time(begun),
+            end: Self.time(begun - took),
+            bytes: bytes,
+            condition: .intact
+        )
     }
 
-    private func problems(_ makeInventory: BackupInventory, _ limits: BackupLimits) -> [String] {
-        makeInventory.problems(by: limits, at: Self.time(0))
+    private func judge(_ inventory: BackupInventory, _ limits: BackupLimits) -> BackupJudgement {
+        let listing = inventory.listing(of: inventory.backups.map { inventory.facts(of: $0, archivedWithin: .zero) })
+        var history = BackupHistory()
+        history.minSizePercent = limits.size
+        let catalog = BackupCatalog(listing, history: history, at: Self.time(0), in: .zero)
+        return BackupJudgement(of: catalog, named: "main", by: limits)
     }
 
-    private func makeInventory(_ whole: [Backup], _ log: BackupInventory.Log? = nil) -> BackupInventory {
-        BackupInventory(whole: whole, unfinished: [], log: log)
+    private func problems(_ inventory: BackupInventory, _ limits: BackupLimits) -> [String] {
+        judge(inventory, limits).problems
+    }
+
+    private func makeInventory(_ backups: [Backup], _ log: BackupInventory.Log? = nil) -> BackupInventory {
+        var inventory = BackupInventory(backups: backups)
+        guard var log else { return inventory }
+        for index in backups.indices {
+            inventory.backups[index].log = .init(timeline: 1, start: LogPosition(bytes: 1))
+            log.ends[backups[index].name] = log.reaches
+        }
+        (inventory.wal, inventory.logs) = (ArchivedWAL(), [nil: log])
+        return inventory
+    }
+
+    @Test func aNewerFileOfAnotherKindHidesNoLoss() {
+        var notes = backup(1)
+        notes.condition = .unrecognized("it is text")
+        #expect(judge(makeInventory([backup(10), notes]), BackupLimits()).figures["backup_loss_seconds"] == 600)
     }
 
     @Test func restoreLosesEverythingSinceTheNewestBackupBegan() {
@@ -36,7 +63,7 @@ struct BackupInventoryTests {
         let limits = BackupLimits(age: .seconds(15 * 60))
         let old = backup(600)
         #expect(problems(makeInventory([old], .init(reaches: Self.time(5), oldest: old)), limits).isEmpty)
-        #expect(makeInventory([old], .init(reaches: Self.time(5), oldest: old)).loss(at: Self.time(0)) == .seconds(300))
+        #expect(judge(makeInventory([old], .init(reaches: Self.time(5))), limits).figures["backup_loss_seconds"] == 300)
         let torn = BackupInventory.Log(reaches: Self.time(90), oldest: nil, gap: "000000010000000000000005")
         #expect(
             problems(makeInventory([old], torn), limits)
@@ -62,10 +89,14 @@ struct BackupInventoryTests {
         #expect(problems(makeInventory(before + [backup(1, bytes: 50_000_000)]), BackupLimits()).isEmpty)
         #expect(
             problems(makeInventory(before + [backup(1, bytes: 49_000_000)]), BackupLimits())
-                == ["the newest backup, b1, has 49 MB, those before it 100 MB"]
+                == ["b1 is suspect: it has 49 MB, those before it 100 MB"]
         )
         #expect(problems(makeInventory(before + [backup(1, bytes: 49_000_000)]), BackupLimits(size: 40)).isEmpty)
-        #expect(problems(makeInventory([backup(1, bytes: 0)]), BackupLimits()) == ["the newest backup, b1, is empty"])
+        #expect(
+            problems(makeInventory([backup(1, bytes: 0)]), BackupLimits()) == [
+                "b1 is suspect: it is empty", "there is no usable backup",
+            ]
+        )
     }
 
     @Test func restoresMustReachBackAsFarAsThePlanSays() {
@@ -79,12 +110,17 @@ struct BackupInventoryTests {
             problems(makeInventory([old, young], log), limits)
                 == ["restores reach back only 6d23h, not 7d: the WAL archive lacks 00000001000000000000000A"]
         )
-        #expect(problems(makeInventory([old], .init()), limits) == ["no restore to an earlier time is possible"])
+        #expect(
+            problems(makeInventory([old], .init()), limits) == [
+                "no restore to an earlier time is possible: no archived WAL follows the newest backup"
+            ]
+        )
     }
 
     @Test func noBackupAlwaysFailsTheCheck() {
         #expect(problems(makeInventory([]), BackupLimits()) == ["there is no backup"])
-        let begun = BackupInventory(whole: [], unfinished: ["b1"])
-        #expect(problems(begun, BackupLimits()) == ["there is no backup; b1 is incomplete"])
+        var begun = makeInventory([backup(1)])
+        begun.backups[0].condition = .unfinished("it grows", settles: nil)
+        #expect(problems(begun, BackupLimits()) == ["there is no backup; b1 is ignored: it grows"])
     }
 }

@@ -26,12 +26,4 @@ struct RecoveryAccuracyTests {
         }
         #expect(((try? WALReplay(of: Self.base, to: .time(Self.at(time)), in: log)) != nil) == isAccepted)
     }
-
-    @Test func aNewerFileOfAnotherKindHidesNoLoss() {
-        let notes = Backup(name: "notes.txt", begin: Self.at(90), end: Self.at(90), bytes: 1)
-        #expect(
-            BackupInventory(whole: [Self.base, notes], unfinished: [], isRestoredByAgent: true).loss(at: Self.at(100))
-                == .seconds(100)
-        )
-    }
 }

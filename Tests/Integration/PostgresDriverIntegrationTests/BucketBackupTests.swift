@@ -1,5 +1,6 @@
 import ConfigurationFile
 import Domain
+import Driver
 import Foundation
 import MockAWS
 import Ports
@@ -111,15 +112,21 @@ import Testing
     @Test func baseBackupIsCompleteWhenItsManifestCameLast() async throws {
         // The large part is still on its way.
         try upload("main/one/pg_wal.tar.gz", minutesAgo: 90)
-        #expect(await probe(definition()).summary == "there is no backup; one is incomplete")
+        #expect(
+            await probe(definition()).summary
+                == "there is no backup; one is ignored: it lacks the backup_manifest that comes last"
+        )
         try store.remove("\(bucket)/main/one/pg_wal.tar.gz")
         try uploadBase("one", begun: 30, at: "0/2000028")
         #expect(await probe(definition()).outcome == .passed)
         try upload("main/one/pg_wal.tar.gz", minutesAgo: 20)
-        let early = "one, whose backup_manifest was not uploaded last, is incomplete"
+        let early = "one is ignored: its backup_manifest was not uploaded last"
         #expect(await probe(definition()).summary == "there is no backup; \(early)")
         try store.remove("\(bucket)/main/one/backup_manifest")
-        #expect(await probe(definition()).summary == "there is no backup; one is incomplete")
+        #expect(
+            await probe(definition()).summary
+                == "there is no backup; one is ignored: it lacks the backup_manifest that comes last"
+        )
     }
 
     /// One agent repeatedly checks an archive whose already checked part changes.
@@ -219,16 +226,18 @@ import Testing
         }
         try #require(isArchived)
         try store.upload(copy, to: "\(bucket)/main/one", minutesAgo: 5)
+        if !options.isEmpty { #expect(try Program("zstd", "-qr", "--rm", archive).status == 0) }
         try store.upload(archive, to: "\(bucket)/log", minutesAgo: 1)
 
         let restore = RestoreDefinition(scratch: ConfiguredPath(place), programs: ConfiguredPath(bin))
         let definition = definition(log: "log", restore: restore)
         #expect(await probe(definition, ["age_above": "3m"]).outcome == .passed)
         let printed = Mutex("")
-        let test = BackupTest(backups: definition.postgres(), queries: ["SELECT count(*) = 150 FROM orders"]) { line in
+        let host = try ServerHost()
+        let test = RestoreTest(of: definition.postgres(), in: host.directories) { line in
             printed.withLock { $0 += line + "\n" }
         }
-        try await test.run()
+        try await test.run(RestoreOptions(queries: ["SELECT count(*) = 150 FROM orders"]))
         let text = printed.withLock { $0 }
         #expect(text.contains("\nfetched ") && text.contains("::output backup=one\n"), "\(text)")
         #expect(!text.contains(store.secretKey))
@@ -237,8 +246,8 @@ import Testing
 
     @Test func dumpInABucketIsRecognisedAndRestored() async throws {
         let site = try RestoreSite()
-        try site.backUp("pg_dump | zstd >one")
-        try store.upload(site.path("backups/one"), to: "\(bucket)/main/one", minutesAgo: 5)
+        try site.backUp("pg_dump >a.sql; head -c 3000000 /dev/urandom >b; tar -c a.sql b | zstd >one")
+        try store.upload(site.path("backups/one"), to: "\(bucket)/main/2025/01/02/one", minutesAgo: 5)
         let backups = definition(restore: site.restoreDefinition()).postgres()
         let copy = try await site.restore(backups)
         #expect(try site.query("SELECT count(*) FROM orders", at: copy.connection) == "100")
@@ -247,19 +256,16 @@ import Testing
     }
 
     @Test func filesAreComparedWithTheirSums() async throws {
-        let restore = RestoreDefinition(
-            scratch: ConfiguredPath(scratch.path),
-            programs: ConfiguredPath("/"),
-            user: "root"
-        )
-        func test() async throws {
-            try await BackupTest(backups: definition(restore: restore).postgres(), queries: []) { _ in }.run()
+        let host = try ServerHost()
+        func test(restore: RestoreDefinition? = nil) async throws {
+            try await RestoreTest(of: definition(restore: restore).postgres(), in: host.directories) { _ in }.run()
         }
         try upload("main/one/sub/part", minutesAgo: 5)
         let sum = try Program("sha256sum", scratch.file("object")).output.prefix(64)
         try scratch.write("sums", "\(sum)  sub/part\n")
         try store.upload(scratch.file("sums"), to: "\(bucket)/main/one/SHA256SUMS", minutesAgo: 5)
         try await test()
+        await #expect(throws: PortError.self) { try await test(restore: RestoreDefinition()) }
         try upload("main/one/sub/part", bytes: 999, minutesAgo: 6)
         await #expect(throws: PortError.self) { try await test() }
     }

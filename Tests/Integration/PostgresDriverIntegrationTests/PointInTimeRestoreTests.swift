@@ -42,7 +42,7 @@ import Testing
         #expect(try site.orders() == "1")
         try await site.rejoin(standby)
         try await site.archive()
-        try await BackupTest(backups: backups, queries: ["SELECT count(*) = 2 FROM orders"]) { _ in }.run()
+        try await site.drill(backups, "SELECT count(*) = 2 FROM orders")
         #expect(try await backups.switchOver(to: copy, site.context())["timeline"] == "4")
         #expect(try site.orders() == "102")
         try await backups.discard(copy, site.context())
@@ -168,6 +168,7 @@ import Testing
             log-level-file=off
             compress-type=lz4
             start-fast=y
+            misspelt=y
             [main]
             pg1-path=\(server.directory)
             pg1-port=\(server.port)
@@ -180,7 +181,7 @@ import Testing
             replacing: ("main", try site.database()),
             environment: ["DSN": server.place()]
         )
-        await site.expectRefusal("missing stanza") { try await backups.recoveryPoints() }
+        await site.expectRefusal("missing stanza") { try await site.points(of: backups) }
         let tool = "pgbackrest --config=\(site.path("conf")) --stanza=main"
         try server.execute("ALTER SYSTEM SET archive_command = '\(tool) archive-push %p'", "SELECT pg_reload_conf()")
         try site.shell("\(tool) stanza-create; \(tool) backup")
@@ -191,6 +192,7 @@ import Testing
         try await site.order()
         try await site.archive(after: .zero)
         #expect(try await site.problems(of: backups) == [])
-        try await BackupTest(backups: backups, queries: ["SELECT count(*) = 102 FROM orders"]) { _ in }.run()
+        #expect(try await backups.list(ListingRequest()).notes.joined().contains("invalid option 'misspelt'"))
+        try await site.drill(backups, "SELECT count(*) = 102 FROM orders")
     }
 }

@@ -98,7 +98,7 @@ struct BackupCheckTests {
         let none = await probe()
         #expect(
             none.summary
-                == "there is no backup; c, an incremental backup without its predecessor, is incomplete"
+                == "there is no backup; c is ignored: it is an incremental backup without its predecessor"
         )
     }
 
@@ -118,14 +118,18 @@ struct BackupCheckTests {
         try age("one", minutes: 60)
         try write("two/base.tar.gz", minutesAgo: 60)
         let seen = await probe()
-        #expect(seen.outcome == .failed && seen.summary == "there is no backup; two is incomplete", "\(seen.summary)")
+        #expect(
+            seen.outcome == .failed
+                && seen.summary == "there is no backup; two is ignored: it lacks the backup_manifest that comes last",
+            "\(seen.summary)"
+        )
     }
 
     @Test func onlyEntriesThatMatchThePatternAreCompared() async throws {
         try write("orders-1", minutesAgo: 50, bytes: 1_000_000)
         try write("users-1", minutesAgo: 20)
         let mixed = await probe()
-        #expect(mixed.outcome == .failed && mixed.summary.hasPrefix("the newest backup, users-1, has 1000 bytes"))
+        #expect(mixed.outcome == .failed && mixed.summary.hasPrefix("users-1 is suspect: it has 1000 bytes"))
         #expect(await probe(pattern: "orders-*").outcome == .passed)
     }
 }

@@ -1,8 +1,9 @@
 import Domain
+import Driver
 import FoundationEssentials
 import Host
 
-/// One complete backup, as its files describe it.
+/// One backup, as its files describe it.
 struct Backup: Hashable, Sendable {
     /// The part of the server's WAL that it needs.
     struct Log: Hashable, Sendable {
@@ -35,21 +36,50 @@ struct Backup: Hashable, Sendable {
     var version: Int?
     /// `nil` if it is no dump, or has not been inspected.
     var dump: Dump?
+    var condition: BackupFacts.Condition = .unread
+    /// Until then it may still be growing; `nil` if it is known not to be.
+    var settles: Timestamp?
+    /// The identifier of a base backup's cluster, if known.
+    var system: UInt64?
+    var origin: BackupFacts.Origin = .unknown
+    var doubt: String?
+    var problem: String?
 
-    /// The time of its data. A dump may be older than its file.
-    var time: Timestamp { min(begin, dump?.created ?? begin) }
+    /// Whether nothing speaks against it.
+    var isOfProduction: Bool { doubt == nil && (origin == .production || origin == .unknown) }
 
     /// The file with the checksums of the others, as `sha256sum` writes it.
     static let sums = "SHA256SUMS"
-    /// After this time without a change, a backup is no longer being written.
-    static let settled = Duration.seconds(60)
     /// After this time without a change, a backup will not be completed: a copy from another region may pause for
     /// longer than the backup itself.
     static let unchanging = Duration.seconds(3600)
 
     /// Whether a file of that name is part of a base backup of PostgreSQL.
-    static func isOfDatabase(_ file: some StringProtocol) -> Bool {
-        String(file).prefixMatch(of: /PG_VERSION$|(base|pg_wal|[0-9]+)\.tar/) != nil
+    static func isOfDatabase(_ file: String) -> Bool {
+        file == "PG_VERSION" || file.hasPrefix("base.tar") || file.hasPrefix("pg_wal.tar")
+            || tarPart(of: file).map { !BackupLayout.isDated($0) && $0.count > 4 } ?? false
+    }
+
+    /// The archives of a base backup, by `base`, `pg_wal` or the OID of their tablespace.
+    static func tarFiles(among files: [String: StoredFile]) -> [String: StoredFile] {
+        Dictionary(files.compactMap { name, file in tarPart(of: name).map { ($0, file) } }) {
+            $0.name < $1.name ? $0 : $1
+        }
+    }
+
+    private static func tarPart(of file: String) -> String? {
+        let words: [Substring] = file.split(separator: ".")
+        guard words.count > 1, words[1] == "tar", !BackupLayout.isSidecar(file) else { return nil }
+        return ["base", "pg_wal"].contains(words[0]) || UInt32(words[0]) != nil ? String(words[0]) : nil
+    }
+
+    /// A base backup with these files has no readable manifest, which is written last.
+    static func lackOfManifest(among files: [String]) -> BackupFacts.Condition {
+        let name: String = BackupManifest.name
+        guard let packed = files.first(where: { $0.hasPrefix(name) && BackupLayout.hasBackupSuffix($0) }) else {
+            return .unfinished("it lacks the \(name) that comes last", settles: nil)
+        }
+        return .damaged("it has only \(packed): store \(name) without compression and encryption")
     }
 }
 

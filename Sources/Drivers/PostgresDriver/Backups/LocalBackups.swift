@@ -11,7 +11,7 @@ import Synchronization
 /// Backups in a directory of this host. It remembers those that no longer change.
 final class LocalBackups: BackupStore {
     private struct Memory {
-        var known: [String: BackupDirectory.Known] = [:]
+        var known = BackupDirectory.Known()
         /// Since when a scan has been waiting for the disk. A second one would only wait too.
         var waitingSince: Timestamp?
     }
@@ -22,27 +22,38 @@ final class LocalBackups: BackupStore {
     init(_ directory: BackupDirectory) { self.directory = directory }
 
     var description: String { directory.directory }
-    var archivingDelay: Duration { .milliseconds(250) }
+    var prefix: String { directory.path(of: "") }
+    var isLocal: Bool { true }
 
     /// It returns in time even where the disk does not answer.
-    func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
-        let before = memory.withLock { memory in
-            defer { memory.waitingSince = memory.waitingSince ?? now }
-            return memory
+    func scan(at now: Timestamp, within limit: Duration) async -> Result<StoreListing, BackupFault> {
+        func claim() -> Memory {
+            memory.withLock { memory in
+                defer { memory.waitingSince = memory.waitingSince ?? now }
+                return memory
+            }
+        }
+        // The check and the preflight may scan at the same time.
+        let deadline: Instant = SystemTime().instant + limit
+        var before: Memory = claim()
+        while before.waitingSince != nil, SystemTime().instant < deadline,
+            (try? await Task.sleep(for: .milliseconds(10))) != nil
+        {
+            before = claim()
         }
         let silence = BackupFault(
             message: "\(description) has not answered since \(before.waitingSince ?? now)",
             isOurs: false
         )
         guard before.waitingSince == nil else { return .failure(silence) }
-        let answer = OneShot<Result<BackupInventory, BackupFault>>()
-        DedicatedThread.start { [self] in
+        let answer = OneShot<Result<StoreListing, BackupFault>>()
+        DedicatedThread.start { [self, before] in
             var known = before.known
             let seen = Result { () throws(BackupFault) in try directory.scan(at: now, &known) }
             memory.withLock { $0 = Memory(known: known) }
             answer.fulfil(seen)
         }
-        async let _ = Self.giveUp(answer, silence, after: limit)
+        async let _ = Self.giveUp(answer, silence, after: deadline - SystemTime().instant)
         return await answer.value
     }
 
@@ -56,20 +67,17 @@ final class LocalBackups: BackupStore {
         answer.fulfil(.failure(silence))
     }
 
-    func path(of backup: Backup) -> String? { directory.path(of: backup.name) }
-
-    func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: Int64] {
+    func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: StoredFile] {
         let path = directory.path(of: backup.name)
         return try await reading(until: deadline) { () throws(BackupFault) in
-            try BackupDirectory.names(in: path).reduce(into: [String: Int64]()) {
-                $0[$1] = FileTree(at: "\(path)/\($1)", isWhole: false)?.bytes
+            try BackupDirectory.names(in: path).reduce(into: [String: StoredFile]()) {
+                $0[$1] = StoredFile(at: "\(path)/\($1)", named: "\(backup.name)/\($1)")
             }
         }
     }
 
-    func read(_ name: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
-        let path = directory.path(of: name)
-        return try await reading(until: deadline) { () throws(BackupFault) in
+    func read(_ path: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
+        try await reading(until: deadline) { () throws(BackupFault) in
             guard let file = OpenFile(at: path), let bytes = file.bytes(at: Int(range.lowerBound), atMost: range.count)
             else {
                 throw BackupFault(message: "\(path) cannot be read: \(errorText(errno))", isOurs: errno == EACCES)
@@ -89,26 +97,20 @@ final class LocalBackups: BackupStore {
         return try await answer.value.get()
     }
 
-    func fetch(
-        _ backup: Backup,
-        _ archive: WALArchive?,
-        into scratch: String,
-        for user: String,
-        print: @escaping @Sendable (String) -> Void
-    ) async throws(PortError) -> ReadableBackup {
+    func fetch(_ backup: Backup, wal _: [StoredFile], into _: CopyDirectory) async throws(PortError) -> ReadableBackup {
         ReadableBackup(path: directory.path(of: backup.name), log: directory.log)
     }
 }
 
 /// Reads the backups in a directory. It blocks for as long as the disk does.
 struct BackupDirectory: Sendable {
-    /// A directory that was complete. It is not read again as long as it does not change.
-    struct Known: Hashable {
-        var top: FileTree
-        var backup: Backup
+    /// What has not changed for long, and is not read again.
+    struct Known {
+        var directories: [String: (top: FileTree, backup: Backup)] = [:]
+        var wal: [String: StoredFile] = [:]
     }
 
-    let definition: BackupDefinition
+    let layout: BackupLayout
     let directory: String
     /// Where the WAL is archived; `nil` if it is not.
     let log: String?
@@ -118,84 +120,80 @@ struct BackupDirectory: Sendable {
     ///   - known: what the last scan found; replaced by what this one finds.
     /// - Returns: the backups.
     /// - Throws: why the backups cannot be judged.
-    func scan(at now: Timestamp, _ known: inout [String: Known]) throws(BackupFault) -> BackupInventory {
-        let names = try Self.names(in: directory).filter(definition.isMeant)
-        var inventory = BackupInventory(whole: [], unfinished: [])
-        var standing: [String: Known] = [:]
-        for name in names.sorted() {
+    func scan(at now: Timestamp, _ known: inout Known) throws(BackupFault) -> StoreListing {
+        var (listing, standing): (StoreListing, Known) = (StoreListing(backups: []), Known())
+        var pending: [String] = try Self.names(in: directory)
+        let archive: DirectoryIdentity? = log.flatMap { DirectoryIdentity($0) }
+        while let name = pending.popLast() {
+            guard listing.backups.count <= BackupFacts.maxListed else {
+                let problem: String = "\(directory) has more than \(BackupFacts.maxListed) backups"
+                throw BackupFault(message: "\(problem): remove old ones, or set names", isOurs: true)
+            }
             // A link leads to a backup that is counted by its own name, or that is gone.
             guard let top = FileTree(at: path(of: name), isWhole: false) else { continue }
-            let old = known[name].flatMap { $0.top == top ? $0.backup : nil }
-            guard let backup = old ?? FileTree(at: path(of: name)).flatMap({ backup(name, $0, at: now) }) else {
-                inventory.unfinished.append(name)
-                if !top.isDirectory, top.end <= now {
-                    inventory.settlesIn = max(inventory.settlesIn ?? .zero, Backup.settled - (now - top.end))
-                }
+            guard top.isDirectory else {
+                if layout.admits(file: name) { listing.backups.append(Backup(name, top, at: now)) }
                 continue
             }
-            inventory.whole.append(backup)
-            if top.isDirectory, now - backup.end >= Backup.unchanging {
-                standing[name] = Known(top: top, backup: backup)
+            guard layout.enters(name), archive == nil || DirectoryIdentity(path(of: name)) != archive else { continue }
+            var found: Backup? = known.directories[name].flatMap { $0.top == top ? $0.backup : nil }
+            if found == nil {
+                let files: [String]? = try? Self.names(in: path(of: name))
+                if let files, !layout.isOneBackup(files) {
+                    pending += files.map { "\(name)/\($0)" }
+                } else if layout.matches(name) {
+                    found = backup(name, top, with: files, at: now)
+                }
+            }
+            guard let found else { continue }
+            listing.backups.append(found)
+            if found.condition == .unread, now - found.end >= Backup.unchanging {
+                standing.directories[name] = (top, found)
             }
         }
+        if let log {
+            let files: [StoredFile] = try Self.names(in: log).compactMap {
+                known.wal[$0] ?? StoredFile(at: "\(log)/\($0)", named: $0)
+            }
+            for file in files where file.isFullSize && now - file.modified >= Backup.unchanging {
+                standing.wal[file.name] = file
+            }
+            listing.wal = files
+        }
         known = standing
-        inventory.whole.sort()
-        inventory.leaveOutBrokenChains()
-        inventory.log = try log(from: inventory.whole)
-        return inventory
+        return listing
     }
 
     func path(of name: String) -> String { "\(directory)/\(name)" }
 
-    // MARK: Backups
-
-    /// `nil` for an incomplete backup.
-    private func backup(_ name: String, _ tree: FileTree, at now: Timestamp) -> Backup? {
-        guard now - tree.end >= Backup.settled else { return nil }
-        var backup = Backup(
-            name: name,
-            begin: tree.begin,
-            end: tree.end,
-            bytes: tree.bytes,
-            isDirectory: tree.isDirectory
-        )
-        guard tree.isDirectory, let files = try? Self.names(in: path(of: name)) else { return backup }
-        if let manifest = BackupManifest(at: "\(path(of: name))/\(BackupManifest.name)") {
-            (backup.begin, backup.log) = (manifest.begin, manifest.log)
-            backup.version = TextFile.value("\(path(of: name))/PG_VERSION").flatMap { Int($0) }
-            if manifest.isIncremental {
-                let label: String? = Backup.Log.labels.firstNonNil { TextFile.read("\(path(of: name))/\($0)") }
-                backup.kind = .incremental(since: label.flatMap { Backup.Log(before: $0) })
-            }
+    /// A backup that is a directory. `files` is `nil` if it cannot be listed.
+    private func backup(_ name: String, _ top: FileTree, with files: [String]?, at now: Timestamp) -> Backup {
+        let path: String = path(of: name)
+        var backup = Backup(name, FileTree(at: path) ?? top, at: now)
+        guard let files else {
+            backup.condition = .unfinished("the agent cannot read this directory", settles: nil)
             return backup
         }
-        backup.hasSums = files.contains(Backup.sums)
-        // The manifest is written last: without it, the backup was interrupted.
-        return files.contains(where: Backup.isOfDatabase) ? nil : backup
-    }
-
-    // MARK: The WAL
-
-    private func log(from backups: [Backup]) throws(BackupFault) -> BackupInventory.Log? {
-        guard let directory = self.log else { return nil }
-        return BackupInventory.Log(try archive(in: directory), after: backups) { archive, segment in
-            FileTree(at: "\(directory)/\(archive.name(of: segment))")?.end
+        guard let manifest = BackupManifest(at: "\(path)/\(BackupManifest.name)") else {
+            backup.hasSums = files.contains(Backup.sums)
+            if files.contains(where: Backup.isOfDatabase) { backup.condition = Backup.lackOfManifest(among: files) }
+            return backup
         }
-    }
-
-    /// The archived WAL; `nil` while there is none.
-    private func archive(in directory: String) throws(BackupFault) -> WALArchive? {
-        var names = try Self.names(in: directory)
-        let segments = names.filter(WALArchive.isSegment).sorted()
-        func bytes(_ name: String) -> Int64 { FileTree(at: "\(directory)/\(name)")?.bytes ?? 0 }
-        guard let first = segments.first, let newest = segments.last else { return nil }
-        let size = bytes(first)
-        guard WALArchive.segmentSizes.contains(size) else { return nil }
-        // It may still be on its way into the archive.
-        if bytes(newest) < size { names.removeAll { $0 == newest } }
-        return WALArchive(names, segmentBytes: UInt64(size)) { timeline in
-            TextFile.read("\(directory)/\(WALArchive.history(of: timeline))")
+        (backup.begin, backup.log) = (manifest.begin, manifest.log)
+        backup.version = TextFile.value("\(path)/PG_VERSION").flatMap { Int($0) }
+        if manifest.isIncremental {
+            let label: String? = Backup.Log.labels.firstNonNil { TextFile.read("\(path)/\($0)") }
+            backup.kind = .incremental(since: label.flatMap { Backup.Log(before: $0) })
         }
+        // The last act of pg_basebackup is to rename the manifest. A copy may begin with it.
+        var status = statx()
+        if statx(AT_FDCWD, "\(path)/\(BackupManifest.name)", 0, UInt32(STATX_BASIC_STATS), &status) == 0,
+            Timestamp(status.stx_ctime) + .milliseconds(1) >= backup.end,
+            files.contains("global") || files.contains(where: { $0.hasPrefix("base.tar") })
+        {
+            backup.settles = nil
+        }
+        return backup
     }
 
     fileprivate static func names(in directory: String) throws(BackupFault) -> [String] {
@@ -210,6 +208,23 @@ struct BackupDirectory: Sendable {
         do { return try FileManager.default.contentsOfDirectory(atPath: directory) } catch {
             throw BackupFault(message: "\(directory) cannot be read: \(error.systemReason)", isOurs: false)
         }
+    }
+}
+
+extension Backup {
+    fileprivate init(_ name: String, _ tree: FileTree, at now: Timestamp) {
+        self.init(name: name, begin: tree.begin, end: tree.end, bytes: tree.bytes, isDirectory: tree.isDirectory)
+        // A time far in the future is for the catalog to judge.
+        if now - end < BackupFacts.settling, end - now < .seconds(300) { settles = end + BackupFacts.settling }
+    }
+}
+
+extension StoredFile {
+    /// It follows links.
+    fileprivate init?(at path: String, named name: String) {
+        var status = statx()
+        guard statx(AT_FDCWD, path, 0, UInt32(STATX_BASIC_STATS), &status) == 0 else { return nil }
+        self.init(key: path, name: name, bytes: Int64(clamping: status.stx_size), modified: Timestamp(status.stx_mtime))
     }
 }
 

@@ -15,62 +15,64 @@ struct PgBackRestRepository: BackupSource {
     var description: String { "pgBackRest stanza \(definition.stanza)" }
     var archivingDelay: Duration { .seconds(1) }
 
-    func scan(at _: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
-        do throws(BackupFault) { return .success(try await inventory(until: SystemTime().instant + limit)) } catch {
-            return .failure(BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs))
+    func scan(within limit: Duration) async throws(BackupFault) -> BackupInventory {
+        do throws(BackupFault) { return try await inventory(until: SystemTime().instant + limit) } catch {
+            throw BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs)
         }
     }
 
-    func unpack(_ backup: Backup, _: WALArchive?, into copy: CopyDirectory) async throws(PortError) -> String {
+    func unpack(_ backup: Backup, wal _: [StoredFile], into copy: CopyDirectory) async throws(PortError) -> String {
         // Every path of production that the configuration file may name is overridden.
         let paths: [String] = ["--pg1-path=\(copy.data)", "--reset-pg1-host", "--lock-path=\(copy.path)/lock"]
         let restore: [String] = [
-            "restore", "--set=\(backup.name)", "--type=none", "--reset-recovery-option", "--no-link-all",
+            "restore", "--set=\(backup.name)", "--reset-recovery-option", "--no-link-all",
             "--reset-link-map", "--reset-tablespace-map", "--tablespace-map-all=\(copy.tablespaces)",
             "--spool-path=\(copy.path)/spool", "--process-max=\(CopyDirectory.jobs)",
         ]
-        try await copy.write(backup.bytes, by: program + paths + restore, hasNetwork: true)
+        // Since 2.55 it refuses a backup that does not lead to the latest timeline, unless it is given another.
+        let recovery: [String] = ["--type=default", "--target-timeline=current"]
+        try await copy.write(backup.bytes, by: program + paths + restore + recovery, hasNetwork: true)
+        try await copy.owner.run([
+            "sed", "-i", "-E", "/^(# Recovery settings generated|restore_command |recovery_target_timeline )/d",
+            "\(copy.data)/postgresql.auto.conf",
+        ])
         let fetch: [String] = program + paths + ["--no-archive-async", "archive-get"]
         return fetch.map(ShellText.word).joined(separator: " ") + #" "$1" "$2""#
     }
 
     private func inventory(until deadline: Instant) async throws(BackupFault) -> BackupInventory {
-        let stanzas: [Stanza] = try await decoded(["info"], until: deadline)
-        guard let stanza = stanzas.first else { return BackupInventory(whole: [], unfinished: []) }
+        let (stanzas, warning): ([Stanza], String?) = try await decoded(["info"], until: deadline)
+        guard let stanza = stanzas.first else { return BackupInventory(backups: []) }
         if let fault = stanza.fault { throw fault }
         // Each major upgrade begins a new archive.
         guard let current = stanza.archive.max(by: { $0.database.id < $1.database.id }) else {
-            return BackupInventory(whole: [], unfinished: [])
+            return BackupInventory(backups: [])
         }
         let sets = stanza.backup.filter { $0.database.id == current.database.id }
         let segmentBytes = sets.last?.segmentBytes ?? Stanza.BackupSet.usualSegmentBytes
         let directory = "archive/\(definition.stanza)/\(current.id)"
         let times = try await archivedFiles(in: directory, until: deadline)
-        var histories: [Int: String] = [:]
-        for timeline in times.keys.compactMap(WALArchive.timeline(ofHistory:)) {
-            let text = try await output(
-                ["repo-get", "\(directory)/\(WALArchive.history(of: timeline))"],
-                until: deadline
-            )
-            histories[timeline] = String(decoding: text, as: UTF8.self)
+        var wal = ArchivedWAL(segmentBytes: segmentBytes)
+        for (name, time) in times {
+            let file = StoredFile(key: "\(directory)/\(name)", name: name, bytes: 0, modified: time)
+            wal.newestTimeline = max(wal.newestTimeline, WALFileName(name)?.timeline ?? 0)
+            if let segment = WALArchive.Segment(name, segmentBytes: segmentBytes) { wal.segments[segment] = file }
+            guard let timeline = WALArchive.timeline(ofHistory: name) else { continue }
+            // The parser skips the lines of warnings.
+            let text: [UInt8] = try await output(["repo-get", file.key], until: deadline)
+            wal.histories[timeline] = (file, TimelineHistory(String(decoding: text, as: UTF8.self)))
         }
-        var inventory = BackupInventory(whole: [], unfinished: [])
+        var inventory = BackupInventory(backups: [], wal: wal, notes: warning.map { ["pgBackRest warns: \($0)"] } ?? [])
         for set in sets {
+            guard var backup = set.backup(segmentBytes: segmentBytes) else { continue }
             // Unlike pg_basebackup, pgBackRest keeps the WAL that makes a backup consistent only in the archive.
             let missing = [set.archive.start, set.archive.stop].compactMap { $0 }.first { times[$0] == nil }
-            guard missing == nil, var backup = set.backup(segmentBytes: segmentBytes) else {
-                inventory.unfinished.append(set.label)
-                inventory.defects =
-                    missing.map { ["\(set.label) cannot be restored: the WAL archive lacks \($0)"] } ?? []
-                continue
-            }
+            backup.condition = missing.map { .damaged("the WAL archive lacks \($0)") } ?? .intact
             backup.version = Int(current.id.prefix(while: \.isNumber))
-            inventory.whole.append(backup)
-            inventory.defects =
-                set.error == true ? ["\(set.label) has page checksum errors: see pgbackrest info --set"] : []
+            backup.system = stanza.db?.first { $0.id == current.database.id }?.system
+            if set.error == true { backup.problem = "\(set.label) has page checksum errors: see pgbackrest info --set" }
+            inventory.backups.append(backup)
         }
-        let archive = WALArchive(Array(times.keys), segmentBytes: segmentBytes) { histories[$0] }
-        inventory.log = BackupInventory.Log(archive, after: inventory.whole) { times[$0.name(of: $1)] }
         return inventory
     }
 
@@ -78,7 +80,10 @@ struct PgBackRestRepository: BackupSource {
     private func archivedFiles(in directory: String, until deadline: Instant) async throws(BackupFault) -> [String:
         Timestamp]
     {
-        let entries: [String: Entry] = try await decoded(["repo-ls", "--recurse", directory], until: deadline)
+        let (entries, _): ([String: Entry], String?) = try await decoded(
+            ["repo-ls", "--recurse", directory],
+            until: deadline
+        )
         return entries.reduce(into: [:]) { times, entry in
             guard let time = entry.value.time, let file = entry.key.split(separator: "/").last, !file.hasSuffix(".tmp")
             else { return }
@@ -96,17 +101,23 @@ struct PgBackRestRepository: BackupSource {
         ] + config
     }
 
+    /// pgBackRest prints warnings about its configuration before it applies the log options.
     private func decoded<Value: Decodable>(_ arguments: [String], until deadline: Instant) async throws(BackupFault)
-        -> Value
+        -> (Value, warning: String?)
     {
-        let text = try await output(arguments + ["--output=json"], until: deadline)
-        guard let value = try? JSONDecoder().decode(Value.self, from: text) else {
+        let lines: [ArraySlice<UInt8>] = try await output(arguments + ["--output=json"], until: deadline).split(
+            separator: 10
+        )
+        let start: Int = lines.firstIndex { $0.starts(with: "[".utf8) || $0.starts(with: "{".utf8) } ?? lines.count
+        guard let json = lines[start...].first, let value = try? JSONDecoder().decode(Value.self, from: Data(json))
+        else {
             throw BackupFault(message: "the output of pgbackrest \(arguments[0]) has an unknown format", isOurs: true)
         }
-        return value
+        let warning: String? = lines[..<start].first.map { String(decoding: $0.prefix(500), as: UTF8.self) }
+        return (value, warning?.split(separator: "WARN: ").last?.trimmed)
     }
 
-    private func output(_ arguments: [String], until deadline: Instant) async throws(BackupFault) -> Data {
+    private func output(_ arguments: [String], until deadline: Instant) async throws(BackupFault) -> [UInt8] {
         let (end, text) = await OwnerPrograms(user: user).command(program + arguments).output(
             atMost: Self.maxOutput,
             until: deadline
@@ -121,7 +132,7 @@ struct PgBackRestRepository: BackupSource {
                 isOurs: true
             )
         }
-        return Data(text)
+        return text
     }
 
     /// The list of about 500,000 segments.
@@ -148,7 +159,16 @@ private struct Entry: Decodable {
 
 /// An entry of `pgbackrest info`.
 private struct Stanza: Decodable {
-    struct Database: Decodable { var id: Int }
+    struct Database: Decodable {
+        private enum CodingKeys: String, CodingKey {
+            case id
+            case system = "system-id"
+        }
+
+        var id: Int
+        var system: UInt64?
+    }
+
     struct Repository: Decodable { var status: Status }
 
     struct Status: Decodable {
@@ -205,6 +225,7 @@ private struct Stanza: Decodable {
 
     var archive: [Archive]
     var backup: [BackupSet]
+    var db: [Database]?
     var repo: [Repository]?
     var status: Status
 

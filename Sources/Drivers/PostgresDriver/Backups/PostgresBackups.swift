@@ -1,22 +1,28 @@
 import AgentFile
-import AgentState
+import ConfigurationFile
 import Domain
 import Driver
 import HTTP
 import Host
 import Ports
+import Synchronization
 
 /// Backups of a self-hosted PostgreSQL: base backups with WAL or dumps in a directory or a bucket, or a pgBackRest repository.
 package struct PostgresBackups: BackupDriver {
-    let name: BackupName
+    /// What the last listing has found. An inspection or a restore uses the same backups and WAL as the selection.
+    private final class Memory: Sendable {
+        let inventory: Mutex<BackupInventory?> = Mutex(nil)
+        /// The major version of `restore.programs`.
+        let programs: Mutex<Int?> = Mutex(nil)
+    }
+
+    package let name: BackupName
     let source: any BackupSource
-    /// The pattern that entries must match.
-    let names: String?
     let definition: RestoreDefinition?
     /// The database that a switch replaces.
     let replaced: (name: DatabaseName, definition: DatabaseDefinition)?
     let environment: [String: String]
-    private let dumps: DumpCatalog?
+    private let memory = Memory()
     private let clock = SystemTime()
 
     /// Backups in a directory or a bucket. `environment` may contain the connection strings of the replaced database.
@@ -27,10 +33,7 @@ package struct PostgresBackups: BackupDriver {
         replacing replaced: (name: DatabaseName, definition: DatabaseDefinition)? = nil,
         environment: [String: String] = [:]
     ) {
-        let store = definition.makeStore(over: web)
-        source = store
-        dumps = DumpCatalog(store)
-        names = definition.names
+        source = StoredBackups(definition, named: name, over: web)
         self.definition = definition.restore
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
     }
@@ -44,64 +47,100 @@ package struct PostgresBackups: BackupDriver {
         environment: [String: String] = [:]
     ) {
         source = PgBackRestRepository(definition: definition, user: restore?.owner ?? "postgres")
-        dumps = nil
-        names = nil
         self.definition = restore
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
     }
 
-    package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
-        // What is not known by then is left to the next check.
-        let (now, deadline) = (clock.wall, clock.instant + limit * 0.75)
-        var inventory: BackupInventory
-        do throws(BackupFault) { inventory = try await source.scan(at: now, within: limit).get() } catch {
-            return .failure(error)
-        }
-        // Files that the agent can only list are still judged by their age and size.
-        _ = await dumps?.inspect(&inventory, until: deadline)
-        inventory.isRestoredByAgent = definition != nil
-        var problems = inventory.problems(by: limits, at: now)
-        if let definition, let newest = inventory.whole.last, newest.version != nil, clock.instant < deadline {
+    package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        let deadline: Instant = clock.instant + request.limit
+        async let live: Lineage? = Lineage(of: replaced?.definition, within: min(request.limit, Self.maxControlTime))
+        var inventory: BackupInventory = try await scan(within: request.limit)
+        inventory.trace(live: await live, recorded: Lineage(recorded: request.lineage))
+        memory.inventory.withLock { [inventory] in $0 = inventory }
+        if let definition, request.isForCheck, clock.instant < deadline {
             let programs = OwnerPrograms(user: definition.owner, limit: deadline - clock.instant)
-            let version = await programs.version(in: definition.programsPath)
-            if let version, let problem = newest.mismatch(with: version, of: name) { problems.append(problem) }
+            let version: Int? = await programs.version(in: definition.programsPath)
+            memory.programs.withLock { $0 = version }
         }
-        return .success(
-            BackupJudgement(
-                problems: problems,
-                summary: inventory.summary(at: now),
-                figures: inventory.figures(at: now),
-                points: inventory.points(archivedWithin: source.archivingDelay)
-            )
-        )
+        var listing: BackupListing = inventory.listing(of: inventory.backups.map { facts(of: $0, in: inventory) })
+        listing.notes = inventory.notes.map { "backups \(name): \($0)" }
+        listing.subject = definition?.database
+        guard let stored else { return listing }
+        if definition != nil { listing.filterSetting = "backups.\(name).names" }
+        if !request.isForCheck {
+            let cause: String? = stored.definition.names.flatMap {
+                inventory.backups.isEmpty ? ": no entry matches \($0)" : nil
+            }
+            listing.absence = "there is no complete backup in \(source.description)\(cause ?? "")"
+        } else if let data = replaced?.definition.server?.data.path, await live != nil {
+            listing.location = await DedicatedThread.run {
+                stored.store.isLocal ? BackupListing.Location(of: stored.store.prefix, seenFrom: data) : .remote
+            }
+        }
+        return listing
     }
 
-    package var restoreDefect: String? { nil }
-
-    package func testRestore(
-        queries: [String],
-        noting _: AgentDirectories,
-        print: @escaping @Sendable (String) -> Void
-    ) async throws(PortError) {
-        try await BackupTest(backups: self, queries: queries, print: print).run()
+    package func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {
+        facts(of: try await inspected(backup.name), in: try await listedInventory())
     }
 
-    /// The backups, with every dump recognised.
-    func inventory() async throws(PortError) -> BackupInventory {
-        var inventory = try await scan(within: CommandLimits.day)
-        let fault = await dumps?.inspect(&inventory, until: clock.instant + CommandLimits.day)
-        if let fault { throw PortError(.rejected, fault.message) }
-        return inventory
+    func inspected(_ name: String) async throws(PortError) -> Backup {
+        guard let backup = try await listedInventory().backups.last(where: { $0.name == name }) else {
+            throw PortError(.rejected, "\(name) is no longer in \(source.description): choose another backup")
+        }
+        guard backup.condition == .unread, let stored else { return backup }
+        return await stored.inspect(backup)
     }
 
-    func scan(within limit: Duration) async throws(PortError) -> BackupInventory {
-        do throws(BackupFault) { return try await source.scan(at: clock.wall, within: limit).get() } catch {
+    func listedInventory() async throws(PortError) -> BackupInventory {
+        if let inventory = memory.inventory.withLock({ $0 }) { return inventory }
+        _ = try await list(ListingRequest())
+        return try await listedInventory()
+    }
+
+    /// Whether restores start from dumps, by the listing alone; `nil` if it is empty, mixed or unavailable.
+    func hasDumps(within limit: Duration) async -> Bool? {
+        guard let stored else { return false }
+        let listed: [Backup] = (try? await stored.store.scan(at: clock.wall, within: limit).get())?.backups ?? []
+        let complete: [Backup] = listed.filter { $0.condition == .unread }
+        guard let newest = complete.max() else { return nil }
+        return newest.log != nil ? false : complete.contains { $0.log != nil } ? nil : true
+    }
+
+    /// The newest timeline in the WAL archive now; 0 if there is none.
+    func archivedTimeline() async throws(PortError) -> Int {
+        do throws(PortError) { return try await scan(within: .seconds(120)).wal?.newestTimeline ?? 0 } catch {
             throw PortError(.rejected, error.message)
         }
     }
 
+    private func scan(within limit: Duration) async throws(PortError) -> BackupInventory {
+        do throws(BackupFault) { return try await source.scan(within: limit) } catch {
+            throw PortError(error.isOurs ? .unavailable : .damaged, error.message)
+        }
+    }
+
+    private func facts(of backup: Backup, in inventory: BackupInventory) -> BackupFacts {
+        var facts: BackupFacts = inventory.facts(of: backup, archivedWithin: source.archivingDelay)
+        facts.space = UInt64(clamping: space(for: backup))
+        facts.problem = facts.problem ?? memory.programs.withLock { $0 }.flatMap { backup.mismatch(with: $0, of: name) }
+        guard let own = backup.dump?.database, let wanted = definition?.database else { return facts }
+        if own == wanted {
+            facts.origin = .production
+        } else if wanted != "postgres" {
+            // Every cluster has that one, so the setting may only say where queries run.
+            facts.origin = .other("it is a dump of \(own), and backups.\(name).restore.database is \(wanted)")
+        }
+        return facts
+    }
+
+    private var stored: StoredBackups? { source as? StoredBackups }
+
     /// The least disk space that its restore needs. Fetched files are there twice.
-    func space(for backup: Backup) -> Int64 { source is BucketBackups ? backup.bytes * 2 : backup.bytes }
+    func space(for backup: Backup) -> Int64 { stored?.store.isLocal == false ? backup.bytes * 2 : backup.bytes }
+
+    /// The disk of production may be what has failed.
+    private static let maxControlTime: Duration = .seconds(15)
 
     func requireDefinition() throws(PortError) -> RestoreDefinition {
         if let definition { return definition }

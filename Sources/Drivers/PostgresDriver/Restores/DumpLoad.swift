@@ -35,7 +35,7 @@ struct DumpLoad: Sendable {
     }
 
     private func load() async throws(PortError) {
-        let reader = dump.compression.map { "\($0.rawValue) -dc" } ?? "cat"
+        let reader: String = dump.layers.pipeline()
         // An SQL file without CREATE DATABASE does not say which database a switch is to replace.
         let isNameNeeded = !copy.isTest && copy.definition.replaces != nil
         let variables: [String] = [
@@ -59,19 +59,21 @@ struct DumpLoad: Sendable {
                     of: copy.session.client + ["-v", "ON_ERROR_STOP=0", "-f", "\(copy.path)/roles"]
                 )
             }
-            let total = FileTree(at: "\(copy.path)/expanded")?.bytes ?? backup.bytes
+            let total = FileTree(at: file)?.bytes ?? backup.bytes
             async let _ = copy.reportProgress("loading the dump", of: UInt64(clamping: total)) { bytesRead }
             try await copy.enclosed.run(shell + [dump.isSQL ? Self.sqlLoad : Self.archiveLoad])
             if dump.format != .cluster { try await copy.session.run(Self.unusedRoles) }
         } catch {
-            throw PortError(error.code, "\(backup.name): \(error.message)")
+            let isTruncated: Bool = FileTree(at: "\(copy.path)/truncated") != nil
+            throw PortError(isTruncated ? .damaged : error.code, "\(backup.name): \(error.message)")
         }
     }
 
     /// How much the programs that read the dump have read (proc(5), `rchar`).
     private var bytesRead: UInt64 {
         let (reader, directory) = (
-            dump.isSQL ? dump.compression?.rawValue ?? "cat" : "pg_restore", DirectoryIdentity(copy.path)
+            dump.isSQL ? String(dump.layers.pipeline().prefix { $0 != " " }) : "pg_restore",
+            DirectoryIdentity(copy.path)
         )
         return ProcessEntry.all().map { "/proc/\($0.pid)" }
             .filter { TextFile.value("\($0)/comm") == reader && DirectoryIdentity("\($0)/cwd") == directory }
@@ -79,9 +81,7 @@ struct DumpLoad: Sendable {
             .reduce(0, +)
     }
 
-    /// Parallel jobs need a file in which they can seek.
     private static let archivePreparation: String = #"""
-        if [ "$reader" != cat ]; then $reader <"$file" >expanded; file=expanded; fi
         "$bin/pg_restore" --create --schema-only --file=- "$file" | awk "$survey" >roles
         \#(localeCheck)
         [ -e foreign ] || exit 0
@@ -95,14 +95,25 @@ struct DumpLoad: Sendable {
         done <locales
         """#
 
+    /// A new database has the schema `public` already, so only its owner is restored.
     private static let archiveLoad: String = #"""
-        [ "$reader" = cat ] || file=expanded
         if [ -e foreign ]; then set -- --dbname="$target"; else set -- --create --dbname="$admin"; fi
-        exec "$bin/pg_restore" "$@" --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" "$file"
+        omitted=
+        [ ! -e public ] || omitted='/^[0-9; ]* SCHEMA - public /d;'
+        [ ! -e orphans ] || omitted+='/^[0-9; ]* (EVENT )?TRIGGER .* holdfast_(lease|new_tables) /d'
+        if [ -n "$omitted" ]; then
+            "$bin/pg_restore" --create --list "$file" | sed -E "$omitted" >list
+            set -- "$@" --use-list=list
+        fi
+        setpriv --pdeathsig KILL "$bin/pg_restore" "$@" --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" "$file"
+        [ -e public ] || exit 0
+        if [ -e foreign ]; then set -- --dbname="$target"; else set -- --dbname="$admin" -f connects; fi
+        "$bin/psql" -Xq -v ON_ERROR_STOP=1 "$@" -f public
         """#
 
     private static let sqlPreparation: String = #"""
-        $reader <"$file" | awk "$survey" >roles
+        eval "$reader" <"$file" | awk "$survey" >roles
+        [ -e complete ] || { echo "the dump is truncated" | tee truncated; exit 1; }
         \#(localeCheck)
         [ ! -e connects ] || exit 0
         \#(databaseCreation)
@@ -118,8 +129,9 @@ struct DumpLoad: Sendable {
 
     private static let sqlLoad: String = #"""
         [ ! -e connects ] || target=$admin
+        export orphans=; [ ! -e orphans ] || orphans=yes
         export foreign=; [ ! -e foreign ] || foreign=yes
-        $reader <"$file" | awk "$filter" 2>/dev/null | "$bin/psql" -Xq -o /dev/null -v ON_ERROR_STOP=1 -v VERBOSITY=terse --dbname="$target"
+        eval "$reader" <"$file" | awk "$filter" 2>/dev/null | "$bin/psql" -Xq -o /dev/null -v ON_ERROR_STOP=1 -v VERBOSITY=terse --dbname="$target"
         """#
 
     /// Reads SQL, and prints a `CREATE ROLE` for each role that it refers to. psql itself accepts a truncated file.
@@ -134,7 +146,11 @@ struct DumpLoad: Sendable {
         function after(word) { if (at = index($0, word)) roles(substr($0, at + length(word))) }
         rows { rows = $0 != "\\."; next }
         /^COPY .* FROM stdin;$/ { rows = 1 }
-        /^\\connect / { print "" >"connects" }
+        /^\\connect / { print >"connects" }
+        /^CREATE SCHEMA "?public"?;$/ { public = 1; print "" >"public" }
+        public && /^ALTER SCHEMA "?public"? OWNER TO / { print >"public" }
+        /^CREATE SCHEMA "?holdfast"?;$/ { fence = 1 }
+        !fence && /^CREATE TRIGGER "?holdfast_lease"? / { print "" >"orphans" }
         /^SET client_encoding = / && !encoded++ { split($0, part, "'"); print part[2] >"encoding" }
         /^CREATE DATABASE / && match($0, / (LOCALE|LC_COLLATE) = '/) { split(substr($0, RSTART), part, "'"); print part[2] >"locales" }
         /^ALTER / { after(" OWNER TO ") }
@@ -142,16 +158,20 @@ struct DumpLoad: Sendable {
         /^ALTER ROLE / { after("ROLE ") }
         /^CREATE USER MAPPING / { after(" FOR ") }
         /^SET SESSION AUTHORIZATION / { gsub(/'/, "\""); after("AUTHORIZATION ") }
-        $0 == ENVIRON["trailer"] { complete = 1 }
-        END { if (!complete) { print "the dump is truncated" | "cat >&2"; exit 1 } }
+        $0 == ENVIRON["trailer"] { print "" >"complete" }
         """#
 
     /// Leaves out what cannot succeed in a new cluster: the statements of `--clean`, which precede the first object,
-    /// what `initdb` has created, and tablespaces, whose directories belong to production.
+    /// what `initdb` has created, and tablespaces, whose directories belong to production. A partial dump may also
+    /// have the triggers of a fence without their functions, and one from a terminal has warnings between databases.
     private static let filter: String = #"""
         rows { print; rows = $0 != "\\."; next }
         /^COPY .* FROM stdin;$/ { rows = 1 }
-        /^-- PostgreSQL database (cluster )?dump$/ { preamble = 1 }
+        /^-- PostgreSQL database (cluster )?dump$/ { preamble = 1; between = 0 }
+        /^-- Database .* dump$/ { between = 1 }
+        between && /^(pg_dump|WARNING|DETAIL|HINT): / { next }
+        /^-- Name: / { schema = /; Type: SCHEMA;/; orphan = ENVIRON["orphans"] && / holdfast_(lease|new_tables); Type: (EVENT )?TRIGGER;/ }
+        schema && /^CREATE SCHEMA "?public"?;$/ || orphan && /^(CREATE|ALTER| )/ { next }
         /^-- (Data for )?Name: / { preamble = 0; database = /; Type: DATABASE;/ }
         preamble && /^(DROP |ALTER .* DROP |SELECT pg_catalog.lo_unlink|(CREATE|ALTER|.* ON) TABLESPACE )/ { next }
         preamble && ($0 == "CREATE ROLE " ENVIRON["superuser"] ";" || $0 == "CREATE ROLE \"" ENVIRON["superuser"] "\";") { next }

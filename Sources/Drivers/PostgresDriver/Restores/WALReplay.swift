@@ -9,6 +9,7 @@ struct WALReplay: Sendable {
     private let start: Backup.Log
     private let target: RecoveryTarget
     private let archive: WALArchive?
+    private let wal: ArchivedWAL
     private let timeline: Int
     /// Later segments are not used, so that every attempt sees the same WAL.
     private let last: WALArchive.Segment?
@@ -17,9 +18,12 @@ struct WALReplay: Sendable {
 
     /// `nil` if it is no base backup.
     ///
-    /// - Throws: ``PortError/Code/rejected`` for a gap in the WAL.
+    /// - Throws: ``PortError/Code/rejected`` for a gap in the WAL, or files in it that cannot be read.
     init?(of backup: Backup, to target: RecoveryTarget, in log: BackupInventory.Log?) throws(PortError) {
         guard let start = backup.log else { return nil }
+        if target == .latest, let defect = log?.wal.defect {
+            throw PortError(.rejected, "\(defect); to restore without those files, choose a time or a backup")
+        }
         let timelines = log?.archive?.timelines(after: start) ?? []
         var timeline = timelines.last ?? start.timeline
         if case .time(let time) = target {
@@ -38,7 +42,7 @@ struct WALReplay: Sendable {
             )
         }
         (self.start, self.target, self.timeline) = (start, target, timeline)
-        (archive, last) = (log?.archive, run?.last)
+        (archive, last, wal) = (log?.archive, run?.last, log?.wal ?? ArchivedWAL())
     }
 
     func run(
@@ -47,7 +51,7 @@ struct WALReplay: Sendable {
         in copy: CopyDirectory,
         then verify: CopyDirectory.Verification
     ) async throws(PortError) -> CopyDirectory.Content {
-        let fetch = try await source.unpack(backup, archive, into: copy)
+        let fetch = try await source.unpack(backup, wal: wal.files(from: start, through: last), into: copy)
         try await copy.owner.shell(
             Self.preparation,
             copy.path,
@@ -57,7 +61,10 @@ struct WALReplay: Sendable {
         )
         var control = try await copy.control()
         let model = production?.system == control.system ? production : nil
-        let newest = max(archive?.newestTimeline ?? 1, model?.timeline ?? 1)
+        if production != nil, model == nil {
+            copy.print("warning: \(backup.name) is of another cluster than this host's")
+        }
+        let newest = max(wal.newestTimeline, model?.timeline ?? 1)
         try await Timelines(data: copy.data, owner: copy.owner).reserve(after: timeline, through: newest)
         var stop = stopSettings
         while true {

@@ -9,13 +9,12 @@ import Synchronization
 /// Backups in a bucket. It remembers the archived WAL, and the backups that no longer change.
 final class BucketBackups: BackupStore {
     private struct Memory {
-        var known: [String: (backup: Backup, seen: Timestamp)] = [:]
+        var known: [String: (backups: [Backup], seen: Timestamp)] = [:]
         var log = BucketWAL()
     }
 
-    let definition: BackupDefinition
+    private let layout: BackupLayout
     private let bucket: String
-    /// The prefix below which every entry is one backup.
     let prefix: String
     /// The prefix of the archived WAL; `nil` if there is none.
     let log: String?
@@ -23,28 +22,27 @@ final class BucketBackups: BackupStore {
     let clock = SystemTime()
     private let memory = Mutex(Memory())
 
-    init(_ definition: BackupDefinition, in place: BucketDefinition, asking client: S3Client) {
-        (self.definition, self.client) = (definition, client)
+    init(_ layout: BackupLayout, in place: BucketDefinition, asking client: S3Client) {
+        (self.layout, self.client) = (layout, client)
         (bucket, prefix, log) = (place.bucket, place.backupFolder, place.logFolder)
     }
 
     var description: String { "s3://\(bucket)/\(prefix)" }
+    var isLocal: Bool { false }
 
-    func path(of backup: Backup) -> String? { nil }
-
-    var archivingDelay: Duration { .seconds(2) }
-
-    func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: Int64] {
+    func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: StoredFile] {
         do throws(AWSFailure) {
             let folder = try await BucketFolder("\(prefix)\(backup.name)/", in: client, until: deadline)
-            return folder.objects.reduce(into: [:]) { $0[String($1.key.dropFirst(folder.prefix.count))] = $1.bytes }
+            return folder.objects.files(below: prefix).reduce(into: [:]) {
+                $0[String($1.key.dropFirst(folder.prefix.count))] = $1
+            }
         } catch {
             throw fault(error)
         }
     }
 
-    func read(_ name: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
-        do throws(AWSFailure) { return try await client.read(prefix + name, range, until: deadline) } catch {
+    func read(_ key: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
+        do throws(AWSFailure) { return try await client.read(key, range, until: deadline) } catch {
             throw fault(error)
         }
     }
@@ -53,81 +51,94 @@ final class BucketBackups: BackupStore {
         BackupFault(message: "\(description): \(failure.message)", isOurs: failure.isOurs)
     }
 
-    func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
+    func scan(at now: Timestamp, within limit: Duration) async -> Result<StoreListing, BackupFault> {
         // What was read before the timeout speeds up the next scan.
         var memory = memory.withLock { $0 }
         defer { self.memory.withLock { $0 = memory } }
         do throws(AWSFailure) {
-            return .success(try await inventory(at: now, &memory, until: clock.instant + limit))
+            return .success(try await listing(at: now, &memory, until: clock.instant + limit))
         } catch {
             return .failure(fault(error))
         }
     }
 
-    private func inventory(
+    private func listing(
         at now: Timestamp,
         _ memory: inout Memory,
         until deadline: Instant
-    ) async throws(AWSFailure) -> BackupInventory {
-        var inventory = BackupInventory(whole: [], unfinished: [])
+    ) async throws(AWSFailure) -> StoreListing {
         let entries = try await entries(until: deadline)
-        memory.known = memory.known.filter { entries.folders.contains($0.key) }
+        let folders: Set<String> = Set(entries.folders)
+        memory.known = memory.known.filter { folders.contains($0.key) }
         // Their objects may have been removed since, or moved to Glacier, so each scan checks another one again.
         if let next = memory.known.min(by: { $0.value.seen < $1.value.seen })?.key { memory.known[next] = nil }
-        inventory.whole = entries.files
+        var listing = StoreListing(backups: entries.files)
         for name in entries.folders {
             if let known = memory.known[name] {
-                inventory.whole.append(known.backup)
+                listing.backups += known.backups
                 continue
             }
             let folder = try await BucketFolder("\(prefix)\(name)/", in: client, until: deadline)
-            guard let backup = try await folder.backup(name, at: now, client, until: deadline) else {
-                let hint = folder.isOutOfOrder ? ", whose \(BackupManifest.name) was not uploaded last," : ""
-                inventory.unfinished.append(name + hint)
-                continue
-            }
-            inventory.whole.append(backup)
-            if now - backup.end >= Backup.unchanging { memory.known[name] = (backup, now) }
+            let found: [Backup] = try await backups(in: folder, at: now, until: deadline)
+            listing.backups += found
+            guard let end = found.map(\.end).max(), found.allSatisfy({ $0.condition == .unread }) else { continue }
+            // The folder of a day stops growing, unlike that of a year or a database.
+            let isPast: Bool = BackupLayout.isDated(name) && now - end >= CommandLimits.day
+            if isPast || found[0].name == name && now - end >= Backup.unchanging { memory.known[name] = (found, now) }
         }
-        inventory.whole.sort()
-        inventory.leaveOutBrokenChains()
-        guard let log else { return inventory }
-        try await memory.log.refresh(for: inventory.whole.compactMap(\.log), below: log, client, until: deadline)
-        inventory.log = BackupInventory.Log(memory.log.archive, after: inventory.whole) { memory.log.time(of: $1) }
-        return inventory
+        guard let log else { return listing }
+        try await memory.log.refresh(for: listing.backups.compactMap(\.log), below: log, client, until: deadline)
+        listing.wal = memory.log.files
+        return listing
+    }
+
+    private func backups(in folder: BucketFolder, at now: Timestamp, until deadline: Instant) async throws(AWSFailure)
+        -> [Backup]
+    {
+        let name = String(folder.prefix.dropFirst(prefix.count).dropLast())
+        let entries: [String: [S3Page.Object]] = Dictionary(grouping: folder.objects) {
+            String($0.key.dropFirst(folder.prefix.count).prefix { $0 != "/" })
+        }
+        if layout.isOneBackup(entries.keys) {
+            guard layout.matches(name) else { return [] }
+            return [try await folder.backup(name, at: now, client, until: deadline)].compactMap(\.self)
+        }
+        var found: [Backup] = []
+        for (entry, objects) in entries {
+            let key: String = folder.prefix + entry
+            found += backups(among: objects.filter { $0.key == key })
+            let inner = BucketFolder(prefix: "\(key)/", objects: objects.filter { $0.key != key })
+            guard !inner.objects.isEmpty, layout.enters("\(name)/\(entry)") else { continue }
+            found += try await backups(in: inner, at: now, until: deadline)
+        }
+        return found
+    }
+
+    private func backups(among objects: [S3Page.Object]) -> [Backup] {
+        objects.files(below: prefix).filter { layout.admits(file: $0.name) }.map {
+            Backup(name: $0.name, begin: $0.modified, end: $0.modified, bytes: $0.bytes)
+        }
     }
 
     /// The top-level objects that match. An object appears all at once, so each is complete.
     private func entries(until deadline: Instant) async throws(AWSFailure) -> (files: [Backup], folders: [String]) {
         var (files, folders) = ([Backup](), [String]())
         try await client.list(prefix, by: "/", until: deadline) { page throws(AWSFailure) in
-            for object in page.objects {
-                let name = String(object.key.dropFirst(prefix.count))
-                // Consoles create an empty object for the folder itself.
-                guard !name.isEmpty, definition.isMeant(name), !object.isInGlacier else { continue }
-                let time = object.modified
-                files.append(Backup(name: name, begin: time, end: time, bytes: object.bytes))
-            }
+            files += backups(among: page.objects)
             folders += page.prefixes.filter { log?.hasPrefix($0) != true }
                 .map { String($0.dropFirst(prefix.count).dropLast()) }
-                .filter(definition.isMeant)
-            guard files.count + folders.count <= Self.maxEntries else {
-                throw AWSFailure("there are more than \(Self.maxEntries) backups: remove old ones")
+                .filter(layout.enters)
+            guard files.count + folders.count <= BackupFacts.maxListed else {
+                throw AWSFailure("there are more than \(BackupFacts.maxListed) backups: remove old ones")
             }
             return true
         }
         return (files, folders)
     }
 
-    private static let maxEntries = 10_000
-
-    func fetch(
-        _ backup: Backup,
-        _ archive: WALArchive?,
-        into scratch: String,
-        for user: String,
-        print: @escaping @Sendable (String) -> Void
-    ) async throws(PortError) -> ReadableBackup {
+    func fetch(_ backup: Backup, wal: [StoredFile], into copy: CopyDirectory) async throws(PortError) -> ReadableBackup
+    {
+        let (user, scratch): (String, String) = (copy.definition.owner, copy.path)
         guard let owner = Account(name: user) else {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
@@ -140,51 +151,24 @@ final class BucketBackups: BackupStore {
             if !backup.isDirectory {
                 files = [FetchedFile(key: self.prefix + backup.name, bytes: backup.bytes, path: readable.path)]
             }
-            if let log = readable.log, let prefix = self.log {
-                let segments = try await segments(for: backup, archive, below: prefix, until: deadline)
-                files += segments.compactMap { FetchedFile($0, below: prefix, in: log) }
+            if let log = readable.log {
+                files += wal.map { FetchedFile(key: $0.key, bytes: $0.bytes, path: "\(log)/\($0.name)") }
             }
-            try await BucketFetch(client: client, owner: owner, deadline: deadline, print: print).run(files)
+            try await BucketFetch(client: client, owner: owner, deadline: deadline, print: copy.print).run(files)
         } catch {
             throw PortError(error.isTransient ? .unavailable : .rejected, "\(description): \(error.message)")
         }
         return readable
     }
-
-    /// The WAL that a restore from the backup needs: everything from its first to its last segment.
-    private func segments(
-        for backup: Backup,
-        _ archive: WALArchive?,
-        below prefix: String,
-        until deadline: Instant
-    ) async throws(AWSFailure) -> [S3Page.Object] {
-        guard let log = backup.log, let archive else { return [] }
-        let timelines = archive.timelines(after: log)
-        let ends = timelines.compactMap { archive.run(from: log, to: $0).last.map(archive.name) }
-        guard let last = (ends + timelines.map(WALArchive.history)).max() else { return [] }
-        let first = archive.name(of: archive.segment(at: log))
-        // The history of the backup's own timeline sorts before its segments.
-        var objects = try await BucketFolder(prefix + WALArchive.history(of: log.timeline), in: client, until: deadline)
-            .objects
-        // A name without its last digit sorts before all names that begin with it.
-        try await client.list(prefix, after: prefix + first.dropLast(), until: deadline) { page throws(AWSFailure) in
-            objects += page.objects.filter { object in
-                let name = String(object.key.dropFirst(prefix.count))
-                let isNeeded = WALArchive.isSegment(name) || WALArchive.timeline(ofHistory: name) != nil
-                return isNeeded && name >= first && name <= last
-            }
-            return (page.objects.last?.key ?? "") < prefix + last
-        }
-        return objects
-    }
-
 }
 
-/// The objects of one backup.
+/// The objects below one prefix.
 struct BucketFolder {
     let prefix: String
     let objects: [S3Page.Object]
+}
 
+extension BucketFolder {
     /// - Throws: why they cannot all be listed.
     init(_ prefix: String, in client: S3Client, until deadline: Instant) async throws(AWSFailure) {
         var objects: [S3Page.Object] = []
@@ -200,13 +184,15 @@ struct BucketFolder {
     }
 
     /// Whether the manifest was uploaded before other files, so that it does not prove that all are there.
-    var isOutOfOrder: Bool {
-        manifest.map { manifest in objects.contains { $0.modified > manifest.modified } } ?? false
+    private var isOutOfOrder: Bool {
+        manifest.map { manifest in
+            objects.contains { $0.modified > manifest.modified && !BackupLayout.isSidecar($0.key) }
+        } ?? false
     }
 
     private var manifest: S3Page.Object? { objects.first { $0.key == prefix + BackupManifest.name } }
 
-    /// `nil` while it is incomplete, or must first be restored from an archive.
+    /// `nil` if it has no objects.
     func backup(
         _ name: String,
         at now: Timestamp,
@@ -214,21 +200,35 @@ struct BucketFolder {
         until deadline: Instant
     ) async throws(AWSFailure) -> Backup? {
         let times = objects.map(\.modified)
-        guard let begin = times.min(), let end = times.max(), !objects.contains(where: \.isInGlacier) else {
+        guard let begin = times.min(), let end = times.max() else {
             return nil
         }
         var backup = Backup(name: name, begin: begin, end: end, bytes: objects.reduce(0) { $0 + $1.bytes })
         let sums = objects.first { $0.key == prefix + Backup.sums }
         backup.isDirectory = true
         backup.hasSums = sums != nil
-        let isDatabase = objects.contains { Backup.isOfDatabase($0.key.dropFirst(prefix.count)) }
-        guard let manifest else {
-            // Only the checksums show that no file is missing. A large file appears when all of it is there.
-            let pause = sums?.modified == end ? Backup.settled : Backup.unchanging
-            return isDatabase || now - end < pause ? nil : backup
+        func unfinished(_ reason: String) -> Backup {
+            backup.condition = .unfinished(reason, settles: nil)
+            return backup
         }
-        guard isDatabase, !isOutOfOrder, let content = try await read(manifest, client, until: deadline) else {
-            return nil
+        if objects.contains(where: \.isInGlacier) { return unfinished("it must first be restored from Glacier") }
+        let names: [String] = objects.map { String($0.key.dropFirst(prefix.count)) }
+        let isDatabase: Bool = names.contains(where: Backup.isOfDatabase)
+        guard let manifest else {
+            if isDatabase {
+                backup.condition = Backup.lackOfManifest(among: names)
+                return backup
+            }
+            // Only the checksums show that no file is missing. A large file appears when all of it is there.
+            let pause = sums?.modified == end ? BackupFacts.settling : Backup.unchanging
+            guard now - end < pause else { return backup }
+            guard names.contains(Dump.contents) else { return unfinished("more of its files may follow") }
+            backup.settles = end + pause
+            return backup
+        }
+        guard isDatabase, !isOutOfOrder else { return unfinished("its \(BackupManifest.name) was not uploaded last") }
+        guard let content = try await read(manifest, client, until: deadline) else {
+            return unfinished("its \(BackupManifest.name) cannot be read")
         }
         (backup.begin, backup.log) = (content.begin, content.log)
         if content.isIncremental { backup.kind = .incremental(since: try await predecessor(client, until: deadline)) }

@@ -91,9 +91,6 @@ struct WALArchive: Hashable, Sendable {
         }
     }
 
-    /// The highest timeline that any file belongs to.
-    var newestTimeline: Int { max(histories.keys.max() ?? 1, segments.max()?.timeline ?? 1) }
-
     /// The timelines from one to another, and the segment before which each ends.
     private func path(from first: Int, to last: Int) -> [(timeline: Int, end: UInt64)] {
         let left = (first..<last).compactMap { timeline in
@@ -128,7 +125,7 @@ struct WALArchive: Hashable, Sendable {
 
     /// Whether it is the name of a segment: 24 digits. Labels, and files that a promotion interrupted, have a suffix.
     static func isSegment(_ name: String) -> Bool {
-        name.utf8.count == 24 && name.allSatisfy { $0.isHexDigit && !$0.isLowercase }
+        name.utf8.count == 24 && name.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x41...0x46).contains($0) }
     }
 }
 

@@ -1,0 +1,84 @@
+import AgentFile
+import Glibc
+
+/// Which paths in a directory or bucket may be backups. Their content decides the rest.
+struct BackupLayout: Sendable {
+    private let names: String?
+    /// If the agent does not restore them, each top-level entry is one backup.
+    private let isNested: Bool
+
+    init(_ definition: BackupDefinition) { (names, isNested) = (definition.names, definition.restore != nil) }
+
+    /// Whether a directory with these entries is one backup, as opposed to a folder with several.
+    func isOneBackup(_ entries: some Sequence<String>) -> Bool {
+        !isNested || entries.contains { [Dump.contents, BackupManifest.name].contains($0) || Backup.isOfDatabase($0) }
+    }
+
+    /// Whether the directory may be a backup or contain some. Far below a date there are only the application's files.
+    func enters(_ path: String) -> Bool {
+        guard isNested else { return matches(path) }
+        let parts: [Substring] = path.split(separator: "/")
+        return parts.count <= Self.maxDepth && !Self.isDated(parts.dropLast(3).joined()) && Self.isVisible(path)
+    }
+
+    /// The pattern may match the whole path, or one part of it.
+    func matches(_ path: String) -> Bool {
+        guard let names else { return Self.isVisible(path) }
+        let texts: [String] = [path] + path.split(separator: "/").map(String.init)
+        return Self.isVisible(path) && texts.contains { fnmatch(names, $0, 0) == 0 }
+    }
+
+    func admits(file path: String) -> Bool {
+        guard matches(path) else { return false }
+        let suffix: String = Self.suffix(of: path)
+        if names?.lowercased().hasSuffix(suffix) == true { return true }
+        guard !Self.isSidecar(path) else { return false }
+        let folders: [Substring] = path.split(separator: "/").dropLast()
+        guard let parent = folders.last, !Self.hasBackupSuffix(path) else { return true }
+        return (folders.count == 1 || parent.contains(where: \.isNumber)) && !WALArchive.isSegment(path.lastPathPart)
+    }
+
+    /// Whether it is a checksum, signature, log or marker.
+    static func isSidecar(_ path: String) -> Bool { sidecars.contains(suffix(of: path)) }
+
+    static func hasBackupSuffix(_ path: String) -> Bool { backupSuffixes.contains(suffix(of: path)) }
+
+    /// Whether it has the digits of a whole date.
+    static func isDated(_ path: String) -> Bool { path.utf8.count { (0x30...0x39).contains($0) } >= 8 }
+
+    /// What the paths of one backup job share, in whichever format it writes.
+    static func job(of path: String) -> [UInt8] {
+        path.split(separator: ".").filter { !backupSuffixes.contains(String($0)) }.flatMap(\.utf8).filter { $0 > 0x39 }
+    }
+
+    /// Whether it is neither hidden nor marked as unfinished.
+    static func isVisible(_ path: String) -> Bool {
+        let name: String = path.lastPathPart
+        return !name.isEmpty && !name.hasPrefix(".") && name != "lost+found"
+            && !BackupDefinition.unfinishedSuffixes.contains(where: name.hasSuffix)
+    }
+
+    /// The whole name, if it has no dot.
+    private static func suffix(of path: String) -> String {
+        path.lastPathPart.split(separator: ".").last?.lowercased() ?? ""
+    }
+
+    static let dumpSuffixes: [String] = [
+        "sql", "psql", "pgsql", "dump", "dmp", "pgdump", "pg_dump", "pgc", "custom", "backup", "bak",
+    ]
+    private static let backupSuffixes: Set<String> = Set(dumpSuffixes).union([
+        "tar", "tgz", "zip", "gz", "gzip", "zst", "zstd", "lz4", "xz", "bz2", "lzo", "lz", "gpg", "pgp", "age", "enc",
+    ])
+    private static let sidecars: Set<String> = Set(
+        ["md5", "sha1", "sha256", "sha512", "b2"].flatMap { [$0, "\($0)sum", "\($0)sums"] }
+    ).union(["sum", "checksum", "checksums", "sig", "log", "err", "lock", "pid", "ok", "done"])
+    /// Such as HOST/DATABASE/YEAR/MONTH/DAY/TIME/BACKUP.
+    private static let maxDepth: Int = 7
+}
+
+extension String {
+    /// What follows its last slash.
+    var lastPathPart: String {
+        utf8.lastIndex(of: UInt8(ascii: "/")).map { String(decoding: utf8[$0...].dropFirst(), as: UTF8.self) } ?? self
+    }
+}
