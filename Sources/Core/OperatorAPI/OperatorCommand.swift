@@ -49,8 +49,8 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     /// Includes hook output from the given line on.
     case execution(ExecutionID, outputFrom: Int)
     case abort(ExecutionID, reason: String)
-    case retry(ExecutionID, step: StepID, reason: String)
-    case skip(ExecutionID, step: StepID, reason: String)
+    case retry(ExecutionID, step: StepID, reason: String, acceptedLoss: Duration? = nil)
+    case skip(ExecutionID, step: StepID, reason: String, acceptedLoss: Duration? = nil)
     /// The status of every plan's drills.
     case drills
     /// Begins a drill now, whether or not it is due.
@@ -59,7 +59,7 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     case run(ScenarioID, application: ApplicationID, reason: String, dryRun: Bool)
     case runWithOptions(RunRequest)
     /// Reverses the switch to restored data that an execution has made.
-    case undo(ExecutionID, reason: String, dryRun: Bool)
+    case undo(ExecutionID, reason: String, dryRun: Bool, acceptedLoss: Duration? = nil)
     /// What can be restored, in each region.
     case recoveryPoints(ApplicationID?)
     case answer(QuestionID, isApproved: Bool, reason: String, inputs: [String: String]? = nil)
@@ -137,7 +137,7 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
                 changes: !request.dryRun,
                 names: [.application(request.application), .scenario(request.scenario, of: request.application)]
             )
-        case .undo(let id, _, let dryRun): (changes: !dryRun, names: [.execution(id)])
+        case .undo(let id, _, let dryRun, _): (changes: !dryRun, names: [.execution(id)])
         case .applyPlan(_, _, _, let dryRun, _): (changes: !dryRun, names: [])
         case .move(let request): (changes: !request.dryRun, names: request.names)
         case .run(let scenario, let application, _, let dryRun):
@@ -152,7 +152,7 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
         case .reviewPlan(let application, _), .removePlan(let application, _):
             (changes: true, names: [.application(application)])
         case .abort(let id, _): (changes: true, names: [.execution(id)])
-        case .retry(let id, let step, _), .skip(let id, let step, _):
+        case .retry(let id, let step, _, _), .skip(let id, let step, _, _):
             (changes: true, names: [.execution(id), .step(step, of: id)])
         case .drill(let drill, let application, _):
             (changes: true, names: [.application(application), .drill(drill, of: application)])

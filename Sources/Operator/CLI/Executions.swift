@@ -141,10 +141,14 @@ private struct ExecutionsRetryCommand: MutatingCommand {
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @Argument(help: "The step's id in the runbook.") var step: StepID
     @OptionGroup var reason: ReasonOptions
+    @Option(help: "The greatest loss that you accept for a promotion or an undo, for example 22m.")
+    var acceptLoss: DurationArgument?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var request: OperatorCommand { .retry(execution, step: step, reason: reason.reason) }
+    var request: OperatorCommand {
+        .retry(execution, step: step, reason: reason.reason, acceptedLoss: acceptLoss?.duration)
+    }
 }
 
 /// `holdfast executions skip`.
@@ -161,8 +165,12 @@ private struct ExecutionsSkipCommand: MutatingCommand {
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @Argument(help: "The step's id in the runbook.") var step: StepID
     @OptionGroup var reason: ReasonOptions
+    @Option(help: "The greatest loss that you accept for a promotion or an undo, for example 22m.")
+    var acceptLoss: DurationArgument?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var request: OperatorCommand { .skip(execution, step: step, reason: reason.reason) }
+    var request: OperatorCommand {
+        .skip(execution, step: step, reason: reason.reason, acceptedLoss: acceptLoss?.duration)
+    }
 }

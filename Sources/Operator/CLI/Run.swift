@@ -44,7 +44,7 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Gates of a restore to override, separated by commas: readiness, unknown-loss.",
+            "Gates of a restore to override, separated by commas: readiness, unknown-loss, suspect-backup, skew.",
             valueName: "gates"
         )
     )
@@ -112,12 +112,15 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
         discussion: """
             It runs the same runbook again, with backup.undo in place of backup.switch, so the application is stopped \
             and started as it was for the restore. Writes since the restore leave production; they are kept in the \
-            restored copy. Run it with --dry-run first.
+            restored copy. Beyond the RPO that needs --accept-loss. Run it with --dry-run first.
             """
     )
 
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @OptionGroup var reason: ReasonOptions
+
+    @Option(help: "The greatest loss of data that you accept, for example 22m.")
+    var acceptLoss: DurationArgument?
 
     @Flag(help: "Show what would happen and what denies it, and change nothing.")
     var dryRun: Bool = false
@@ -130,7 +133,9 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
     @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
     @OptionGroup(title: "Standalone") var answers: RunOptions
 
-    var request: OperatorCommand { .undo(execution, reason: reason.reason, dryRun: dryRun) }
+    var request: OperatorCommand {
+        .undo(execution, reason: reason.reason, dryRun: dryRun, acceptedLoss: acceptLoss?.duration)
+    }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         guard !answers.isUsed else { throw .standaloneOnly }
@@ -143,6 +148,7 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
             job: .undo(execution),
             options: answers,
             reason: reason.reason,
+            acceptedLoss: acceptLoss?.duration,
             isDryRun: dryRun
         ).run(follow: follow)
     }
@@ -157,7 +163,9 @@ extension OutputOptions {
         in environment: CommandEnvironment
     ) async throws(CommandFailure) {
         let answer: OperatorAnswer
-        do throws(CommandFailure) { answer = try await cluster.send(command) } catch {
+        do throws(CommandFailure) {
+            answer = try await cluster.send(cluster.resolvingTimes(in: command, now: environment.now))
+        } catch {
             if case .run(let view) = error.view, view.restores != nil, output == .text {
                 environment.print(RunText.lines(view))
             }

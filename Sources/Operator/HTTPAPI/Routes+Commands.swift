@@ -108,7 +108,8 @@ extension Route {
             .undo(
                 try input.take(.execution),
                 reason: try input.take(.reason),
-                dryRun: try input.maybe(.dryRun) ?? false
+                dryRun: try input.maybe(.dryRun) ?? false,
+                acceptedLoss: try input.maybe(.acceptedLoss)
             )
         },
         post(
@@ -133,7 +134,12 @@ extension Route {
             like: "executions retry {execution} STEP"
         ) {
             input throws(CommandFailure) in
-            .retry(try input.take(.execution), step: try input.take(.step), reason: try input.take(.reason))
+            .retry(
+                try input.take(.execution),
+                step: try input.take(.step),
+                reason: try input.take(.reason),
+                acceptedLoss: try input.maybe(.acceptedLoss)
+            )
         },
         post(
             "/executions/{execution}/skip",
@@ -142,7 +148,12 @@ extension Route {
             like: "executions skip {execution} STEP"
         ) {
             input throws(CommandFailure) in
-            .skip(try input.take(.execution), step: try input.take(.step), reason: try input.take(.reason))
+            .skip(
+                try input.take(.execution),
+                step: try input.take(.step),
+                reason: try input.take(.reason),
+                acceptedLoss: try input.maybe(.acceptedLoss)
+            )
         },
         post(
             "/executions/{execution}/abort",

@@ -37,6 +37,21 @@ struct ShorteningTests {
         #expect(received == .agent(.report(report)))
     }
 
+    @Test(arguments: [0, 1]) func skippedBackupsArriveWithOrWithoutRecoveryPoints(count: Int) throws {
+        var point = RecoveryPoint(backup: "main", time: Timestamp(milliseconds: 1), until: Timestamp(milliseconds: 3))
+        (point.ended, point.lineage) = (Timestamp(milliseconds: 2), "7/2")
+        let skipped = (0..<20).map {
+            SkippedBackup(point, reason: "no \($0)", isSuspect: $0 > 15, hasFailedRestore: $0 > 17)
+        }
+        var report = AgentReport(process: 1, number: 1)
+        report.checks = [FrameExamples.report.checks[0]]
+        report.checks[0].latest.recoveryPoints = RecoveryPointList(
+            Array(repeating: point, count: count),
+            skipped: skipped
+        )
+        #expect(try sent(.agent(.report(report))) == .agent(.report(report)))
+    }
+
     @Test func notesArriveWholeOrNotAtAll() throws {
         var report = AgentReport(process: 1, number: 1)
         report.checks = [FrameExamples.report.checks[0]]

@@ -63,8 +63,9 @@ struct AdminRequests: Layer {
         case .drill(let drill, let application, let reason):
             recovery.drill(drill, of: application, reason: reason, for: request, by: name)
         case .run, .runWithOptions: if let run = RunRequest(command) { recovery.run(run, for: request, by: name) }
-        case .undo(let execution, let reason, let dryRun):
-            recovery.undo(execution, order: Attribution(by: name, reason: reason), dryRun: dryRun, for: request)
+        case .undo(let execution, let reason, let dryRun, let loss):
+            let order = Attribution(by: name, reason: reason, acceptedLoss: loss)
+            recovery.undo(execution, order: order, dryRun: dryRun, for: request)
         case .move(let operatorRequest): recovery.move(operatorRequest, for: request, by: name)
         case .freeze(let application, let reason, let duration):
             freeze(application, reason: reason, duration: duration, for: request, by: name)

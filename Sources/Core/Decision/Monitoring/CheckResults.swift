@@ -64,6 +64,7 @@ extension Monitoring {
                     (view.points, view.omitted) = (
                         latest.recoveryPoints?.points ?? [], latest.recoveryPoints?.omitted ?? 0
                     )
+                    view.skipped = latest.recoveryPoints?.skipped
                 } else {
                     view.problem = "no agent reports on them"
                 }

@@ -195,6 +195,20 @@ extension Monitoring {
         at now: Instant
     ) -> LossEstimate? {
         let scenario: Scenario? = scenario ?? state.plan.scenarios(movingTo: target).first
+        let loss: LossEstimate? = reportedLoss(in: target, of: state, by: scenario, mayWriteFor: mayWriteFor, at: now)
+        guard let loss, let reach = deposedReach(in: target, by: scenario, state) else { return loss }
+        let missing: Duration = self.now.wall - reach.time + mayWriteFor
+        guard missing > loss.loss else { return loss }
+        return LossEstimate(loss: missing, gapBytes: nil, sampleAge: loss.sampleAge, origin: .backup)
+    }
+
+    private func reportedLoss(
+        in target: RegionID,
+        of state: ApplicationState,
+        by scenario: Scenario?,
+        mayWriteFor: Duration,
+        at now: Instant
+    ) -> LossEstimate? {
         guard let region = state.plan.region(target), let scenario, region.isCold || !scenario.restoredBackups.isEmpty
         else {
             return gaugedLoss(in: target, of: state, mayWriteFor: mayWriteFor, at: now)

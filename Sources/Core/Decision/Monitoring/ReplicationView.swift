@@ -9,6 +9,13 @@ struct ReplicationView: Hashable, Sendable {
         var check: CheckID
     }
 
+    struct Listing: Hashable, Sendable {
+        let list: RecoveryPointList
+        let takenAt: Instant
+    }
+
+    /// The last recovery points that each check of backups has found.
+    private(set) var listings: [Gauge: Listing] = [:]
     /// The lag as standbys measure it themselves.
     private(set) var lags: [Gauge: LagSample] = [:]
     /// The loss if the database were restored from backups.
@@ -43,6 +50,9 @@ struct ReplicationView: Hashable, Sendable {
         let (latest, timeline) = (check.latest, check.latest.figure(.timeline).map { Int($0) })
         if let lag = LagSample(latest, .lag, takenAt: heardAt - check.age) { lags[gauge] = lag }
         if let loss = LagSample(latest, .restorable, takenAt: heardAt - check.age) { restorable[gauge] = loss }
+        if let list = latest.recoveryPoints, !list.points.isEmpty {
+            listings[gauge] = Listing(list: list, takenAt: heardAt - check.age)
+        }
         if let position = latest.logPosition(.received) {
             primaries[gauge] = nil
             received[gauge] = ReceivedLog(position, on: timeline, takenAt: heardAt - check.age, after: received[gauge])

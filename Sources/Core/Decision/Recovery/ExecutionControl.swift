@@ -20,6 +20,7 @@ extension Recovery {
         {
             return answer(request, .refused, danger)
         }
+        if result.refusal == nil, let loss = command.acceptedLoss { acceptedLosses[id] = loss }
         if let refusal = adopt(execution, result) { return answer(request, .refused, refusal) }
         answer(
             request,
@@ -97,13 +98,21 @@ extension Recovery {
 }
 
 extension OperatorCommand {
-    fileprivate func executionEvent(by name: OperatorName) -> (ExecutionID, Execution.Event)? {
-        if case .abort(let id, let reason) = self { return (id, .abortRequested(by: name, reason: reason)) }
-        if case .retry(let id, let step, let reason) = self {
-            return (id, .retryRequested(step, by: name, reason: reason))
+    fileprivate var acceptedLoss: Duration? {
+        switch self {
+        case .retry(_, _, _, let loss), .skip(_, _, _, let loss): loss
+        case _: nil
         }
-        if case .skip(let id, let step, let reason) = self {
-            return (id, .skipRequested(step, by: name, reason: reason))
+    }
+
+    fileprivate func executionEvent(by name: OperatorName) -> (ExecutionID, Execution.Event)? {
+        let consent: String = acceptedLoss.map { " (accepts a loss of \($0.text))" } ?? ""
+        if case .abort(let id, let reason) = self { return (id, .abortRequested(by: name, reason: reason)) }
+        if case .retry(let id, let step, let reason, _) = self {
+            return (id, .retryRequested(step, by: name, reason: reason + consent))
+        }
+        if case .skip(let id, let step, let reason, _) = self {
+            return (id, .skipRequested(step, by: name, reason: reason + consent))
         }
         return nil
     }

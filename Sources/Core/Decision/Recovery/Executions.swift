@@ -21,7 +21,9 @@ extension Recovery {
         preparing: FailoverCause? = nil,
         prepared: [PreparedStep]? = nil,
         inputs: [String: String]? = nil,
-        lossBound: Duration? = nil
+        lossBound: Duration? = nil,
+        overrides: [GateOverride]? = nil,
+        isRestoreOnly: Bool = false
     ) -> ExecutionID? {
         if kind != .drill { endDrill(of: application, because: "\(scenario.id) has to run for real") }
         guard let state = cluster.applications[application] else { return nil }
@@ -46,7 +48,15 @@ extension Recovery {
         header.inputs = try? scenario.inputs?.values(
             from: inputs ?? (order ?? preparing?.operatorRequest)?.inputs ?? [:]
         )
-        header.runbook = pinningRecoveryPoints(of: header, state.plan)
+        let occasion = RestoreOccasion(
+            runbook: header.runbook,
+            scope: header.scope,
+            overrides: overrides ?? order?.overrides ?? [],
+            limit: state.plan.lossLimit(of: scenario.id, accepting: order?.acceptedLoss),
+            isRestoreOnly: isRestoreOnly,
+            move: header.isMove ? (source: source, target: target) : nil
+        )
+        header.runbook = pinningRecoveryPoints(occasion, state)
         header.lossBound = lossBound
         // A lost journal numbers executions from 1 again, while their copies still exist.
         if settings.isStandalone {
@@ -140,6 +150,7 @@ extension Recovery {
     private mutating func conclude(_ execution: Execution, _ ending: ExecutionOutcome) {
         let header = execution.state.header
         executions.wakes[execution.id] = nil
+        acceptedLosses[execution.id] = nil
         if header.kind == .drill, let drill = header.drill { return conclude(drill, ending, of: execution) }
         if header.preparing != nil { return conclude(preparation: execution, ending) }
         if header.isRestoreOnly { return settle(.execution(header.id, header.application), "\(header.id) has ended") }

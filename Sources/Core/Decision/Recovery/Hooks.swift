@@ -7,6 +7,7 @@ extension Recovery {
         guard let hook = hookRequest(request, purpose: .run) else {
             return refuse(request, "the step does not name all that it takes to run it")
         }
+        if let denial = lossDenial(of: request) { return refuse(request, "denied: \(denial)") }
         guard let agent = request.agent else {
             let region = request.action.hookRegion?.rawValue ?? "its region"
             let absence =
@@ -122,7 +123,7 @@ extension Recovery {
             hook: hook,
             parameters: request.hookEnvironment(
                 startedAt: cluster.executions[request.key.execution]?.state.startedAt
-            ),
+            ).merging(promotionLimit(of: request)?.hookParameters ?? [:]) { $1 },
             timeout: request.timeout,
             ledger: request.ledger
         )

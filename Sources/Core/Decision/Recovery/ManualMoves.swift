@@ -29,7 +29,9 @@ extension Recovery {
                 "proposal \(state.lastProposal) of \(moveRequest.application) is open already"
             )
         }
-        if let refusal = standaloneRefusal(of: moveRequest, state) { return answer(request, .refused, refusal) }
+        if let refusal = standaloneRefusal(of: moveRequest, state) ?? self.refusal(of: moveRequest.overrides) {
+            return answer(request, .refused, refusal)
+        }
         if moveRequest.target == state.assignment.region, let unfinished = cluster.unfinishedMove(of: state) {
             return finish(unfinished, state, moveRequest, for: request, by: name)
         }
@@ -124,7 +126,9 @@ extension Recovery {
         let found = obstacles(inRunbookOf: scenario, state, to: target) + gapsInFences(state)
         let ahead = otherStandbys(than: target, for: cause, state).filter(\.isAhead).map { $0.summary(beside: target) }
         let risk = cause.permitsRollback ? rollback(to: target, state).map { ["it is a rollback: \($0.risk)"] } : nil
-        return (risk ?? []) + ahead + found.map(\.view.summary)
+        let skipped: [String] = announceRestores(ofMove: cause, to: target, state).flatMap(\.view.warnings)
+        let losses: [String] = (risk ?? []) + ahead + skipped
+        return losses + found.map(\.view.summary)
             + monitoring.archivingWarnings(of: state, movingTo: target) + monitoring.dnsWarnings(of: state)
     }
 
@@ -190,7 +194,8 @@ extension Recovery {
             kind: .manual,
             order: Attribution(by: name, reason: moveRequest.reason),
             prepared: prepared.isEmpty ? nil : prepared,
-            inputs: inputs
+            inputs: inputs,
+            overrides: moveRequest.overrides
         )
         answer(request, .done, "running \(what)", body: .move(view))
     }

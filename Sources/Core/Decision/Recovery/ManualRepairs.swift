@@ -18,6 +18,7 @@ extension Recovery {
             return answer(request, .usage, message)
         }
         guard accepts(run.inputs, as: scenario.inputs, for: request) else { return }
+        if let refusal = refusal(of: run.overrides) { return answer(request, .refused, refusal) }
         if run.restoreOnly {
             (scenario.runbook, scenario.restores) = (scenario.runbook.untilRestored, [])
             guard !scenario.runbook.isEmpty else {
@@ -35,7 +36,7 @@ extension Recovery {
             overrides: run.overrides,
             inputs: run.inputs.isEmpty ? nil : run.inputs
         )
-        let assessment = assessRestores(of: scenario, state, order: order)
+        let assessment = assessRestores(of: scenario, state, order: order, isRestoreOnly: run.restoreOnly)
         var view = preview(of: scenario, state)
         view.denials += assessment.denials
         view.restores = assessment.restores.isEmpty ? nil : assessment.restores
@@ -49,7 +50,7 @@ extension Recovery {
                 )
             }
         }
-        begin(scenario, state, view, order: order, dryRun: run.dryRun, for: request)
+        begin(scenario, state, view, order: order, isRestoreOnly: run.restoreOnly, dryRun: run.dryRun, for: request)
     }
 
     /// Puts back the data that an execution has replaced with a restored copy.
@@ -84,6 +85,12 @@ extension Recovery {
         view.changes = [
             "the data from before \(id) returns to production; writes since then are kept only in the restored copy"
         ]
+        let limit: LossLimit? = state.plan.lossLimit(of: header.scenario, accepting: order.acceptedLoss)
+        let discarded: [DiscardedWrites] = runbook.map { writes(undoneBy: $0.action, in: header.scope, state) }
+        if let since = discarded.compactMap(\.start).min() {
+            view.changes.append("production loses every write since \(since.text)")
+            if let denial = limit?.denial(ofLosing: since, until: now.wall) { view.denials.append(denial) }
+        }
         var order: Attribution = order
         order.undoes = id
         begin(scenario, state, view, order: order, prepared: done, dryRun: dryRun, for: request)
@@ -126,6 +133,7 @@ extension Recovery {
         _ view: RunView,
         order: Attribution,
         prepared: [PreparedStep]? = nil,
+        isRestoreOnly: Bool = false,
         dryRun: Bool,
         for request: RequestNumber
     ) {
@@ -148,13 +156,14 @@ extension Recovery {
             epoch: state.assignment.epoch,
             kind: .manual,
             order: order,
-            prepared: prepared
+            prepared: prepared,
+            isRestoreOnly: isRestoreOnly
         )
         guard let execution = begun.flatMap({ cluster.executions[$0] }) else {
             return answer(request, .refused, "\(id) has not begun")
         }
         let body = OperatorView.execution(execution.view(at: now), output: [], nextOutput: 0)
-        let restores = (view.restores ?? []).map { "; it restores \($0.summary)" }.joined()
+        let restores = (view.restores ?? []).map { "; \($0.announcement)" }.joined()
         answer(request, .done, "\(name) runs in \(region) as \(execution.id)\(restores)", body: body)
     }
 

@@ -133,6 +133,7 @@ extension Recovery {
         if proposal.cause.operatorRequest == nil, loss != nil || state.plan.mayLoseWrites {
             notifyOfLoss(loss, by: proposal)
         }
+        if proposal.cause.operatorRequest == nil { pageAboutSkew(of: proposal, by: scenario, state) }
         notifyOfEndedTrip(of: state, because: proposal.cause.summary)
         endPreemptedExecution(in: proposal.application, to: proposal.epoch.next)
         let preparation = proposal.preparation.flatMap { cluster.executions[$0]?.state }
@@ -147,7 +148,8 @@ extension Recovery {
             drill: proposal.cause.drill,
             prepared: preparation?.preparedSteps ?? passedOver,
             inputs: proposal.cause.operatorRequest?.inputs,
-            lossBound: isLossless ? .zero : loss?.loss
+            lossBound: isLossless ? .zero : loss?.loss,
+            overrides: proposal.cause.operatorRequest?.overrides
         )
     }
 

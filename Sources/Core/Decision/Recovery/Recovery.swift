@@ -34,6 +34,8 @@ struct Recovery: Layer {
     var deferredMoves: [DeferredMove] = []
     /// Since when each open proposal has had its votes and its proof: its source has taken no writes since.
     var votedAt: [ApplicationID: Instant] = [:]
+    /// The losses accepted with a retry or a skip. A new leader asks again.
+    var acceptedLosses: [ExecutionID: Duration] = [:]
 
     var monitoring: Monitoring { _read { yield alerting.monitoring } }
     var context: ControllerContext {
@@ -62,7 +64,7 @@ struct Recovery: Layer {
         case .leadershipLost:
             (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDispatcher())
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
-            (votedAt, fencingHooks) = ([:], FencingHooks())
+            (votedAt, acceptedLosses, fencingHooks) = ([:], [:], FencingHooks())
             (overdueMoves, catchUps, deferredMoves) = (OverdueMoves(), [:], [])
         case .planReplaced(let before, let plan):
             notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")

@@ -200,7 +200,7 @@ extension Recovery {
         put(
             .scenario(scenario.id, target: region),
             "\(region) is \(state.verdicts[region]?.rawValue ?? "not well"): run \(scenario.id)\(doubt(about: scenario.id, state))?",
-            cost: restores.isEmpty ? nil : restores.map { "it restores \($0.summary)" }.joined(separator: "; "),
+            cost: restores.isEmpty ? nil : restores.map(\.announcement).joined(separator: "; "),
             for: state
         )
     }

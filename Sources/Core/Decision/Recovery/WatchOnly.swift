@@ -50,7 +50,7 @@ extension Recovery {
             case .run(_, let application, _, _), .drill(_, let application, _), .adoptDNS(let application, _, _, _),
                 .fallBackDNS(let application, _, _, _):
                 application
-            case .undo(let execution, _, _): cluster.executions[execution]?.state.header.application
+            case .undo(let execution, _, _, _): cluster.executions[execution]?.state.header.application
             case _: nil
             }
         guard !command.isQuestion, let application, cluster.applications[application]?.plan.isWatchOnly == true else {

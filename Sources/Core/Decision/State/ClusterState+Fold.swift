@@ -133,7 +133,7 @@ extension ClusterState {
 
     private mutating func apply(_ event: FailoverEvent, at time: Timestamp) {
         applications[event.application]?.followTrip(event, at: time)
-        followColdRegions(event)
+        followColdRegions(event, at: time)
         followPermits(event)
         switch event {
         case .epochCreated(let application, let epoch, let region):

@@ -9,6 +9,8 @@ struct ColdState: Hashable, Sendable {
     fileprivate(set) var rehearsals: [RegionID: RehearsalResult] = [:]
     /// The regions that the application has left since their last rehearsal. They may hold writes that no backup has.
     fileprivate(set) var vacated: Set<RegionID> = []
+    /// When the application left each region that has not been activated since.
+    fileprivate(set) var deposedAt: [RegionID: Timestamp] = [:]
 }
 
 /// How a rehearsal went, apart from its teardown.
@@ -65,10 +67,16 @@ extension ClusterState {
     }
 
     /// Agents get other checks when a cold region is activated or left.
-    mutating func followColdRegions(_ event: FailoverEvent) {
+    mutating func followColdRegions(_ event: FailoverEvent, at time: Timestamp) {
         // A later plan may make the source cold.
         if case .epochCommitted(let proposal, _, _) = event {
             applications[event.application]?.cold.vacated.insert(proposal.source)
+            if proposal.source != proposal.target {
+                applications[event.application]?.cold.deposedAt.merge([proposal.source: time]) { earlier, _ in earlier }
+            }
+        }
+        if case .epochActivated = event, let region = applications[event.application]?.assignment.region {
+            applications[event.application]?.cold.deposedAt[region] = nil
         }
         guard let state = applications[event.application], state.plan.hasColdStandby else { return }
         switch event {

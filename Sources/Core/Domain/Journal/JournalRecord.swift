@@ -196,7 +196,7 @@ extension JournalEvent: Codable {
 package enum JournalKinds {
     /// Increment it with every new kind of event or subject, and define the fallback for older readers in
     /// ``JournalEvent/readable(by:)``.
-    package static let newest = 8
+    package static let newest = 9
     /// The first version that has all pages, follow-ups and approvals.
     package static let people = 3
     /// The first version that has tokens and idempotency keys.
@@ -209,6 +209,8 @@ package enum JournalKinds {
     package static let dayTwo: Int = 7
     /// The first version that supervises databases and rolls overdue moves back.
     package static let supervision: Int = 8
+    /// The first version that has the overrides `suspect-backup` and `skew`.
+    package static let recoveryPoints: Int = 9
 }
 
 extension JournalEvent {
@@ -227,6 +229,7 @@ extension JournalEvent {
         if case .access = self, kinds < JournalKinds.access { return note }
         if case .plan(.removed) = self, kinds < JournalKinds.dayTwo { return note }
         if case .plan(.watched) = self, kinds < JournalKinds.dayTwo { return note }
+        if overrides.contains(where: { $0.journalKinds > kinds }) { return note }
         guard kinds < 2 else { return self }
         switch self {
         case .followUp, .access, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
@@ -243,6 +246,15 @@ extension JournalEvent {
 }
 
 extension JournalEvent {
+    fileprivate var overrides: [GateOverride] {
+        switch self {
+        case .execution(.started(let header)): (header.order ?? header.preparing?.operatorRequest)?.overrides ?? []
+        case .failover(.proposalOpened(let proposal)), .failover(.epochCommitted(let proposal, _, _)):
+            proposal.cause.operatorRequest?.overrides ?? []
+        case _: []
+        }
+    }
+
     fileprivate var needsFailOpenKinds: Bool {
         switch self {
         case .agent(.failOpen): true

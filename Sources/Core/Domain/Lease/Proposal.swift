@@ -138,6 +138,16 @@ package enum GateOverride: String, Hashable, Codable, Sendable, CaseIterable {
     case oldPrimary = "old-primary"
     /// A backup or its restored copy is suspect, and is to be restored anyway.
     case suspectBackup = "suspect-backup"
+    /// Sets of backups that are restored together are further apart in time than the scenario's `skew`.
+    case skew
+
+    /// The first version of ``JournalKinds`` that can read it.
+    package var journalKinds: Int {
+        switch self {
+        case .targetHealth, .readiness, .unknownLoss, .oldPrimary: 1
+        case .suspectBackup, .skew: JournalKinds.recoveryPoints
+        }
+    }
 }
 
 /// A controller's promise that all its grants for an epoch have expired (safety contract, 3.1 rule 3).

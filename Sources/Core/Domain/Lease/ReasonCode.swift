@@ -68,6 +68,14 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case backupUnusable = "backup-unusable"
     /// No backup reaches the requested recovery point.
     case noRecoveryPoint = "no-recovery-point"
+    /// The chosen backup is suspect.
+    case backupSuspect = "backup-suspect"
+    /// Sets of backups that are restored together are from different times.
+    case backupsSkewed = "backups-skewed"
+    /// The target of a planned move has a new backup that the active region has not listed yet.
+    case backupUnconfirmed = "backup-unconfirmed"
+    /// The plan has an RPO, but no check measures it.
+    case rpoUnmeasured = "rpo-unmeasured"
     /// Clients can bypass a closed fence.
     case fenceGap = "fence-gap"
     /// No agent fences the active region.

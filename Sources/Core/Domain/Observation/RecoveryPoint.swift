@@ -10,6 +10,8 @@ package struct RecoveryPoint: Hashable, Codable, Sendable {
     package var until: Timestamp?
     /// The size of the backup, if known.
     package var bytes: UInt64?
+    /// The history that its latest data belongs to, such as a system identifier with a timeline; `nil` if not known.
+    package var lineage: String?
 
     package init(backup: String, time: Timestamp, until: Timestamp? = nil, bytes: UInt64? = nil) {
         self.backup = backup
@@ -34,14 +36,23 @@ package struct SkippedBackup: Hashable, Codable, Sendable {
     package var backup: String
     /// The time of its data.
     package var time: Timestamp
+    /// The latest time to which archived WAL would roll it forward.
+    package var until: Timestamp?
     /// Why it is skipped.
     package var reason: String
     /// Whether an operator can restore it with the override `suspect-backup`.
     package var isSuspect: Bool
+    /// Whether it is suspect only because an earlier restore of it has failed.
+    package var hasFailedRestore: Bool
 
-    package init(_ point: RecoveryPoint, reason: String, isSuspect: Bool) {
-        (backup, time, self.reason, self.isSuspect) = (point.backup, point.time, reason, isSuspect)
+    package init(_ point: RecoveryPoint, reason: String, isSuspect: Bool, hasFailedRestore: Bool = false) {
+        (backup, time, until) = (point.backup, point.time, point.until)
+        (self.reason, self.isSuspect, self.hasFailedRestore) = (reason, isSuspect, hasFailedRestore)
     }
+
+    package var point: RecoveryPoint { RecoveryPoint(backup: backup, time: time, until: until) }
+
+    package var summary: String { "\(backup) \(isSuspect ? "is suspect" : "cannot be restored"): \(reason)" }
 }
 
 /// The recovery points of one set of backups, as far as they fit into a report.
@@ -55,7 +66,7 @@ package struct RecoveryPointList: Hashable, Codable, Sendable {
 
     /// A month of daily backups. Every report repeats them.
     package static let maxCount: Int = 32
-    private static let maxSkipped: Int = 8
+    package static let maxSkipped: Int = 8
 
     /// Keeps the oldest and the newest ones.
     package init(_ all: [RecoveryPoint], omitted: Int = 0, skipped: [SkippedBackup] = []) {

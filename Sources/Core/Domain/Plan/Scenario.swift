@@ -26,6 +26,11 @@ package struct Scenario: Hashable, Codable, Sendable {
     package var restores: [BackupName]?
     /// How long a planned move may stop writes before it is rolled back; `nil` for the default.
     package var maxDowntime: Duration?
+    /// How far apart in time the sets of backups may be that it switches to; `nil` for the default.
+    package var skew: Duration?
+
+    /// Enough for one nightly job that saves a database, and then its files.
+    package static let defaultSkew: Duration = .seconds(3600)
 
     package init(id: ScenarioID, when trigger: Trigger, mode: Mode, movesRegion: Bool, runbook: [Step]) {
         self.id = id

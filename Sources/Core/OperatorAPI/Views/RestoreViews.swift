@@ -29,6 +29,8 @@ package struct BackupSetView: Hashable, Codable, Sendable {
     package var points: [RecoveryPoint] = []
     /// How many more there are between the oldest and the next.
     package var omitted: Int = 0
+    /// The newest backups that are no recovery points, oldest first; `nil` if there are none.
+    package var skipped: [SkippedBackup]?
     /// The last test of the set, and that of each listed backup; newest first.
     package var tests: [Test] = []
 
@@ -49,9 +51,19 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
     package var loss: Duration?
     /// Whether the restored copy replaces the production data.
     package var replacesProduction: Bool
+    /// The backups that are nearer to the target but are not restored, oldest first; `nil` if there are none.
+    package var skipped: [SkippedBackup]?
+    /// Why the backup that it starts from is suspect; `nil` if it is not.
+    package var doubt: String?
 
     package init(name: BackupName, replacesProduction: Bool) {
         (self.name, self.replacesProduction) = (name, replacesProduction)
+    }
+
+    /// What it skips or doubts, one line each.
+    package var warnings: [String] {
+        let doubts: [String] = doubt.map { ["\(name): \(backup ?? "the backup") is suspect: \($0)"] } ?? []
+        return doubts + (skipped ?? []).reversed().map { "\(name): \($0.backup) is skipped: \($0.reason)" }
     }
 
     package var summary: String {

@@ -256,6 +256,10 @@ extension ExecutionPass {
     private static var writeCheckInterval: Duration { .seconds(1) }
 
     private mutating func endForward() {
+        let isUnproven: Bool = state.steps.contains {
+            $0.flaw != nil && [.test, .restore].contains($0.step.action.backupAction)
+        }
+        guard header.kind != .drill || !isUnproven else { return endFailedDrill() }
         let flaws = state.steps.compactMap(\.flaw)
         guard !flaws.isEmpty else { return end(.succeeded, reason: "every step is done") }
         end(.succeededWithFailures, reason: flaws.joined(separator: "; "))

@@ -183,7 +183,7 @@ package struct Track: Hashable, Sendable {
     /// Failed attempts since the first, or since an operator asked for another.
     package internal(set) var failures = 0
     /// When the first attempt started, or the first since an operator asked for another.
-    private var began: Timestamp?
+    private(set) var began: Timestamp?
     /// When it entered its stage.
     package internal(set) var since: Timestamp?
 

@@ -38,6 +38,8 @@ package struct StepRequest: Hashable, Sendable {
         self.isCompensation = isCompensation
         self.action = action
         outputs = step.outputs + (action.backupAction == nil ? [] : BackupAction.recordedOutputs)
+        // The data-loss gate of a promotion within the region needs it.
+        if action.databaseAction == .fence, header.source == header.target { outputs.append("lsn") }
         application = header.application
         epoch = header.epoch
         source = header.source

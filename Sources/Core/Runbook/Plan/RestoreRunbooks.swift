@@ -11,8 +11,7 @@ extension [Step] {
 
     /// Marks the rejoins that follow a switch. What only a standby has is then the loss that the operator has accepted.
     package var confirmingRejoins: [Step] {
-        let graph = StepGraph(map { Step(id: $0.nameInPlan, action: $0.action, needs: $0.needs) })
-        let later: Set<StepID> = graph.downstream(
+        let later: Set<StepID> = planGraph.downstream(
             of: filter { $0.action.backupAction?.changesProduction == true }.map(\.id)
         )
         return map { step in
@@ -32,6 +31,8 @@ extension [Step] {
             step.action.with[BackupAction.copy] = move.copy(of: earlier.action)
             if keepsRecoveryPoints {
                 step.action.with[BackupAction.notBefore] = earlier.action.with[BackupAction.notBefore]
+                step.action.with[BackupAction.base] = earlier.action.with[BackupAction.base]
+                step.action.with[BackupAction.acceptSuspect] = earlier.action.with[BackupAction.acceptSuspect]
             }
             return step
         }
@@ -50,6 +51,22 @@ extension [Step] {
             (step.action, step.compensation) = (named(step.action), step.compensation.map(named))
             return step
         }
+    }
+
+    /// The graph in which the per-agent parts of a step have its name in the plan.
+    var planGraph: StepGraph { StepGraph(map { Step(id: $0.nameInPlan, action: $0.action, needs: $0.needs) }) }
+
+    /// Whether a step before this one may add backups that no check has listed.
+    package func mayFetchBackups(before step: Step) -> Bool {
+        let earlier: Set<StepID> = planGraph.upstream(of: step.nameInPlan)
+        return contains {
+            earlier.contains($0.nameInPlan) && ($0.action.agentStep == .hook || $0.action.uses.kind == .manual)
+        }
+    }
+
+    /// The sets of backups whose restored copies it puts into production.
+    package var switchedBackups: [BackupName] {
+        filter { $0.action.backupAction == .switchOver }.compactMap(\.action.backup)
     }
 
     /// Whether a step exchanges production data and a restored copy.
@@ -83,7 +100,7 @@ extension ExecutionHeader {
     }
 
     /// The name of the copy that one of its backup steps acts on.
-    fileprivate func copy(of action: Action) -> Parameter {
+    package func copy(of action: Action) -> Parameter {
         let name: Parameter = action.with[BackupAction.copy] ?? .text(id.rawValue)
         return (try? name.rendered(in: scope)) ?? name
     }
@@ -95,13 +112,16 @@ extension ExecutionState {
         steps.contains { $0.attempt > 0 && !$0.step.action.sparesProduction }
     }
 
-    /// The oldest recovery point to which it is going to switch in place; `nil` once a switch has begun.
+    /// The time since which a switch or an undo in place is going to discard all writes; `nil` once one has begun.
     package var pendingRecoveryPoint: Timestamp? {
-        guard header.source == header.target, phase == .forward, !steps.contains(where: \.hasBegunSwitch) else {
+        let changes: [StepProgress] = steps.filter { $0.step.action.backupAction?.changesProduction == true }
+        guard header.source == header.target, phase == .forward, changes.allSatisfy({ $0.attempt == 0 }) else {
             return nil
         }
-        let actions: [Action] = header.runbook.map(\.action)
-        let replaced: [BackupName?] = actions.filter { $0.backupAction == .switchOver }.map(\.backup)
+        let replaced: [BackupName?] = changes.map(\.step.action.backup)
+        let actions: [Action] = header.runbook.map(\.action).filter {
+            header.order?.undoes == nil || $0.backupAction == .undo
+        }
         return actions.filter { replaced.contains($0.backup) }.compactMap { $0.with.text(BackupAction.notBefore) }
             .compactMap { Timestamp(written: $0) }.min()
     }
@@ -119,7 +139,7 @@ extension ExecutionState {
     /// stop the writers, start them and rebuild the standbys. `nil` if no switch has begun.
     package var reversal: (runbook: [Step], done: [PreparedStep])? {
         guard steps.contains(where: \.hasBegunSwitch) else { return nil }
-        let graph = StepGraph(steps.map { Step(id: $0.step.nameInPlan, action: $0.step.action, needs: $0.step.needs) })
+        let graph: StepGraph = header.runbook.planGraph
         let earlier: [PreparedStep] = preparedSteps
         var (runbook, done) = ([Step](), [PreparedStep]())
         for progress in steps {
@@ -147,7 +167,7 @@ extension ExecutionState {
 }
 
 extension StepProgress {
-    fileprivate var hasBegunSwitch: Bool { step.action.backupAction == .switchOver && attempt > 0 }
+    package var hasBegunSwitch: Bool { step.action.backupAction == .switchOver && attempt > 0 }
 }
 
 extension Plan {
@@ -157,17 +177,6 @@ extension Plan {
     /// Whether the scenario replaces the active region's data with a backup.
     package func replacesProductionData(in scenario: Scenario) -> Bool {
         !scenario.movesRegion && (scenario.runbook.switchesData || scenario.restores?.isEmpty == false)
-    }
-
-    /// The backups that a scenario's hooks are presumed to restore, if it does not say. Where nothing but backups
-    /// protects the data, hooks that only an operator starts, and that are too disruptive to drill, usually do.
-    package func presumedRestores(of scenario: Scenario) -> [BackupName] {
-        guard scenario.restores == nil, scenario.when.verdicts.isEmpty,
-            !drills.contains(where: { $0.scenario == scenario.id }), !scenarios.contains(where: \.movesRegion),
-            scenario.runbook.contains(where: { $0.action.agentStep == .hook }),
-            scenario.runbook.allSatisfy({ $0.action.backupAction == nil })
-        else { return [] }
-        return gauges(of: .replicationLag).compactMap(\.backup).unique
     }
 
     /// Whether a controller from before ``JournalKinds/restores`` would ignore or misread a part of it.
@@ -186,19 +195,4 @@ extension Plan {
 extension CheckDefinition {
     /// The backups that it watches.
     package var backup: BackupName? { isAboutBackups ? with.text("backup").map { BackupName($0) } : nil }
-}
-
-extension Denial {
-    /// The data-loss gate of a restore in place; `nil` if it is open.
-    package init?(restoringTo oldest: Timestamp, at now: Timestamp, beyond rpo: Duration, accepted: Duration?) {
-        let loss: Duration = now - oldest
-        guard loss > max(rpo, accepted ?? .zero) else { return nil }
-        // Enough time to type the command, but too little to cover an older backup by accident.
-        let offer: Duration = (loss + .seconds(6 * 60)).brief
-        let reason = """
-            would lose \(loss.roundedText) of writes, all since \(oldest.text); the objective is \(rpo.text) \
-            (to accept it: --accept-loss \(offer.text))
-            """
-        self.init(.dataLoss, reason, acceptLoss: offer)
-    }
 }

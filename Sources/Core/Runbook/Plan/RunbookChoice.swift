@@ -47,5 +47,5 @@ extension Scenario {
 
 extension Step {
     /// For a promotion: whether it waits until nothing can be lost.
-    var waitsForLastWrite: Bool { action.with["at_least"] != nil || action.with["promotion_token"] != nil }
+    package var waitsForLastWrite: Bool { action.with["at_least"] != nil || action.with["promotion_token"] != nil }
 }

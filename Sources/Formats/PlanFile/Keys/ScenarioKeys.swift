@@ -40,7 +40,14 @@ extension Scenario {
             \.restores,
             .list(of: .name),
             "the backups with which its hooks replace production data, for the data-loss gate",
-            default: "see [Restore with your own hooks](restore.md#restore-with-your-own-hooks)"
+            default: "none"
+        ),
+        .optional(
+            "skew",
+            \.skew,
+            .duration,
+            "how far apart in time the sets of backups may be that it switches to",
+            default: Scenario.defaultSkew.text
         ),
         .required("runbook", \.runbook, .runbook, "what is done") { scenario, section in
             scenario.addActivation(in: section)

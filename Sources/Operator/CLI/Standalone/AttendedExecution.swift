@@ -8,11 +8,12 @@ import Runbook
 struct AttendedExecution {
     private let id: ExecutionID
     private let session: StandaloneSession
+    private let acceptedLoss: Duration?
     private var answers: GivenAnswers
     private var block: LiveBlock
 
-    init(_ id: ExecutionID, in session: StandaloneSession, answers: GivenAnswers) {
-        (self.id, self.session, self.answers) = (id, session, answers)
+    init(_ id: ExecutionID, in session: StandaloneSession, answers: GivenAnswers, acceptedLoss: Duration? = nil) {
+        (self.id, self.session, self.answers, self.acceptedLoss) = (id, session, answers, acceptedLoss)
         block = LiveBlock(session.environment)
     }
 
@@ -109,8 +110,8 @@ struct AttendedExecution {
 
     private func command(to decision: GivenAnswers.Decision, _ step: StepID, reason: String) -> OperatorCommand {
         switch decision {
-        case .retry: .retry(id, step: step, reason: reason)
-        case .skip: .skip(id, step: step, reason: reason)
+        case .retry: .retry(id, step: step, reason: reason, acceptedLoss: acceptedLoss)
+        case .skip: .skip(id, step: step, reason: reason, acceptedLoss: acceptedLoss)
         case .abort: .abort(id, reason: reason)
         }
     }

@@ -68,6 +68,9 @@ struct RunResult {
                 )
             }
             lines.append("  if its work is done: \(command) --skip \(step)")
+            if halt.step.action.backupAction == .restore {
+                lines.append("  for another backup or an override: abandon the run, and start it again")
+            }
         }
         for progress in execution.state.steps {
             guard let question = progress.openQuestion else { continue }

@@ -40,7 +40,7 @@ struct StandaloneRun {
             (id, answers) = (state.nextExecution, try await start(state, result))
             guard !isDryRun else { return }
         }
-        var attended = AttendedExecution(id, in: session, answers: answers)
+        var attended = AttendedExecution(id, in: session, answers: answers, acceptedLoss: acceptedLoss)
         let execution: Execution
         do throws(CommandFailure) { execution = try await attended.follow() } catch {
             let cause: String = Task.isCancelled ? CommandFailure.stoppedByOperator.message : error.message
@@ -57,7 +57,7 @@ struct StandaloneRun {
     /// Whether the inputs and the target, as far as they are given, are those that the execution began with.
     private func hasSameArguments(as header: ExecutionHeader, _ plan: Plan) -> Bool {
         let hasSameInputs: Bool = (plan.scenario(header.scenario)?.inputs ?? []).allSatisfy { input in
-            inputs[input.id.rawValue].map { input.normalised($0) == header.inputs?[input.id.rawValue] } ?? true
+            inputs[input.id.rawValue].map { TypedInputs(session: session).matches($0, input, in: header) } ?? true
         }
         return hasSameInputs && target ?? header.target == header.target
             && stoppedRegion ?? header.source == header.source
@@ -92,6 +92,13 @@ struct StandaloneRun {
                 .refused,
                 "\(open.id) is not finished, and began with other inputs or regions\n\(choices)"
             )
+        }
+        let isStrict: Bool = header.runbook.contains {
+            $0.action.backupAction == .restore && $0.action.with[BackupAction.acceptSuspect] == nil
+        }
+        guard !isStrict || !overrides.contains(.suspectBackup) else {
+            let remedy: String = "abandon it, and run this command again: the new run takes over its copy"
+            throw CommandFailure(.refused, "\(open.id) began without that override; \(remedy)\n\(choices)")
         }
         announce()
         try await requireOwnership(for: header.runbook, isInPlace: header.source == header.target, state)
@@ -128,12 +135,19 @@ struct StandaloneRun {
         try await requireOwnership(
             for: job == .scenario(scenario.id, restoreOnly: true) ? scenario.runbook.untilRestored : scenario.runbook,
             isInPlace: isInPlace,
+            isPlanned: state.unfinishedMove == nil
+                && (scenario.waitsForLastWrite || ["switchover", "failback"].contains(scenario.id.rawValue)),
             state
         )
+        // In a region that the application has left, only those backups count that the active one lists too.
+        let comparesBackups: Bool =
+            scenario.movesRegion && !state.plan.checkedBackups.isEmpty
+            && (state.active != state.plan.home || !state.vacated.isEmpty)
         // A site that is gone must not delay its recovery, so only the checks that gates read are awaited.
         try await session.startAgents(
             awaiting: state.plan.checks.filter { scenario.movesRegion || $0.isAboutBackups },
-            in: isInPlace ? [state.active] : state.plan.regions.map(\.id).filter { $0 != state.active }
+            in: isInPlace
+                ? [state.active] : state.plan.regions.map(\.id).filter { $0 != state.active || comparesBackups }
         )
         let command: OperatorCommand? = try await command(starting: scenario, answers, state)
         guard let command else { return answers }
@@ -203,12 +217,22 @@ struct StandaloneRun {
             }
             return .drill(drill, application: application, reason: reason)
         case .undo(let execution):
-            _ = try await preview { _ in .undo(execution, reason: reason, dryRun: true) }
-            return isDryRun ? nil : .undo(execution, reason: reason, dryRun: false)
+            var accepted: Duration?
+            _ = try await preview { loss in
+                accepted = loss
+                return .undo(execution, reason: reason, dryRun: true, acceptedLoss: loss)
+            }
+            return isDryRun ? nil : .undo(execution, reason: reason, dryRun: false, acceptedLoss: accepted)
         case .scenario(_, let restoreOnly):
-            let values: [String: String] =
+            let typed: [String: String] =
                 try await Prompts(session)?.values(of: scenario.inputs ?? [], given: answers.scenarioInputs)
                 ?? answers.scenarioInputs
+            let values: [String: String] = try await TypedInputs(session: session).resolve(
+                typed,
+                of: scenario,
+                application,
+                isDryRun: isDryRun
+            )
             if scenario.movesRegion {
                 guard !restoreOnly else {
                     throw CommandFailure(.usage, "\(scenario.id) moves the application; remove --restore-only")
@@ -271,7 +295,10 @@ struct StandaloneRun {
                 return answer.body
             } catch {
                 var denials: [Denial] = []
-                if case .run(let view) = error.view { denials = view.denials }
+                if case .run(let view) = error.view {
+                    denials = view.denials
+                    view.restores?.flatMap(\.warnings).forEach(session.environment.warn)
+                }
                 if case .move(let view) = error.view { denials = view.denials }
                 guard !isDryRun, denials.count == 1, let offer = denials[0].acceptLoss, try await accepts(denials[0])
                 else { throw error }
@@ -282,23 +309,38 @@ struct StandaloneRun {
 
     // MARK: Safeguards
 
-    private func requireOwnership(for runbook: [Step], isInPlace: Bool, _ state: StandaloneState)
+    private func requireOwnership(
+        for runbook: [Step],
+        isInPlace: Bool,
+        isPlanned: Bool = false,
+        _ state: StandaloneState
+    )
         async throws(CommandFailure)
     {
         guard !isInPlace || !runbook.allSatisfy(\.action.sparesProduction) else { return }
         let ownership = await Ownership(state, session.engine)
         try ownership.requireOwn(isInPlace: isInPlace, isOverridden: overrides.contains(.readiness))
         guard runbook.contains(where: { $0.action.controllerStep == .dnsFailover }) else { return }
+        if isPlanned, !ownership.dnsObstacles.isEmpty, !overrides.contains(.readiness) {
+            let reasons: String = ownership.dnsObstacles.joined(separator: "; ")
+            throw CommandFailure(.refused, "\(reasons); nothing was changed (to move anyway, add --override readiness)")
+        }
         (ownership.dnsObstacles + ownership.dnsWarnings).forEach(session.environment.warn)
     }
 
     /// A restore loses more the later it switches, and may be resumed days later.
     private func requireAcceptedLoss(of execution: ExecutionState, _ plan: Plan) async throws(CommandFailure) {
         guard let point = execution.pendingRecoveryPoint else { return }
-        session.print([StyledText("it replaces production data with that of \(point.text)")])
+        let effect: String =
+            execution.header.runbook.switchedBackups.isEmpty
+            ? "production loses every write since" : "it replaces production data with that of"
+        session.print([StyledText("\(effect) \(point.text)")])
         let accepted: Duration? = [acceptedLoss, execution.header.order?.acceptedLoss].compactMap(\.self).max()
         guard let rpo = plan.objectives(of: plan.scenario(execution.header.scenario)).rpo,
-            let denial = Denial(restoringTo: point, at: session.environment.now, beyond: rpo, accepted: accepted),
+            let denial = LossLimit(rpo: rpo, accepted: accepted).denial(
+                ofLosing: point,
+                until: session.environment.now
+            ),
             try await !accepts(denial)
         else { return }
         throw CommandFailure(.refused, "denied: \(denial)")

@@ -159,6 +159,7 @@ struct StandaloneSession: Sendable {
         let show: String = "holdfast executions show "
         if line.hasPrefix(drill) { fix.command = command("drill", "run", file, String(line.trimmingPrefix(drill))) }
         if line.hasPrefix(show) { fix.command = command("executions", "show", String(line.trimmingPrefix(show))) }
+        if line.hasPrefix("holdfast recovery-points ") { fix.command = command("recovery-points", file) }
         return ReadinessView.Obstacle(obstacle.reason, code: obstacle.code, remedy: fix, unadopted: obstacle.unadopted)
     }
 }

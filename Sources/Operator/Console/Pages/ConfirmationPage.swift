@@ -97,7 +97,9 @@ struct ConfirmationPage {
         let lines = text.map { line -> HTML in "<li>\(HTML(line))</li>" }
         let run = RunRequest(action.command)
         var accepted: [String] = (action.move?.overrides ?? run?.overrides ?? []).map(\.meaning)
-        if let loss = action.move?.acceptedLoss ?? run?.acceptedLoss {
+        var loss: Duration? = action.move?.acceptedLoss ?? run?.acceptedLoss
+        if case .undo(_, _, _, let given) = action.command { loss = given }
+        if let loss {
             accepted.append("up to \(loss.text) of writes are lost, should the estimate still grow")
         }
         let warnings = ((dryRun?.warnings ?? []) + accepted.map { "You accept that \($0)." }).map { one -> HTML in
@@ -142,6 +144,8 @@ extension GateOverride {
         case .readiness: "the runbook may stop halfway, with customers not served"
         case .unknownLoss: "any number of writes may be lost"
         case .oldPrimary: "all that was written since the target was left is lost"
+        case .suspectBackup: "the restored data may be incomplete, or not that of production"
+        case .skew: "the restored sets are from different times, and may not match"
         }
     }
 }

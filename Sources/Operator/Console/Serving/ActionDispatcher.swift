@@ -91,8 +91,8 @@ extension Cluster {
         var run = RunRequest(command)
         run?.dryRun = true
         var question: OperatorCommand? = run?.command
-        if case .undo(let execution, let reason, _) = command {
-            question = .undo(execution, reason: reason, dryRun: true)
+        if case .undo(let execution, let reason, _, let loss) = command {
+            question = .undo(execution, reason: reason, dryRun: true, acceptedLoss: loss)
         }
         guard let question else { return nil }
         do throws(CommandFailure) {

@@ -85,8 +85,8 @@ struct ConsoleAction: Sendable {
     var label: String {
         switch command {
         case .answer(_, let isApproved, _, _): isApproved ? "Yes, go on" : "No, do not go on"
-        case .retry(_, let step, _): "Retry \(step)"
-        case .skip(_, let step, _): "Skip \(step)"
+        case .retry(_, let step, _, _): "Retry \(step)"
+        case .skip(_, let step, _, _): "Skip \(step)"
         case .abort(let execution, _): "Abort the runbook \(execution)"
         case .move(let move): "\(move.kind.act) \(move.application)\(move.target.map { " to \($0)" } ?? "")"
         case .freeze(let application, _, _): "Freeze \(application?.rawValue ?? "all applications")"
@@ -102,7 +102,7 @@ struct ConsoleAction: Sendable {
         case .finishAction(let action, _): "Record that \(action) is done"
         case .run(let scenario, _, _, _): "Run \(scenario)"
         case .runWithOptions(let run): run.restoreOnly ? "Restore a copy" : "Run \(run.scenario)"
-        case .undo(let execution, _, _): "Undo the restore of \(execution)"
+        case .undo(let execution, _, _, _): "Undo the restore of \(execution)"
         case .acknowledge: "Acknowledge"
         case .note: "Add the note"
         case .handOver: "Hand over"

@@ -84,6 +84,7 @@ extension DocComments {
         BackupSetView.problem Why their check does not pass.
         BackupSetView.points The recovery points, oldest first.
         BackupSetView.omitted How many more there are between the oldest and the next.
+        BackupSetView.skipped The newest backups that are no recovery points, oldest first; absent if there are none.
         BackupSetView.tests The last test of the set, and that of each listed backup; newest first.
         BackupSetView.Test A successful restore.
         BackupSetView.Test.backup The backup that was restored; absent if the step did not record it.
@@ -471,6 +472,8 @@ extension DocComments {
         GateOverride/readiness
         GateOverride/unknown-loss
         GateOverride/old-primary The target's database was a primary itself: what the source wrote is not there. If the source's database is lost, a failover with this override is a rollback: the old primary accepts writes again.
+        GateOverride/suspect-backup A backup or its restored copy is suspect, and is to be restored anyway.
+        GateOverride/skew Sets of backups that are restored together are further apart in time than the scenario's `skew`.
         HookLedgerID The ID of an agent's ledger of hook runs. A new ledger, as on a new disk, has a new ID.
         HookName A command that agent.yaml defines.
         HourlyExposure The data loss that a failure of one application's active region would have caused in one hour.
@@ -694,6 +697,8 @@ extension DocComments {
         PlannedRestoreView.reaches The restored data has every write before this time; absent if that is unknown.
         PlannedRestoreView.loss From then until now; absent if that is unknown, or if production does not change.
         PlannedRestoreView.replacesProduction Whether the restored copy replaces the production data.
+        PlannedRestoreView.skipped The backups that are nearer to the target but are not restored, oldest first; absent if there are none.
+        PlannedRestoreView.doubt Why the backup that it starts from is suspect; absent if it is not.
         PreparedStep A step of a planned move that ran before the source region was fenced.
         PreparedStep.endedAt When it ended.
         PreparedStep.Ending How it ended; each case lets dependent steps proceed.
@@ -793,6 +798,10 @@ extension DocComments {
         ReasonCode/file-sync-failing The final pass of file replication would fail.
         ReasonCode/backup-unusable A backup check fails, or no agent reports on it.
         ReasonCode/no-recovery-point No backup reaches the requested recovery point.
+        ReasonCode/backup-suspect The chosen backup is suspect.
+        ReasonCode/backups-skewed Sets of backups that are restored together are from different times.
+        ReasonCode/backup-unconfirmed The target of a planned move has a new backup that the active region has not listed yet.
+        ReasonCode/rpo-unmeasured The plan has an RPO, but no check measures it.
         ReasonCode/fence-gap Clients can bypass a closed fence.
         ReasonCode/source-unfenced No agent fences the active region.
         ReasonCode/fence-unconfirmed The active region's fences fail open, and nothing can confirm that they are closed.
@@ -830,11 +839,14 @@ extension DocComments {
         RecoveryPoint One backup, and the range of times to which it can be restored.
         RecoveryPoint.backup Its name in the backup tool.
         RecoveryPoint.time The time of its data: restored by itself, it has every write before then.
+        RecoveryPoint.ended It may also have writes up to this time, because it took that long or its time is uncertain; absent if not known.
         RecoveryPoint.until The latest time to which archived WAL rolls it forward without a gap; absent if it cannot be rolled forward.
         RecoveryPoint.bytes The size of the backup, if known.
+        RecoveryPoint.lineage The history that its latest data belongs to, such as a system identifier with a timeline; absent if not known.
         RecoveryPointList The recovery points of one set of backups, as far as they fit into a report.
         RecoveryPointList.points The recovery points, oldest first.
         RecoveryPointList.omitted How many are left out between the oldest and the next.
+        RecoveryPointList.skipped The newest backups that are no recovery points, oldest first; absent if there are none.
         RecoveryView The duration of a recovery from the loss of a region: the expected and the longest. Time spent waiting for operators is excluded.
         RecoveryView.expected The sum of detection, steps and DNS caching.
         RecoveryView.detection The longest time until the loss is certain and the old side cannot write any more.
@@ -893,6 +905,7 @@ extension DocComments {
         Scenario.objectives The objectives that differ from the plan's.
         Scenario.restores The backups with which its hooks replace production data; absent if the plan does not say.
         Scenario.maxDowntime How long a planned move may stop writes before it is rolled back; absent for the default.
+        Scenario.skew How far apart in time the sets of backups may be that it switches to; absent for the default.
         Scenario.Mode Whether the runbook starts by itself or after approval.
         Scenario.Mode/automatic
         Scenario.Mode/approval An operator is asked first.
@@ -907,6 +920,13 @@ extension DocComments {
         ScenarioInput.ValueType/boolean
         ScenarioInput.ValueType/duration
         ScenarioInput.ValueType/time
+        SkippedBackup A backup that is no recovery point.
+        SkippedBackup.backup Its name in the backup tool.
+        SkippedBackup.time The time of its data.
+        SkippedBackup.until The latest time to which archived WAL would roll it forward.
+        SkippedBackup.reason Why it is skipped.
+        SkippedBackup.isSuspect Whether an operator can restore it with the override `suspect-backup`.
+        SkippedBackup.hasFailedRestore Whether it is suspect only because an earlier restore of it has failed.
         StandaloneMove What the operator of a standalone run states for a move.
         StandaloneMove.stoppedRegion The region that the operator confirms is stopped; absent in a dry run.
         StatusView The state of the whole cluster on one screen.

@@ -10,6 +10,7 @@ package enum RunText {
         var lines: [StyledText] = [title + StyledText(isDryRun ? " (nothing is changed)" : "", .faint)]
         lines.append(row("steps", run.steps.map(\.rawValue).joined(separator: ", ")))
         lines += (run.restores ?? []).map { row("restores", $0.summary) }
+        lines += (run.restores ?? []).flatMap(\.warnings).map { row("warning", $0, .warning) }
         lines += run.changes.map { row("changes", $0) }
         return lines + run.obstacles.map { row("would stop", $0, .warning) }
     }

@@ -483,6 +483,9 @@ nonisolated struct WireObservation: Sendable {
   /// Advice that `holdfast ready` shows: at most 16 lines of 1024 bytes.
   var notes: [String] = []
 
+  /// The newest backups that are no recovery points, oldest first; at most 8.
+  var skippedBackups: [WireSkippedBackup] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum Outcome: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -564,12 +567,57 @@ nonisolated struct WireRecoveryPoint: Sendable {
   /// Clears the value of `bytes`. Subsequent reads from it will return its default value.
   mutating func clearBytes() {self._bytes = nil}
 
+  /// It may also have writes up to this time. Left out if that is not known.
+  var ended: Int64 {
+    get {_ended ?? 0}
+    set {_ended = newValue}
+  }
+  /// Returns true if `ended` has been explicitly set.
+  var hasEnded: Bool {self._ended != nil}
+  /// Clears the value of `ended`. Subsequent reads from it will return its default value.
+  mutating func clearEnded() {self._ended = nil}
+
+  /// The history that its latest data belongs to, such as a system identifier with a timeline. Empty if not known.
+  var lineage: String = String()
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
   fileprivate var _until: Int64? = nil
   fileprivate var _bytes: UInt64? = nil
+  fileprivate var _ended: Int64? = nil
+}
+
+/// A backup that `latest` does not restore.
+nonisolated struct WireSkippedBackup: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var point: WireRecoveryPoint {
+    get {_point ?? WireRecoveryPoint()}
+    set {_point = newValue}
+  }
+  /// Returns true if `point` has been explicitly set.
+  var hasPoint: Bool {self._point != nil}
+  /// Clears the value of `point`. Subsequent reads from it will return its default value.
+  mutating func clearPoint() {self._point = nil}
+
+  /// One line for people.
+  var reason: String = String()
+
+  /// An operator can restore it with the override `suspect-backup`.
+  var isSuspect: Bool = false
+
+  /// It is suspect only because an earlier restore of it has failed.
+  var failedRestore: Bool = false
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _point: WireRecoveryPoint? = nil
 }
 
 /// The state of the write lease of one application that the agent guards.
@@ -1423,7 +1471,7 @@ nonisolated extension WireCheckReport.Status: SwiftProtobuf._ProtoNameProviding 
 
 nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Observation"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}outcome\0\u{1}summary\0\u{1}took\0\u{1}figures\0\u{3}recovery_points\0\u{3}omitted_recovery_points\0\u{1}notes\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}outcome\0\u{1}summary\0\u{1}took\0\u{1}figures\0\u{3}recovery_points\0\u{3}omitted_recovery_points\0\u{1}notes\0\u{3}skipped_backups\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1438,6 +1486,7 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.recoveryPoints) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.omittedRecoveryPoints) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.notes) }()
+      case 8: try { try decoder.decodeRepeatedMessageField(value: &self.skippedBackups) }()
       default: break
       }
     }
@@ -1469,6 +1518,9 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.notes.isEmpty {
       try visitor.visitRepeatedStringField(value: self.notes, fieldNumber: 7)
     }
+    if !self.skippedBackups.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.skippedBackups, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1480,6 +1532,7 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.recoveryPoints != rhs.recoveryPoints {return false}
     if lhs.omittedRecoveryPoints != rhs.omittedRecoveryPoints {return false}
     if lhs.notes != rhs.notes {return false}
+    if lhs.skippedBackups != rhs.skippedBackups {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1491,7 +1544,7 @@ nonisolated extension WireObservation.Outcome: SwiftProtobuf._ProtoNameProviding
 
 nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RecoveryPoint"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}backup\0\u{1}time\0\u{1}until\0\u{1}bytes\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}backup\0\u{1}time\0\u{1}until\0\u{1}bytes\0\u{1}ended\0\u{1}lineage\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1503,6 +1556,8 @@ nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._M
       case 2: try { try decoder.decodeSingularInt64Field(value: &self.time) }()
       case 3: try { try decoder.decodeSingularInt64Field(value: &self._until) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self._bytes) }()
+      case 5: try { try decoder.decodeSingularInt64Field(value: &self._ended) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.lineage) }()
       default: break
       }
     }
@@ -1525,6 +1580,12 @@ nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._M
     try { if let v = self._bytes {
       try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
     } }()
+    try { if let v = self._ended {
+      try visitor.visitSingularInt64Field(value: v, fieldNumber: 5)
+    } }()
+    if !self.lineage.isEmpty {
+      try visitor.visitSingularStringField(value: self.lineage, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1533,6 +1594,57 @@ nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.time != rhs.time {return false}
     if lhs._until != rhs._until {return false}
     if lhs._bytes != rhs._bytes {return false}
+    if lhs._ended != rhs._ended {return false}
+    if lhs.lineage != rhs.lineage {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSkippedBackup: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".SkippedBackup"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}point\0\u{1}reason\0\u{3}is_suspect\0\u{3}failed_restore\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._point) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.reason) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isSuspect) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.failedRestore) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._point {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.reason.isEmpty {
+      try visitor.visitSingularStringField(value: self.reason, fieldNumber: 2)
+    }
+    if self.isSuspect != false {
+      try visitor.visitSingularBoolField(value: self.isSuspect, fieldNumber: 3)
+    }
+    if self.failedRestore != false {
+      try visitor.visitSingularBoolField(value: self.failedRestore, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireSkippedBackup, rhs: WireSkippedBackup) -> Bool {
+    if lhs._point != rhs._point {return false}
+    if lhs.reason != rhs.reason {return false}
+    if lhs.isSuspect != rhs.isSuspect {return false}
+    if lhs.failedRestore != rhs.failedRestore {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

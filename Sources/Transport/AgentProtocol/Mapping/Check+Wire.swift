@@ -104,6 +104,7 @@ extension WireObservation: WireReadable {
         figures = observation.figures.sendable
         recoveryPoints = observation.recoveryPoints?.points.map(WireRecoveryPoint.init) ?? []
         omittedRecoveryPoints = UInt32(clamping: observation.recoveryPoints?.omitted ?? 0)
+        skippedBackups = observation.recoveryPoints?.skipped?.map(WireSkippedBackup.init) ?? []
         notes = Self.bounded(observation.notes ?? [])
     }
 
@@ -121,10 +122,11 @@ extension WireObservation: WireReadable {
             figures: try Field.figures(figures, "figures")
         )
         if !notes.isEmpty { observation.notes = Self.bounded(notes) }
-        if !recoveryPoints.isEmpty {
+        if !recoveryPoints.isEmpty || !skippedBackups.isEmpty {
             observation.recoveryPoints = RecoveryPointList(
                 recoveryPoints.map(\.point),
-                omitted: Int(omittedRecoveryPoints)
+                omitted: Int(omittedRecoveryPoints),
+                skipped: skippedBackups.map(\.backup)
             )
         }
         return observation
@@ -138,6 +140,8 @@ extension WireRecoveryPoint {
         time = point.time.milliseconds
         if let end = point.until { until = end.milliseconds }
         if let size = point.bytes { bytes = size }
+        if let end = point.ended { ended = end.milliseconds }
+        lineage = point.lineage?.oneLine() ?? ""
     }
 
     /// Values are clamped, not refused: a file with an odd name or date must not cost its agent the lease.
@@ -145,12 +149,29 @@ extension WireRecoveryPoint {
         func timestamp(_ milliseconds: Int64) -> Timestamp {
             Timestamp(milliseconds: min(max(milliseconds, 0), 1 << 47))
         }
-        return RecoveryPoint(
+        var point = RecoveryPoint(
             backup: backup.oneLine(),
             time: timestamp(time),
             until: hasUntil ? timestamp(until) : nil,
             bytes: hasBytes ? bytes : nil
         )
+        point.ended = hasEnded ? timestamp(ended) : nil
+        point.lineage = lineage.isEmpty ? nil : lineage.oneLine()
+        return point
+    }
+}
+
+extension WireSkippedBackup {
+    fileprivate init(_ backup: SkippedBackup) {
+        self.init()
+        point = WireRecoveryPoint(backup.point)
+        reason = backup.reason.oneLine()
+        isSuspect = backup.isSuspect
+        failedRestore = backup.hasFailedRestore
+    }
+
+    fileprivate var backup: SkippedBackup {
+        SkippedBackup(point.point, reason: reason.oneLine(), isSuspect: isSuspect, hasFailedRestore: failedRestore)
     }
 }
 

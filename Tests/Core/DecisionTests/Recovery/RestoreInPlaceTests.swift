@@ -5,9 +5,10 @@ import Testing
 
 /// Restores in the active region (safety contract, 3.7).
 @Suite struct RestoreInPlaceTests {
-    private static let hooks = BackupAction.allCases.map { $0.hook(for: "main") } + ["stop", "start"]
+    static let hooks: [HookName] =
+        BackupAction.allCases.flatMap { [$0.hook(for: "main"), $0.hook(for: "files")] } + ["stop", "start"]
 
-    private static func step(_ id: StepID, _ kind: Use<StepKind>, _ more: Parameters, after: StepID? = nil) -> Step {
+    static func step(_ id: StepID, _ kind: Use<StepKind>, _ more: Parameters, after: StepID? = nil) -> Step {
         Step(
             id: id,
             action: Action(uses: kind, with: more.merging(["region": "{{source}}"]) { $1 }),
@@ -16,7 +17,7 @@ import Testing
         )
     }
 
-    private static func plan(_ change: (inout Scenario) -> Void = { _ in }) -> Plan {
+    static func plan(_ change: (inout Scenario) -> Void = { _ in }) -> Plan {
         var plan = Plan.example().adding("backups", "backup", with: ["backup": "main"])
         let runbook = [
             step("restore", "backup.restore", ["backup": "main", "to": "{{inputs.to}}"]),
@@ -38,7 +39,7 @@ import Testing
     }
 
     /// The RPO is 15 minutes. `old` is two hours old, and its WAL reaches the present.
-    private static func cluster(_ plan: Plan = plan()) -> Cluster {
+    static func cluster(_ plan: Plan = plan()) -> Cluster {
         let cluster = Cluster.healthy(plan, more: ["a1": hooks, "b1": hooks])
         cluster.backups.points = [
             RecoveryPoint(backup: "old", time: cluster.wall + .seconds(-7200), until: cluster.wall)
@@ -48,7 +49,7 @@ import Testing
     }
 
     @discardableResult
-    private static func run(
+    static func run(
         _ cluster: Cluster,
         to target: String = "latest",
         _ change: (inout RunRequest) -> Void = { _ in }
@@ -59,11 +60,11 @@ import Testing
         return try #require(cluster.ask(request.command))
     }
 
-    private static func denials(_ answer: OperatorAnswer) -> [Denial] {
+    static func denials(_ answer: OperatorAnswer) -> [Denial] {
         if case .run(let view)? = answer.body { view.denials } else { [] }
     }
 
-    private static func ran(_ cluster: Cluster) -> [String] {
+    static func ran(_ cluster: Cluster) -> [String] {
         cluster.run(for: .seconds(5))
         defer { cluster.deeds = [] }
         return cluster.deeds.filter { $0.hasPrefix("run hook") }.map { String($0.split(separator: " ")[2]) }
@@ -253,7 +254,7 @@ import Testing
         return plan
     }
 
-    @Test(arguments: [(["main"], true), (nil, true), ([], false)] as [([BackupName]?, Bool)])
+    @Test(arguments: [(["main"], true), (nil, false), ([], false)] as [([BackupName]?, Bool)])
     func hooksThatRestorePassTheLossGateToo(restores: [BackupName]?, isDenied: Bool) throws {
         let cluster = Self.cluster(Self.singleSite(restores: restores))
         #expect(try Self.run(cluster) { $0.dryRun = true }.outcome == .done)

@@ -153,7 +153,7 @@ extension Cluster {
             return Observation(outcome: .notRun, summary: "no such hook", took: .zero)
         }
         let region = agent.region
-        if check.uses == "backup" { return backups.observation(in: region) }
+        if check.uses == "backup" { return backups.observation(of: check.with["backup"]?.scalarText ?? "", in: region) }
         let isSeen =
             serving.contains(check.subject) && !(blindTo[region]?.contains(check.subject) ?? false)
             && !(cutOff.contains(region) && check.subject != region)

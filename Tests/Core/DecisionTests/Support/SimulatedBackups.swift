@@ -7,15 +7,20 @@ struct SimulatedBackups {
     /// What a restore of the newest would lose, in seconds.
     var loss = 60.0
     var points: [RecoveryPoint] = []
+    var skipped: [SkippedBackup] = []
+    /// Replace `points` for the region or the set with that name.
+    var own: [String: [RecoveryPoint]] = [:]
 
-    func observation(in region: RegionID) -> Observation {
+    func observation(of name: String, in region: RegionID) -> Observation {
         var observation = Observation(
             outcome: bad.contains(region) ? .failed : .passed,
             summary: bad.contains(region) ? "too old" : "in order",
             took: .milliseconds(20),
             figures: [ReplicationFigure.restorable.rawValue: loss]
         )
-        observation.recoveryPoints = points.isEmpty ? nil : RecoveryPointList(points)
+        let points = own[name] ?? own[region.rawValue] ?? points
+        observation.recoveryPoints =
+            points.isEmpty && skipped.isEmpty ? nil : RecoveryPointList(points, skipped: skipped)
         return observation
     }
 }

@@ -44,6 +44,18 @@ extension LintTests {
         ),
     ]
 
+    @Test(arguments: ["", "restores: [],", "restores: [main], skew: 2h,"])
+    func hooksBesideBackupsMustSayWhatTheyRestore(keys: String) throws {
+        let text = """
+            {version: 1, application: a, objectives: {rpo: 1d}, regions: {home: {role: active}},
+              checks: {backups: {uses: backup, with: {backup: main}}},
+              scenarios: {job: {\(keys) runbook: [{id: h, uses: hook, with: {region: home, hook: load}}]}}}
+            """
+        let plan = try #require(PlanFile.read(text: text, fileName: "x").plan)
+        let findings = Lint.findings(in: plan, facts: LintFacts(controllers: ["c1": "home"]))
+        #expect(findings.contains { $0.code == .lossNotMeasured } == keys.isEmpty)
+    }
+
     @Test func aSingleSiteNeedsNoStandbyAndNoFence() throws {
         let text =
             "{version: 1, application: a, regions: {home: {role: active}}, scenarios: {job: {restores: [], runbook: [\(Self.pause)]}}}"

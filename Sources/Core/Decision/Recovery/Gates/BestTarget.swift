@@ -28,7 +28,9 @@ extension Recovery {
             return (nil, [Denial(.plan, "there is no plan for \(intent.application)", code: .noPlan)])
         }
         let targets = intent.target.map { [$0] } ?? state.plan.targets(from: state.assignment.region)
-        let judged = targets.map { (target: $0, denials: Gates.denials(inputs(intent, state, to: $0))) }
+        let judged = targets.map {
+            (target: $0, denials: Gates.denials(inputs(intent, state, to: $0)) + restoreDenials(intent, state, to: $0))
+        }
         let fewest = judged.map(\.denials.count).min()
         let best = mostAdvanced(
             of: judged.filter { $0.denials.count == fewest }.map(\.target),
@@ -107,7 +109,8 @@ extension Recovery {
             lacksVerdicts: settings.isStandalone
                 || intent.cause.operatorRequest?.stoppedRegion != nil && isSoleSurvivor(target, state),
             missingProof: fencingDenial(of: intent.cause, state),
-            offersOverrides: intent.offersOverrides
+            offersOverrides: intent.offersOverrides,
+            deposedBackups: monitoring.deposedReach(in: target, by: scenario, state)?.name
         )
     }
 

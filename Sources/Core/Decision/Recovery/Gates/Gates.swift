@@ -49,6 +49,8 @@ package struct GateInputs: Sendable {
     var missingProof: Denial?
     /// Whether reasons say how to override their gate.
     var offersOverrides: Bool = true
+    /// The backups whose newest in the target may be of the data that the application left there.
+    var deposedBackups: BackupName?
 }
 
 /// How ready a target is.
@@ -204,8 +206,11 @@ extension GateInputs {
         guard let loss else { return unknownLossDenial }
         let accepted = max(objective, cause.operatorRequest?.acceptedLoss ?? .zero)
         guard loss.loss > accepted, !isPlanted(.lossIsIgnored) else { return nil }
+        let deposition: String? = deposedBackups.map {
+            "; the newest backup of \($0) in \(target.region) may be of its old data: take one in \(source), and copy it there"
+        }
         let reason =
-            "would lose \(loss.summary); the objective is \(objective.text)"
+            "would lose \(loss.summary); the objective is \(objective.text)\(deposition ?? "")"
             + offer(" (to accept it: \(loss.loss.acceptLossOption))")
         return Denial(.dataLoss, reason, acceptLoss: loss.loss.withMargin)
     }

@@ -8,90 +8,53 @@ struct RestoreAssessment {
     var denials: [Denial] = []
 }
 
+extension PlannedRestoreView {
+    var announcement: String { (["it restores \(summary)"] + warnings).joined(separator: "; ") }
+}
+
 // The gates of a restore in place (safety contract, 3.7).
 extension Recovery {
     /// - Parameters:
     ///   - scenario: one that moves nothing.
     ///   - state: its application.
     ///   - order: the operator's inputs and accepted loss; `nil` if a verdict starts it.
-    /// - Returns: nothing for a scenario that restores nothing.
-    func assessRestores(of scenario: Scenario, _ state: ApplicationState, order: Attribution?) -> RestoreAssessment {
-        let plan = state.plan
-        var assessment = RestoreAssessment()
-        guard let region = plan.region(state.assignment.region) else { return assessment }
-        var scope = TemplateScope(
-            application: plan.application,
-            epoch: state.assignment.epoch,
-            execution: "",
-            source: region,
-            target: region
-        )
-        scope.inputs = (try? scenario.inputs?.values(from: order?.inputs ?? [:])) ?? [:]
-        let actions: [Action] = scenario.runbook.map(\.action)
-        let replaced: [BackupName] =
-            actions.filter { $0.backupAction == .switchOver }.compactMap(\.backup) + (scenario.restores ?? [])
-        for action in actions where action.backupAction == .restore {
-            guard let name = action.backup else { continue }
-            do throws(RecoveryTarget.Unavailable) {
-                var restore = PlannedRestoreView(name: name, replacesProduction: replaced.contains(name))
-                (restore.backup, restore.reaches) = try recoveryPoint(of: action, in: scope, plan)
-                assessment.restores.append(restore)
-            } catch {
-                assessment.denials.append(
-                    Denial(
-                        .readiness,
-                        "\(name): \(error.message) (holdfast recovery-points \(plan.application))",
-                        code: .noRecoveryPoint
-                    )
-                )
-            }
-        }
-        let builtIn: [BackupName] = actions.filter { $0.backupAction == .restore }.compactMap(\.backup)
-        assessment.restores += (scenario.restores ?? []).filter { !builtIn.contains($0) }.map {
-            restoreByHooks(of: $0, state)
-        }
-        for index in assessment.restores.indices where assessment.restores[index].replacesProduction {
-            assessment.restores[index].loss = assessment.restores[index].reaches.map { max(now.wall - $0, .zero) }
-        }
-        if let rpo = plan.objectives(of: scenario).rpo {
-            assessment.denials += lossDenials(assessment.restores, beyond: rpo, order: order)
-            assessment.denials += presumedLossDenials(of: scenario, state, beyond: rpo, order: order)
-        }
-        return assessment
-    }
-
-    private func lossDenials(_ restores: [PlannedRestoreView], beyond rpo: Duration, order: Attribution?) -> [Denial] {
-        var denials: [Denial] = []
-        let replacing = restores.filter(\.replacesProduction)
-        if let unknown = replacing.first(where: { $0.reaches == nil }), order?.overrides.contains(.unknownLoss) != true
-        {
-            let reason = """
-                the loss is unknown: no check has reported this recovery point of \(unknown.name) \
-                (accept it with --override \(GateOverride.unknownLoss.rawValue))
-                """
-            denials.append(Denial(.dataLoss, reason, code: .lossUnknown, override: .unknownLoss))
-        }
-        guard let oldest = replacing.compactMap(\.reaches).min() else { return denials }
-        return denials
-            + [Denial(restoringTo: oldest, at: now.wall, beyond: rpo, accepted: order?.acceptedLoss)].compactMap(\.self)
-    }
-
-    /// A mere presumption denies only a loss that is known.
-    private func presumedLossDenials(
+    ///   - isRestoreOnly: whether the operator wants only the copies.
+    /// - Returns: nothing for a scenario that discards no data.
+    func assessRestores(
         of scenario: Scenario,
         _ state: ApplicationState,
-        beyond rpo: Duration,
-        order: Attribution?
-    ) -> [Denial] {
-        let known = state.plan.presumedRestores(of: scenario).map { restoreByHooks(of: $0, state) }.filter {
-            $0.reaches != nil
+        order: Attribution?,
+        isRestoreOnly: Bool = false
+    ) -> RestoreAssessment {
+        let occasion = RestoreOccasion(
+            runbook: scenario.runbook,
+            scope: state.scope(of: scenario, inputs: order?.inputs),
+            overrides: order?.overrides ?? [],
+            limit: state.plan.lossLimit(of: scenario.id, accepting: order?.acceptedLoss),
+            isRestoreOnly: isRestoreOnly
+        )
+        let announced: [AnnouncedRestore] = announceRestores(occasion, state)
+        let declared: [BackupName] = scenario.restores ?? []
+        var restores: [PlannedRestoreView] = announced.filter { $0.denial?.code != .noRecoveryPoint }.map(\.view)
+        restores += declared.filter { !announced.map(\.view.name).contains($0) }.map { restoreByHooks(of: $0, state) }
+        for index in restores.indices
+        where restores[index].replacesProduction || declared.contains(restores[index].name) {
+            restores[index].replacesProduction = true
+            restores[index].loss = restores[index].reaches.map { max(now.wall - $0, .zero) }
         }
-        return lossDenials(known, beyond: rpo, order: order).map { denial in
-            var denial = denial
-            denial.reason =
-                "restoring the newest backup \(denial.reason); if \(scenario.id) restores nothing, write restores: [] in it"
-            return denial
+        let discarded: [DiscardedWrites] = restores.filter(\.replacesProduction).map {
+            $0.reaches.map(DiscardedWrites.since) ?? .unknown("no check has reported this recovery point of \($0.name)")
         }
+        var denials: [Denial] = announced.compactMap(\.denial)
+        denials += lossDenials(discarded + writes(discardedBy: occasion, state), occasion)
+        denials += skewDenials(BackupSkew(of: announced, in: scenario), overrides: occasion.overrides)
+        return RestoreAssessment(restores: restores, denials: denials)
+    }
+
+    /// Why the journal cannot take these overrides yet.
+    func refusal(of overrides: [GateOverride]) -> String? {
+        overrides.contains { $0.journalKinds == JournalKinds.recoveryPoints }
+            ? context.refusal(ofKinds: JournalKinds.recoveryPoints) : nil
     }
 
     /// Hooks choose their backup themselves, so this is the best case.
@@ -103,36 +66,6 @@ extension Recovery {
             restore.reaches = now.wall + (result.beganAt - now.instant - Duration.seconds(seconds))
         }
         return restore
-    }
-
-    /// What a `backup.restore` step would select, as far as the reports show.
-    private func recoveryPoint(of action: Action, in scope: TemplateScope, _ plan: Plan) throws(RecoveryTarget
-        .Unavailable) -> (backup: String?, reaches: Timestamp?)
-    {
-        let written = action.with[BackupAction.target] == nil ? "latest" : action.text(BackupAction.target, in: scope)
-        if case .time(let time)? = written.map({ RecoveryTarget($0) }), time > now.wall {
-            throw RecoveryTarget.Unavailable(message: "\(time) is in the future; check the date and the time zone")
-        }
-        guard let target = written.map({ RecoveryTarget($0) }), let name = action.backup,
-            let region = action.text("region", in: scope),
-            let list = monitoring.result(of: name, in: RegionID(region), plan)?.report.latest.recoveryPoints
-        else { return (nil, nil) }
-        guard !list.mayOmit(target) else { return (nil, list.points.first?.time) }
-        let selection = try target.select(from: list.points)
-        return (selection.point.backup, selection.reaches)
-    }
-
-    /// The runbook with the announced recovery point in each restore. The agent refuses to restore less, which it would
-    /// if that backup had disappeared in the meantime.
-    func pinningRecoveryPoints(of header: ExecutionHeader, _ plan: Plan) -> [Step] {
-        header.runbook.map { step in
-            guard step.action.backupAction == .restore, step.action.with[BackupAction.notBefore] == nil,
-                let reaches = try? recoveryPoint(of: step.action, in: header.scope, plan).reaches
-            else { return step }
-            var step = step
-            step.action.with[BackupAction.notBefore] = .text(reaches.description)
-            return step
-        }
     }
 
     /// Holds scenarios' failovers for a cool-down after an unsuccessful restore, so that it can be undone or repeated.
@@ -158,5 +91,53 @@ extension Recovery {
         execution.hasTouchedProduction
             && (execution.header.runbook.switchesData
                 || plan.scenario(execution.header.scenario)?.restores?.isEmpty == false)
+    }
+}
+
+// The gates of a move that restores, besides its loss (safety contract, 3.6).
+extension Recovery {
+    func announceRestores(ofMove cause: FailoverCause, to target: RegionID, _ state: ApplicationState)
+        -> [AnnouncedRestore]
+    {
+        guard let scenario = state.plan.movingScenario(for: cause), !scenario.restoredBackups.isEmpty else { return [] }
+        let occasion = RestoreOccasion(
+            runbook: scenario.runbook,
+            scope: state.scope(of: scenario, to: target, inputs: cause.operatorRequest?.inputs),
+            overrides: cause.operatorRequest?.overrides ?? [],
+            move: (state.assignment.region, target)
+        )
+        return announceRestores(occasion, state)
+    }
+
+    /// They ask for a decision, so they hold neither an automatic move nor a drill's failback, nor one whose source is
+    /// being fenced.
+    func restoreDenials(_ intent: Intent, _ state: ApplicationState, to target: RegionID) -> [Denial] {
+        if case .failback(let request) = intent.cause, request.drill != nil { return [] }
+        guard let request = intent.cause.operatorRequest, !intent.isProposed,
+            let scenario = state.plan.movingScenario(for: intent.cause)
+        else { return [] }
+        let restores: [AnnouncedRestore] = announceRestores(ofMove: intent.cause, to: target, state)
+        let skew: BackupSkew? = BackupSkew(of: restores, in: scenario)
+        guard intent.offersOverrides else {
+            return skew.map { [Denial(.dataLoss, $0.summary, code: .backupsSkewed)] } ?? []
+        }
+        var denials: [Denial] = restores.compactMap(\.denial).filter { $0.code == .backupSuspect }
+        if intent.cause.isPlanned, !request.overrides.contains(.readiness) {
+            denials += restores.filter(\.isPinned).compactMap { unconfirmedDenial(of: $0.view.name, in: target, state) }
+        }
+        return denials + skewDenials(skew, overrides: request.overrides)
+    }
+
+    /// A planned move must not pass over the last backup only because a check has not run since.
+    private func unconfirmedDenial(of name: BackupName, in target: RegionID, _ state: ApplicationState) -> Denial? {
+        let source: RegionID = state.assignment.region
+        guard let point = monitoring.deposedBackups(name, in: target, beside: source, state)?.awaited else {
+            return nil
+        }
+        let reason: String = """
+            \(name): \(source) has not listed \(point.backup) yet; wait for its next check, or restore an older backup \
+            with --override \(GateOverride.readiness.rawValue)
+            """
+        return Denial(.readiness, reason, code: .backupUnconfirmed, override: .readiness)
     }
 }

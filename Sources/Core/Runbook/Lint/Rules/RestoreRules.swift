@@ -12,7 +12,7 @@ struct RestoreRule: LintRule {
         context.runbooks.flatMap { runbook -> [Finding] in
             let groups: [[Finding]] = [
                 restores(in: runbook, context.plan), switches(in: runbook), inPlace(runbook, context.plan),
-                declared(in: runbook, context.plan),
+                declared(in: runbook, context.plan), undeclared(in: runbook, context.plan),
             ]
             return Array(groups.joined())
         }
@@ -50,6 +50,21 @@ struct RestoreRule: LintRule {
         else { return [] }
         let message =
             "its data-loss gate counts no backups; if its hooks restore some, write restores: [\(first)], otherwise restores: []"
+        return [Finding(.warning, .lossNotMeasured, at: runbook.path, message)]
+    }
+
+    /// Where nothing but backups protects the data, hooks that only an operator starts, and that are too disruptive to
+    /// drill, often restore them.
+    private func undeclared(in runbook: LintRunbook, _ plan: Plan) -> [Finding] {
+        let scenario: Scenario = runbook.scenario
+        guard scenario.restores == nil, scenario.when.verdicts.isEmpty, plan.objectives(of: scenario).rpo != nil,
+            !plan.drills.contains(where: { $0.scenario == scenario.id }),
+            !plan.scenarios.contains(where: \.movesRegion),
+            !runbook.steps(.hook).isEmpty, scenario.runbook.allSatisfy({ $0.action.backupAction == nil }),
+            let first = plan.checkedBackups.first
+        else { return [] }
+        let message: String =
+            "it has no data-loss gate; if its hooks restore backups, write restores: [\(first)], otherwise restores: []"
         return [Finding(.warning, .lossNotMeasured, at: runbook.path, message)]
     }
 

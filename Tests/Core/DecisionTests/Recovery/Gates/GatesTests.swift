@@ -201,6 +201,7 @@ import Testing
             case .readiness: blocker.gate == .readiness && inputs.target.databasesWithoutSource.isEmpty
             case .oldPrimary: !inputs.target.databasesWithoutSource.isEmpty
             case .unknownLoss: blocker.gate == .dataLoss && inputs.loss == nil
+            case .suspectBackup, .skew: false
             }
         #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(blocker.gate)))
     }

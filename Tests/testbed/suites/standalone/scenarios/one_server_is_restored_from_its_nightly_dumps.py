@@ -71,5 +71,5 @@ def run(laptop):
     undo = "holdfast executions undo site-1 --plan site.yaml"
     laptop.type("holdfast run site.yaml restore --accept-loss 2h").must_be(DONE, undo)
     expect(server.sql("SELECT id FROM orders", "shop") == "first", "the data is restored")
-    laptop.do(f"{undo} --reason mistake")
+    laptop.do(f"{undo} --accept-loss 1h --reason mistake")
     expect(server.sql("SELECT id FROM orders", "shop") == "damaged", "the restore is undone")
