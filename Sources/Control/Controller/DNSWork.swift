@@ -72,7 +72,7 @@ struct DNSWork: Sendable {
 
     // MARK: Preflight
 
-    /// The checks of every controller, and of every standalone run. They change nothing.
+    /// The checks of every controller, and of every standalone run. They change no value.
     func preflight() async -> DNSPreflight {
         let clock: DNSClockReading = await clock()
         guard case .ahead(let skew, _) = clock else { return DNSPreflight(clock: clock, neighbours: nil) }
@@ -95,7 +95,7 @@ struct DNSWork: Sendable {
             )
             return DNSChange(expected: present, values: present.values, ttl: record.ttl, token: task.token)
         }
-        return await factory.preflight(changes, in: task.group).map {
+        return await factory.preflight(changes, in: task.group, isBeforeMove: task.isBeforeMove).map {
             DNSFindings(obstacles: $0.obstacles, warnings: $0.warnings)
         }
     }

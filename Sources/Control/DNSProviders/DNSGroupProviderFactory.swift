@@ -10,6 +10,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     private let cluster: String?
     private let eventLoops: any EventLoopGroup
     private let limiter = UpdateLimiter()
+    private let testWrites = TestWriteSchedule()
     private let route53: Route53Providers
     private let cloudflare = CloudflareAPI.Shared()
 
@@ -33,7 +34,10 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
 
     private func makeProvider(for group: DNSGroup) throws(PortError) -> any PreflightProvider {
         switch group.uses.kind {
-        case .rfc2136: return try RFC2136Provider(for: group, limiter: limiter, eventLoops: eventLoops, time: time)
+        case .rfc2136:
+            var provider = try RFC2136Provider(for: group, limiter: limiter, eventLoops: eventLoops, time: time)
+            provider.testWrites = testWrites
+            return provider
         case .route53: return try route53.provider(for: group)
         case .cloudflare:
             let settings = try CloudflareSettings(group.with, of: "dns.\(group.id)")
@@ -53,13 +57,16 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
         return try Route53Steering(of: group, for: application, in: cluster, by: provider, asking: client)
     }
 
-    package func preflight(_ changes: [DNSChange], in group: DNSGroup) async -> (
+    package func preflight(_ changes: [DNSChange], in group: DNSGroup, isBeforeMove: Bool) async -> (
         obstacles: [String], warnings: [String]
     )? {
         var findings = PreflightFindings()
         do throws(PortError) {
             if !changes.isEmpty, !group.isSteered {
-                try await makeProvider(for: group).preflight(changes, into: &findings)
+                let provider: any PreflightProvider = try makeProvider(for: group)
+                try await provider.preflight(changes, into: &findings)
+                // Last, or the secondaries would be found behind it.
+                try await provider.testWrite(changes, isBeforeMove: isBeforeMove)
             }
         } catch {
             findings.obstacles.append(error.message)

@@ -7,6 +7,14 @@ protocol PreflightProvider: DNSProvider {
     ///
     /// - Throws: an obstacle that ends the preflight.
     func preflight(_ changes: [DNSChange], into findings: inout PreflightFindings) async throws(PortError)
+
+    /// Makes a write that changes no value: always before a move, and otherwise if one is due.
+    func testWrite(_ changes: [DNSChange], isBeforeMove: Bool) async throws(PortError)
+}
+
+extension PreflightProvider {
+    /// The storage of a hosted service is not tested.
+    func testWrite(_ changes: [DNSChange], isBeforeMove: Bool) async throws(PortError) {}
 }
 
 /// The results of a preflight, with at most one line for each name server.

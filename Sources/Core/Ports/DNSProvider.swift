@@ -31,10 +31,14 @@ package protocol DNSProviderFactory: Sendable {
     /// The steering backend of the group if its records are steered; otherwise `nil`.
     func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)?
 
-    /// What would keep changes like these from reaching every name server of the group. It changes nothing.
+    /// What would keep changes like these from reaching every name server of the group. It changes no value.
+    ///
+    /// A provider may make a test write: always before a move, and otherwise rarely.
     ///
     /// - Returns: one line for each finding; `nil` if the provider has no such checks.
-    func preflight(_ changes: [DNSChange], in group: DNSGroup) async -> (obstacles: [String], warnings: [String])?
+    func preflight(_ changes: [DNSChange], in group: DNSGroup, isBeforeMove: Bool) async -> (
+        obstacles: [String], warnings: [String]
+    )?
 
     /// The tokens that DNS shows without credentials, by the name of their record. Finding none proves nothing.
     func publicTokens(of group: DNSGroup) async -> [String: DNSToken]
@@ -43,7 +47,7 @@ package protocol DNSProviderFactory: Sendable {
 extension DNSProviderFactory {
     package func steering(of group: DNSGroup, for application: ApplicationID) -> (any DNSSteering)? { nil }
 
-    package func preflight(_ changes: [DNSChange], in group: DNSGroup) async -> (
+    package func preflight(_ changes: [DNSChange], in group: DNSGroup, isBeforeMove: Bool) async -> (
         obstacles: [String], warnings: [String]
     )? { nil }
 

@@ -45,6 +45,20 @@ import Testing
         #expect(found.obstacles.map { $0.contains("\(secondary.port) answers nothing for _holdfast.www") } == [true])
     }
 
+    @Test func nameServersThatThePlanOmitsAreNoted() async throws {
+        let server = try await NameServer(.bind, "\(Self.records)\n@ IN NS ns2\nns2 IN A 127.0.0.1")
+        defer { server.stop() }
+        let found = try await findings(server.provider(authoritative: [server.port]))
+        #expect(found.warnings.map { $0.contains("complete with.authoritative") } == [true])
+    }
+
+    @Test(arguments: [(1, 2, true), (2, 1, false), (.max, 1, true)] as [(UInt32, UInt32, Bool)])
+    func onlyAnOlderSerialIsNoted(serial: UInt32, primary: UInt32, isOlder: Bool) {
+        var found = PreflightFindings()
+        found.compare(serial: serial, of: "ns2", with: primary)
+        #expect(found.obstacles.isEmpty && found.warnings.isEmpty != isOlder)
+    }
+
     @Test func aStaleServerOfCloudflareIsAnObstacle() async throws {
         let zone = try await CloudflareZone([.init(name: "www.example.com", type: "A", content: "192.0.2.1")])
         #expect(try await findings(zone.provider()).obstacles == [])

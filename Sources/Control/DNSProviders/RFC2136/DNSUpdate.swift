@@ -42,6 +42,33 @@ package struct DNSUpdate: Hashable, Sendable {
         requireExactly(values, name, type)
     }
 
+    /// Requires exactly these records and tokens, and writes the same values again, which needs the permissions of a move.
+    init(keeping snapshots: [DNSRecordSnapshot], in zone: DNSName) throws(PortError) {
+        self.zone = zone
+        var tokenNames: Set<DNSName> = []
+        for snapshot in snapshots {
+            let id = try DNSRecordSetID(snapshot.key, in: zone)
+            let ttl: UInt32 = try Self.seconds(snapshot.ttl ?? .zero, of: id.name)
+            keep(try id.data(of: snapshot.values), id.name, id.type, ttl: ttl)
+            guard tokenNames.insert(id.tokenName).inserted else { continue }
+            keep(snapshot.tokenData, id.tokenName, .txt, ttl: ttl)
+        }
+    }
+
+    /// The same update, with another TTL for one of its record sets.
+    func settingTTL(_ ttl: UInt32, of name: DNSName, _ type: DNSTypeCode) -> DNSUpdate {
+        let set: [DNSRecord] = updates.filter { $0.name == name && $0.type == type && $0.recordClass == .internet }
+        var update: DNSUpdate = self
+        update.updates.removeAll { $0.name == name && $0.type == type }
+        update.replace(name, type, with: set.map(\.data), ttl: ttl)
+        return update
+    }
+
+    private mutating func keep(_ values: [DNSRecordData], _ name: DNSName, _ type: DNSTypeCode, ttl: UInt32) {
+        requireExactly(values, name, type)
+        replace(name, type, with: values, ttl: ttl)
+    }
+
     private mutating func append(_ change: DNSChange, to id: DNSRecordSetID) throws(PortError) {
         requireExactly(try id.data(of: change.expected.values), id.name, id.type)
         replace(id.name, id.type, with: try id.data(of: change.values), ttl: try Self.seconds(change.ttl, of: id.name))
@@ -51,11 +78,7 @@ package struct DNSUpdate: Hashable, Sendable {
     private mutating func appendToken(named name: DNSName, of changes: [DNSChange]) throws(PortError) {
         guard let first = changes.first else { return }
         let ttl = try Self.seconds(changes.map(\.ttl).min() ?? first.ttl, of: name)
-        requireExactly(
-            first.expected.token.map { DNSTokenText(text: $0).strings.map(DNSRecordData.text) } ?? [],
-            name,
-            .txt
-        )
+        requireExactly(first.expected.tokenData, name, .txt)
         replace(name, .txt, with: [.text([Array(first.token.description.utf8)])], ttl: ttl)
     }
 
@@ -162,6 +185,12 @@ extension [DNSChange] {
             sharing[id.tokenName] = first
         }
         return ids
+    }
+}
+
+extension DNSRecordSnapshot {
+    fileprivate var tokenData: [DNSRecordData] {
+        token.map { DNSTokenText(text: $0).strings.map(DNSRecordData.text) } ?? []
     }
 }
 

@@ -11,6 +11,7 @@ package struct RFC2136Provider: DNSProvider {
     let client: DNSClient
     let time: any TimeSource
     let polls = NameServerPollCache()
+    var testWrites = TestWriteSchedule()
     private var limiter = UpdateLimiter()
 
     package init(settings: RFC2136Settings, key: TSIGKey, eventLoops: any EventLoopGroup, time: any TimeSource) {
@@ -39,7 +40,9 @@ package struct RFC2136Provider: DNSProvider {
         let update = try DNSUpdate(of: changes, in: settings.zone)
         if changes.contains(where: { $0.expected.token == nil }) { try requireThatTheyCanMove(changes) }
         let reply: DNSReply = try await send(update.message)
-        guard let error = failure(of: reply, "the update of \(update.subject)") else { return }
+        guard let error = failure(of: reply, "the update of \(update.subject)") else {
+            return testWrites.noteSuccess(changes.map(\.expected.key), in: settings, at: time.now.instant)
+        }
         if reply.message.responseCode == .nameExists, let obstacle = await obstacle(toAliasesOf: changes) {
             throw PortError(error.code, obstacle)
         }
@@ -119,6 +122,8 @@ package struct RFC2136Provider: DNSProvider {
         case .noSuchName, .nameExists, .recordSetExists, .noSuchRecordSet:
             let why = "a record or token is no longer what was read; nothing was written"
             return PortError(.conditionFailed, "\(message): \(why)")
+        case .serverFailure where reply.message.opcode == .update:
+            return PortError(.unavailable, "\(message); see the server's log: often it cannot write the zone's journal")
         case .serverFailure: return PortError(.unavailable, "\(message); see the server's log")
         case .notAuthoritative: return PortError(transient, "\(message): \(notAuthoritative(reply))")
         case .refused:

@@ -52,6 +52,8 @@ package struct DNSTask: Hashable, Sendable {
     package var application: ApplicationID
     package var group: DNSGroup
     package var token: DNSToken
+    /// Whether a planned move waits for this preflight, which then includes a test write.
+    package var isBeforeMove: Bool = false
 
     package init(application: ApplicationID, group: DNSGroup, token: DNSToken) {
         self.application = application

@@ -31,7 +31,7 @@ extension Monitoring {
             return needs.reschedule(need, to: now.instant + DependencyProbes.intervalWhileFailing)
         }
         needs.note(reading.finding, of: need, at: now.instant)
-        needs.keep(reading, of: need, at: now.instant)
+        if task.isBeforeMove { needs.keep(reading, of: need, at: now.instant) }
         if let findings = reading.findings { needs.note(findings, of: need, at: now.instant) }
     }
 
@@ -190,7 +190,7 @@ struct DependencyProbes: Sendable {
         probes.change(need) { $0.lastReading = (reading, now) }
     }
 
-    /// What a group's last preflight found wrong, however briefly; `nil` if none has ended since then.
+    /// What a group's last preflight before a move found wrong, however briefly; `nil` if none has ended since then.
     func problems(of group: DNSGroupID, _ application: ApplicationID, since: Instant) -> [String]? {
         guard let (reading, at) = probes[.dns(application, group)]?.lastReading, at >= since else { return nil }
         return [reading.problem].compactMap(\.self) + (reading.findings?.obstacles ?? [])

@@ -59,7 +59,10 @@ import Testing
         #expect(proposals == 0 && cluster.writableRegions == ["a"])
     }
 
-    @Test(arguments: [DNSClockReading.unseen, .refused("the zone is frozen")])
+    @Test(arguments: [
+        DNSClockReading.unseen, .refused("the zone is frozen"),
+        .ahead(.zero, findings: DNSFindings(obstacles: ["SERVFAIL"])),
+    ])
     func nameServerThatHasJustFailedRefusesTheMove(reading: DNSClockReading) throws {
         cluster.dnsKey = reading
         let answer = try answer { write(replicating: true) }
@@ -71,6 +74,59 @@ import Testing
         cluster.logs[region]?[.misconfigured] = 1
         #expect(try answer { write(replicating: true) }.outcome == .refused)
         #expect(proposals == 0)
+        let notes = try cluster.readiness().notes ?? []
+        #expect(
+            notes.filter { $0.contains("is refused until") }.map { $0.hasSuffix("in \(region) is repaired") } == [true]
+        )
+        cluster.kill("a")
+        #expect(cluster.run(atMost: .seconds(30)) { cluster.activeRegion == "b" } != nil, "it holds no failover")
+    }
+
+    @Test func repairThatAgentsSeeLateRefusesNoMove() throws {
+        let end = cluster.now + .seconds(7)
+        let answer = try answer {
+            cluster.logs["b"]?[.misconfigured] = cluster.now < end ? 1 : nil
+            write(replicating: true)
+        }
+        #expect(answer.outcome == .done && cluster.now >= end)
+    }
+
+    @Test func deniedDrillDoesNotKeepWritingToTheZone() throws {
+        var plan = try #require(cluster.controller.cluster.applications["app"]?.plan)
+        let window = WeeklyWindow("Tue 22:31-23:30")
+        plan.drills = [
+            Drill(
+                id: "trip",
+                scenario: "switchover",
+                every: .seconds(365 * 86_400),
+                window: window,
+                stay: .seconds(60),
+                approval: false
+            )
+        ]
+        cluster.logs["a"]?[.testWrites] = 1
+        cluster.logs["b"]?[.misconfigured] = 1
+        cluster.apply(plan)
+        cluster.run(for: .seconds(5))
+        let before = cluster.dnsKeyProbes.count
+        cluster.run(for: .seconds(70))
+        #expect(proposals == 0 && cluster.dnsKeyProbes.count == before)
+        cluster.logs["b"]?[.misconfigured] = nil
+        _ = cluster.run(atMost: .seconds(30)) {
+            write(replicating: true)
+            return proposals == 1
+        }
+        #expect(proposals == 1 && cluster.dnsKeyProbes.count == before + 1)
+    }
+
+    @Test func periodicPreflightDoesNotReplaceTheTestWrite() throws {
+        let state = try #require(cluster.controller.cluster.applications["app"])
+        cluster.dnsKey = .ahead(.zero, findings: DNSFindings(obstacles: ["SERVFAIL"]))
+        let answer = try answer {
+            cluster.handle(.dnsClockMeasured(state.dnsTask(for: state.plan.dns[0]), .ahead(.zero)))
+            write(replicating: true)
+        }
+        #expect(answer.outcome == .refused && proposals == 0)
     }
 
     @Test func oneLostAnswerOfTheNameServerRefusesNoMove() throws {

@@ -20,7 +20,7 @@ struct CatchUpProbe: Sendable {
     fileprivate var awaited: [CheckDefinition]
     /// The DNS groups whose preflight has yet to pass, and when it was last started.
     fileprivate var groups: [DNSGroup]
-    fileprivate var askedAt: Instant
+    fileprivate var askedAt: Instant?
     /// Where the source's WAL ended in each check's first sample since the beginning.
     fileprivate var baselines: [CheckID: LogPosition] = [:]
 
@@ -97,19 +97,37 @@ extension Recovery {
         return probeCatchUp(of: target, for: intent, owner: .application(intent.application)).map { (target, $0) }
     }
 
-    /// What `holdfast ready` notes about checks that are too slow for the probe.
+    /// What `holdfast ready` notes about checks that are too slow for the probe, and about servers that it would refuse.
     func catchUpNotes(of state: ApplicationState) -> [String] {
         state.plan.scenarios.filter(\.waitsForLastWrite).flatMap { checksWithTestWrites(of: $0, state) }.unique
-            .filter { $0.every > CatchUpProbe.maxInterval }
-            .map {
-                "a planned move cannot test replication first: set checks.\($0.id).every to \(CatchUpProbe.maxInterval.text) or less"
-            }
+            .flatMap { catchUpNotes(on: $0, state) }
+    }
+
+    private func catchUpNotes(on check: CheckDefinition, _ state: ApplicationState) -> [String] {
+        guard check.every <= CatchUpProbe.maxInterval else {
+            return [
+                "a planned move cannot test replication first: set checks.\(check.id).every to \(CatchUpProbe.maxInterval.text) or less"
+            ]
+        }
+        guard !settings.isStandalone else { return [] }
+        let active: RegionID = state.assignment.region
+        return ([active] + state.plan.targets(from: active)).compactMap { region -> String? in
+            guard sample(of: check, with: .misconfigured, in: region, state, since: .boot) != nil else { return nil }
+            let move: String = region == active ? "a switchover" : "a switchover to \(region)"
+            return "\(move) is refused until the configuration of \(check.databaseText) in \(region) is repaired"
+        }
     }
 
     /// A preflight that has not ended by the timeout denies nothing: it waits for a secondary, which holds no move.
     private mutating func pollDNS(for probe: inout CatchUpProbe, _ state: ApplicationState, isOverdue: Bool) -> [Denial]
     {
-        let isRetryDue: Bool = now.instant >= probe.askedAt + CatchUpProbe.dnsRetryInterval
+        guard let askedAt = probe.askedAt else {
+            guard probe.awaited.isEmpty else { return [] }
+            probe.askedAt = now.instant
+            for group in probe.groups { startPreflight(of: group, state) }
+            return []
+        }
+        let isRetryDue: Bool = now.instant >= askedAt + CatchUpProbe.dnsRetryInterval
         var denials: [Denial] = []
         for group in probe.groups {
             guard let problems = monitoring.needs.problems(of: group.id, state.plan.application, since: probe.beganAt)
@@ -122,10 +140,16 @@ extension Recovery {
                 denials.append(Denial(.readiness, reason, code: .dependencyUnavailable))
             } else if isRetryDue {
                 probe.askedAt = now.instant
-                emitNow(.measureDNSClock(state.dnsTask(for: group)))
+                startPreflight(of: group, state)
             }
         }
         return denials
+    }
+
+    private mutating func startPreflight(of group: DNSGroup, _ state: ApplicationState) {
+        var task: DNSTask = state.dnsTask(for: group)
+        task.isBeforeMove = true
+        emitNow(.measureDNSClock(task))
     }
 
     private mutating func beginProbe(of target: RegionID, for cause: FailoverCause, _ state: ApplicationState)
@@ -136,14 +160,16 @@ extension Recovery {
         let groups: [DNSGroup] = state.plan.dns.filter { group in
             !group.isSteered && steps.contains { $0.action.changes(group.id) }
         }
-        for group in groups { emitNow(.measureDNSClock(state.dnsTask(for: group))) }
+        // A denied drill probes again and again, so it writes to the zone only once its databases have passed.
+        let isDeferred: Bool = cause.drill != nil
+        for group in groups where !isDeferred { startPreflight(of: group, state) }
         return CatchUpProbe(
             target: target,
             beganAt: now.instant,
             polledAt: now.instant,
             awaited: awaited,
             groups: groups,
-            askedAt: now.instant
+            askedAt: isDeferred ? nil : now.instant
         )
     }
 

@@ -22,6 +22,9 @@ scenarios:
   move:
     failover: true
     runbook: [{id: dns, uses: dns.failover, with: {record: public, to: "{{target}}"}, timeout: 5s}]
+  switchover:
+    failover: true
+    runbook: [{id: dns, uses: dns.failover, with: {record: public, to: "{{target}}"}, timeout: 5s}]
   repair:
     runbook: [{id: start, uses: hook, with: {region: "{{source}}", hook: start}}]
 """
@@ -51,7 +54,8 @@ def start_bind(laptop, name, addresses, zone="example.com"):
     laptop.write(f"{name}.conf", f"""include "dns.key"; controls {{ }};
         options {{ pid-file none; session-keyfile none; listen-on {{ {listed} }}; listen-on-v6 {{ {listed} }};
             recursion no; notify no; dnssec-validation no; }};
-        zone "{zone}" {{ type primary; file "{name}.zone"; allow-update {{ key holdfast; }}; }};""")
+        zone "{zone}" {{ type primary; file "{name}.zone"; update-policy {{ grant holdfast name other.{zone} A;
+            grant holdfast name shop.{zone} A; grant holdfast name _holdfast.shop.{zone} TXT; }}; }};""")
     programs.Program(laptop.shell(f"exec ./named -g -n 1 -c {name}.conf"), laptop.file(f"{name}.log"), laptop.home)
     wait_for("BIND", lambda: "hostmaster" in laptop.type(f"dig +short +tries=1 +time=1 @{addresses[0]} {zone} SOA").text)
 
@@ -74,6 +78,10 @@ def run(laptop):
 
     with socket.socket(type=socket.SOCK_DGRAM) as silent:
         silent.bind((SILENT, 53))
+        laptop.do("mkdir primary.zone.jnl")
+        laptop.type(READY).must_be(FAILED, "SERVFAIL to a test write")
+        laptop.type("holdfast run shop.yaml switchover --source-stopped east").must_be(REFUSED, "SERVFAIL to a test write")
+        laptop.do("rmdir primary.zone.jnl")
         update(PRIMARY, "other", "A 192.0.2.99")
         laptop.type(READY).must_be(DONE, "has serial 1", "lame delegation", SILENT, "unknown.example.net", "AAAA 2001:db8::10")
         update(STALE[0], "shop", "A 192.0.2.9")
