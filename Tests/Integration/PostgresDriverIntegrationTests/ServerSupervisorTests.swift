@@ -109,6 +109,17 @@ import Testing
         #expect(await eventually { await round(.postgresReplication).figure(.halted) != nil })
     }
 
+    @Test func shutdownNamesAHungCheckpointerAndNotTheSenderBehindIt() async throws {
+        let standby = try PostgresServer(following: server)
+        try await host.requireEqual(standby, server)
+        let query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"
+        let checkpointer = try #require(pid_t(try server.execute(query)))
+        kill(checkpointer, SIGSTOP)
+        defer { withExtendedLifetime(standby) { _ = kill(checkpointer, SIGCONT) } }
+        try host.control(server, "-W", "-m", "fast", "stop").expectSuccess()
+        #expect(await eventually { await round().summary.hasSuffix("these processes: checkpointer") })
+    }
+
     @Test(arguments: ["shut down", "fenced", "no lease", "not supervised"]) func serverIsNotStartedBehindAnyonesBack(
         why: String
     ) async throws {

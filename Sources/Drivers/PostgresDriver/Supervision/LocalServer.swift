@@ -68,8 +68,7 @@ struct LocalServer: Sendable {
             }
         self.condition = condition
         let remaining: Set<String> = condition == .stopped ? Set(unkilled.compactMap(\.backendType)) : []
-        let blockers: Set<String> = remaining.intersection(["client session", "walsender", "archiver"])
-        shutdownWaitsFor = (remaining.contains("client session") ? ["client session"] : blockers).sorted()
+        shutdownWaitsFor = remaining.isEmpty ? [] : Self.blockersOfShutdown(among: unkilled, control)
         // In the last phase of a shutdown, nothing is left that could commit.
         let isDrained: Bool =
             !remaining.isEmpty
@@ -77,6 +76,24 @@ struct LocalServer: Sendable {
         let isHalted: Bool = condition == .starting || isDrained || unkilled.isEmpty && condition != .notPrimary
         // Checkpoints are at multiples of eight.
         haltMark = isHalted ? control.map { $0.checkpoint + ($0.isClean ? 1 : 0) } ?? 0 : nil
+    }
+
+    /// Sessions end first. The checkpointer then stops the WAL senders and writes its checkpoint, which they and the archiver
+    /// pass on (PostgreSQL 15, `ShutdownXLOG`).
+    private static func blockersOfShutdown(among processes: [ProcessEntry], _ control: ControlHeader?) -> [String] {
+        let types: Set<String> = Set(processes.compactMap(\.backendType))
+        if types.contains("client session") { return ["client session"] }
+        let suspended: [String] = processes.filter { ProcessActivity(of: $0)?.state == "T" }.compactMap(\.backendType)
+        guard suspended.isEmpty else { return Set(suspended).sorted() }
+        let awaited: [String] =
+            if control?.isClean == true {
+                ["archiver", "walsender"]
+            } else if control?.isWritingLastCheckpoint == true {
+                ["checkpointer"]
+            } else {
+                ["checkpointer", "walsender"]
+            }
+        return awaited.filter { types.contains($0) }
     }
 }
 
@@ -95,6 +112,8 @@ private struct ControlHeader {
 
     /// `DB_SHUTDOWNED`.
     var isClean: Bool { state == 1 }
+    /// `DB_SHUTDOWNING`.
+    var isWritingLastCheckpoint: Bool { state == 3 }
     /// `DB_SHUTDOWNED_IN_RECOVERY` or `DB_IN_ARCHIVE_RECOVERY`.
     var isStandby: Bool { state == 2 || state == 5 }
 }
