@@ -1,4 +1,6 @@
+import Foundation
 import Glibc
+import Logging
 import Program
 import TestSupport
 import Testing
@@ -38,6 +40,24 @@ struct LogQueueTests {
             return $0 < 0 || $0 == position
         }
         #expect(isInOrder && position == 50_000 && numbers.contains { $0 < 0 })
+    }
+
+    @Test func neitherALoggerNorACLibraryWaitsForAStalledLog() async {
+        await #expect(processExitsWith: .success) {
+            var ends: [Int32] = [0, 0]
+            guard pipe(&ends) == 0, dup2(ends[1], STDERR_FILENO) >= 0 else { _exit(1) }
+            LoggingSystem.bootstrapHoldfast()
+            Thread.detachNewThread {
+                sleep(60)
+                _exit(1)
+            }
+            let line = String(repeating: "x", count: 4000)
+            for _ in 0..<100 {
+                Logger(label: "test").error("\(line)")
+                psignal(SIGINT, line)
+            }
+            _exit(0)
+        }
     }
 
     @Test func linesWaitForTheNextReaderOfANamedPipe() async throws {

@@ -58,8 +58,8 @@ import Testing
         #expect(cluster.epoch == (reconnects ? 1 : 2))
     }
 
-    @Test(arguments: [ServerFault.stopped, nil]) func verdictOfAnEarlierOutageMovesNoStoppedServer(fault: ServerFault?)
-    {
+    @Test(arguments: [ServerFault.stopped, .lost, nil], [false, true])
+    func verdictOfAnEarlierOutageMovesNoStoppedServer(fault: ServerFault?, isReportedLate: Bool) {
         let cluster = cluster(restartGrace: nil)
         _ = cluster.ask(.freeze(application: "app", reason: "reboot", duration: nil))
         cluster.serving.remove("a")
@@ -68,10 +68,11 @@ import Testing
         cluster.run(for: .seconds(5))
         _ = cluster.ask(.unfreeze(application: "app", reason: "done"))
         #expect(cluster.controller.cluster.applications["app"]?.verdicts["a"] != .healthy)
-        cluster.serverFaults["a"] = fault
         cluster.serving.remove("a")
+        if isReportedLate { cluster.run(for: Plan.postgres().detection.confirm / 2) }
+        cluster.serverFaults["a"] = fault
         cluster.run(for: .seconds(30))
-        #expect(cluster.epoch == (fault == nil ? 2 : 1))
+        #expect(cluster.epoch == (fault == .stopped ? 1 : 2))
     }
 
     @Test func locksThatDeadHostsLeaveHoldNoFailover() {
