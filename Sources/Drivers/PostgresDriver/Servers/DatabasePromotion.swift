@@ -46,8 +46,10 @@ package struct DatabasePromotion: DatabaseWork {
         let isPlanned = end != nil || origin?.isInPlace == true
         let source = isPlanned ? try? database.server?.source?.connectionString(of: name, in: environment) : nil
         let files = database.server.map { ServerFiles($0, report: print) }
+        let gate: PromotionGate? = PromotionGate(environment)
         let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
             if let source { try Self.requireFenced(source, of: place) }
+            if !request.wasMade { try gate?.requireOpen(for: place) }
             do throws(PortError) {
                 try files?.requireDiskSpaceForTimeline()
                 try request.note()
