@@ -114,7 +114,7 @@ struct MoveOptions: ParsableArguments {
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Gates to override, separated by commas: target-health, readiness, unknown-loss, old-primary.",
+            "Gates to override, separated by commas: target-health, readiness, unknown-loss, old-primary, suspect-backup, skew.",
             valueName: "gates"
         )
     )
@@ -159,7 +159,7 @@ struct MoveOptions: ParsableArguments {
         in environment: CommandEnvironment
     ) async throws(CommandFailure) -> OperatorAnswer {
         do throws(CommandFailure) {
-            return try await cluster.send(.move(request))
+            return try await cluster.send(cluster.resolvingTimes(in: .move(request), now: environment.now))
         } catch {
             guard output.output == .text, case .move(let move) = error.view, !move.denials.isEmpty else { throw error }
             environment.print(MoveText.lines(move))

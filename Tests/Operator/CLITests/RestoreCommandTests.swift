@@ -59,7 +59,7 @@ struct RestoreCommandTests {
     @Test func theConsoleRunsWhatItsDryRunHasShown() async throws {
         let (visit, page) = (try await Visit(controller), "confirm?order=run+printapp+restore")
         #expect(await visit.get(page).body.contains("&lt;tuesday&gt;"))
-        #expect(await visit.get(page + "&input.to=noon").body.contains("must be a time with its zone"))
+        #expect(await visit.get(page + "&input.to=soon").body.contains("must be a time with its zone"))
         let denied = await visit.get(page + "&input.to=2026-12-20+02:00Z").body
         #expect(denied.contains("<button disabled"))
         let link = try #require(

@@ -102,7 +102,7 @@ package final class Cluster: Sendable {
 
     /// Sends a command, and throws unless it succeeded.
     package func send(_ command: OperatorCommand) async throws(CommandFailure) -> OperatorAnswer {
-        let answer = try await answer(to: command)
+        let answer = try await answer(to: resolvingTimes(in: command))
         guard answer.outcome == .done else { throw CommandFailure(answer) }
         return answer
     }

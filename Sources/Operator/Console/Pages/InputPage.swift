@@ -26,7 +26,17 @@ struct InputPage {
         guard let scenario, let inputs = scenario.inputs, !inputs.isEmpty else { return nil }
         var problem: String?
         if !action.inputs.isEmpty {
-            do throws(InvalidInputs) { _ = try inputs.values(from: action.inputs) } catch { problem = error.message }
+            do throws(CommandFailure) {
+                let given: [String: String] = try await cluster.resolvingTimes(
+                    in: action.inputs,
+                    of: scenario,
+                    application
+                )
+                do throws(InvalidInputs) { _ = try inputs.values(from: given) } catch { problem = error.message }
+            } catch {
+                guard error.outcome == .usage else { throw error }
+                problem = error.message
+            }
             guard problem != nil else { return nil }
         }
         (self.action, self.inputs, self.problem, self.back, self.view) = (

@@ -4,7 +4,7 @@ import re
 import signal
 import time
 
-from testbed.support.answer import DONE, REFUSED, expect
+from testbed.support.answer import DONE, FAILED, REFUSED, expect
 from testbed.support.claims import wait_for
 from testbed.support.programs import Program
 
@@ -19,8 +19,9 @@ checks:
   backups: {uses: backup, with: {backup: uploads}}
 scenarios:
   restore:
+    inputs: {to: {default: latest}}
     runbook:
-      - {id: restore, uses: backup.restore, with: {region: home, backup: uploads}}
+      - {id: restore, uses: backup.restore, with: {region: home, backup: uploads, to: "{{inputs.to}}"}}
       - {id: ask, uses: approval, with: {question: "Switch?"}, needs: restore, timeout: 1h}
       - {id: switch, uses: backup.switch, with: {region: home, backup: uploads}, needs: ask}
   twice:
@@ -55,12 +56,17 @@ def run(laptop):
 
     printed = laptop.do(f"{RESTORE} --restore-only")
     laptop.do(f"ls uploads.restored-* && {re.search('to delete it: (.*)', printed)[1]} && ! ls uploads.restored-*")
+    by_hand = "holdfast agent backup restore uploads --config .holdfast/shop/agents/home/agent.json --to"
+    laptop.type(f"{by_hand} '2026-11-23 08:15'").must_be(FAILED, "has no time zone")
+    laptop.do(f'{by_hand} "$(date -R)"')
 
     laptop.forget()
     laptop.do(f"{RESTORE} --approve ask; echo damaged >uploads/a")
     laptop.forget()
-    laptop.type(RESTORE).must_be(REFUSED, "--approve ask")
-    tomorrow = f"{laptop.preload('tomorrow')} {RESTORE} --approve ask"
+    relative = f"{RESTORE} --input to='10 minutes ago'"
+    laptop.type(relative).must_be(REFUSED, "--approve ask")
+    laptop.type(f"{RESTORE} --input to='20 minutes ago' --approve ask").must_be(REFUSED, "other inputs")
+    tomorrow = f"{laptop.preload('tomorrow')} {relative} --approve ask"
     laptop.type(tomorrow).must_be(REFUSED, "--accept-loss")
     expect(laptop.lines("uploads/a") == ["damaged"], "production is unchanged")
     laptop.do(f"{tomorrow} --accept-loss 2d")
