@@ -2,6 +2,7 @@ import ArgumentParser
 import Client
 import Domain
 import OperatorAPI
+import Runbook
 
 /// `holdfast ready`.
 struct ReadyCommand: StandaloneCommand {
@@ -76,9 +77,12 @@ struct ReadyCommand: StandaloneCommand {
             if !isProbed {
                 (views[index].isReady, views[index].doubt) = (false, "the probes of the steps have not finished")
             }
+            let isUnmeasured: Bool = views[index].obstacles.contains { $0.code == .rpoUnmeasured }
             views[index].notes =
                 (views[index].notes ?? []) + ownership.dnsWarnings
-                + session.lintWarnings.map { "\($0.path): \($0.message)" }
+                + session.lintWarnings.filter { $0.code != .lossNotMeasured || !isUnmeasured }.map {
+                    "\($0.path): \($0.message)"
+                }
         }
         try show(views, in: session.environment)
     }

@@ -7,7 +7,6 @@ import Testing
     @Test func applyingAnOlderPlanListsRemovalsAndTheirAuthor() throws {
         let cluster = Cluster.healthy(.measured())
         var older = Plan.example()
-        older.objectives.rpo = nil
         let step = older.scenarios[0].runbook.removeLast()
         cluster.apply(older)
         let gone = "the rpo, check lag, step \(step.id) of \(older.scenarios[0].id)"
@@ -16,7 +15,9 @@ import Testing
     }
 
     @Test func planThatOnlyAddsIsAppliedWithoutSuchWords() {
-        let cluster = Cluster.healthy()
+        var first = Plan.measured()
+        first.checks.removeLast()
+        let cluster = Cluster.healthy(first)
         cluster.apply(.measured())
         #expect(cluster.answers.last?.message == "plan of app is applied, version 2; it changes: checks")
         cluster.apply(.measured())

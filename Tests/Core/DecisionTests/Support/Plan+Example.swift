@@ -5,7 +5,7 @@ extension Plan {
     static func example(mode: Scenario.Mode = .automatic) -> Plan {
         Plan(
             application: "app",
-            objectives: Objectives(rto: .seconds(3600), rpo: .seconds(900)),
+            objectives: Objectives(rto: .seconds(3600)),
             regions: [
                 PlannedRegion(id: "a", role: .active, endpoints: ["web": "http://a"]),
                 PlannedRegion(id: "b", role: .standby, endpoints: ["web": "http://b"]),
@@ -70,7 +70,7 @@ extension Plan {
     /// The example with a database, which only agents with its hooks can probe.
     static func withDatabase() -> Plan { example().adding("db", "postgres", with: ["database": "main"]) }
 
-    /// With one more check, which runs as often as the others.
+    /// With one more check, which runs as often as the others. A check on data comes with an RPO of 15 minutes.
     func adding(
         _ id: CheckID,
         _ kind: Use<CheckKind>,
@@ -81,6 +81,7 @@ extension Plan {
         var check = CheckDefinition(id: id, uses: kind, every: .milliseconds(500), timeout: .milliseconds(500))
         (check.with, check.measures) = (parameters, measures)
         plan.checks.append(check)
+        if measures != nil || kind == "backup" { plan.objectives.rpo = objectives.rpo ?? .seconds(900) }
         return plan
     }
 

@@ -107,11 +107,12 @@ extension Recovery {
     }
 
     private func notes(about state: ApplicationState, movingTo target: RegionID?) -> [String] {
+        let skew: [String] = state.plan.isSingleSite ? [] : skewObstacles(state).map(\.view.summary)
         let protection: [String] =
             monitoring.protectionNotes(of: state, movingTo: target)
             + monitoring.backupLapses(of: state, movingTo: target) + hookWarnings(of: state)
             + monitoring.supervisionNotes(of: state, movingTo: target) + catchUpNotes(of: state)
-            + fenceWarnings(of: state)
+            + fenceWarnings(of: state) + skew
         let store: String? = cluster.openIncident(about: .store).flatMap {
             $0.facts.contains(.storeFillingUp) ? "\($0.headline): holdfast incidents show \($0.id)" : nil
         }
@@ -192,7 +193,7 @@ extension Recovery {
             (open == nil ? denied : []) + silentStore() + unseen(state) + (blocks ?? []) + gapsInFences(state)
             + RegionLossAnalysis(of: state, in: monitoring).obstacles(to: target, needing: hooks) + laterEpoch(state)
             + shortfalls(of: state) { $0.dns == nil }
-        found += coldObstacles(state, to: target) + fencingObstacles(state)
+        found += coldObstacles(state, to: target) + fencingObstacles(state) + unmeasuredRPO(state.plan)
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
 

@@ -9,10 +9,47 @@ extension Recovery {
             !$0.movesRegion && state.denial(ofRunningInPlace: $0.id) == nil
         }
         let runbooks = repairs.flatMap { findings(inRunbookOf: $0, state) }.map(\.message).unique
-        return silentSite(state) + unusableBackups(state) + failedDrills(state)
+        let data: [FoundObstacle] = unmeasuredRPO(state.plan) + unusableBackups(state) + skewObstacles(state)
+        return silentSite(state) + data + failedDrills(state)
             + runbooks.map {
                 FoundObstacle(.runbook, .init($0, code: .runbookWouldFail), regions: [state.assignment.region])
             }
+    }
+
+    /// It closes no gate, and pages no one: a recovery with an unknown loss is better than none.
+    func unmeasuredRPO(_ plan: Plan) -> [FoundObstacle] {
+        guard !plan.isWatchOnly, plan.gauges(of: .replicationLag).isEmpty,
+            !plan.checks.contains(where: \.isAboutBackups)
+        else { return [] }
+        // A drill's report judges the drill's own RPO. One of zero in place means that no data is replaced.
+        let recoveries: [Scenario] = plan.scenarios.filter { scenario in
+            scenario.movesRegion || !plan.drills.contains { $0.scenario == scenario.id }
+        }
+        let objectives: [Duration?] = [plan.objectives.rpo] + recoveries.map { $0.objectives?.rpo }
+        guard let rpo = objectives.compactMap(\.self).first(where: { $0 > .zero }) else { return [] }
+        let obstacle = ReadinessView.Obstacle(
+            "no check measures the RPO of \(rpo.text), so a recovery may lose any amount of data",
+            code: .rpoUnmeasured,
+            remedy: .manual("add \(missingGauge(plan)); without data, remove rpo")
+        )
+        return [FoundObstacle(.shortfall, obstacle)]
+    }
+
+    /// The lines that would measure the loss, and where they go.
+    private func missingGauge(_ plan: Plan) -> String {
+        let restored: BackupName? = plan.scenarios.flatMap(\.runbook).compactMap(\.action.backup).first
+        if let database = plan.scenarios.flatMap(\.promotedDatabases).first {
+            return "`checks: {lag: {uses: postgres.replication, with: {database: \(database)}}}` to the plan"
+        }
+        let file: String = settings.isStandalone ? "its commands file" : "agent.yaml"
+        guard plan.isSingleSite || restored != nil else {
+            return """
+                `checks: {lag: {uses: hook, with: {hook: lag}, measures: replication-lag}}` to the plan, and a hook \
+                that prints `OK | \(ReplicationFigure.lag.rawValue)=SECONDS` to \(file)
+                """
+        }
+        let check: String = "`checks: {backups: {uses: backup, with: {backup: \(restored ?? "main")}}}` to the plan"
+        return restored == nil ? "\(check), and `backups: {main: {directory: PATH}}` to \(file)" : check
     }
 
     private func silentSite(_ state: ApplicationState) -> [FoundObstacle] {
