@@ -4,9 +4,21 @@ import OperatorAPI
 
 /// Renders recovery points as text. Times are exact, so that they can be pasted into `--input`.
 package enum RecoveryPointText {
+    package static let rangeNote: String =
+        "where the time is a range, the loss counts from its start, and a restore to a time needs its end"
+
     package static func lines(_ sets: [BackupSetView], _ times: TimeText) -> [StyledText] {
         guard !sets.isEmpty else { return [StyledText("no check watches backups; add one with uses: backup", .faint)] }
-        return Array(sets.map { lines(of: $0, times) }.joined(separator: [StyledText()]))
+        return Array(sets.map { lines(of: $0, times) + skipped(in: $0) }.joined(separator: [StyledText()]))
+    }
+
+    private static func skipped(in set: BackupSetView) -> [StyledText] {
+        let all: [SkippedBackup] = set.skipped ?? []
+        let lines: [StyledText] = all.reversed().map {
+            StyledText("skipped: ", .warning) + StyledText($0.summary)
+        }
+        guard all.contains(where: \.isSuspect) else { return lines }
+        return lines + [StyledText("to restore a suspect backup, name it and add --override suspect-backup", .faint)]
     }
 
     private static func lines(of set: BackupSetView, _ times: TimeText) -> [StyledText] {
@@ -22,16 +34,22 @@ package enum RecoveryPointText {
             let test = set.tests.first { $0.backup == point.backup }
             table.add(
                 StyledText(point.backup),
-                StyledText(point.time.description),
+                StyledText(point.time.description + (point.notableEnd.map { " to \($0)" } ?? "")),
                 StyledText(point.until?.description ?? "–"),
                 StyledText(point.bytes.map(ByteText.size) ?? "–"),
                 test.map { StyledText("\(times.relative($0.at)) (\($0.execution))") } ?? StyledText("never", .faint)
             )
         }
         lines += table.lines()
+        if set.points.contains(where: { $0.notableEnd != nil }) { lines.append(StyledText(rangeNote, .faint)) }
         guard set.omitted > 0 else { return lines }
         return lines + [
             StyledText("\(set.omitted) more; on the agent's host: holdfast-agent backup list \(set.name)", .faint)
         ]
     }
+}
+
+extension RecoveryPoint {
+    /// Its end, if a time between its start and that end would select an older backup.
+    package var notableEnd: Timestamp? { ended.flatMap { until == nil && $0 - time > .seconds(1) ? $0 : nil } }
 }

@@ -1,6 +1,7 @@
 import Client
 import Domain
 import OperatorAPI
+import Reports
 
 /// Each set of backups with its age and its last restore test and, for one application, its recovery points.
 struct BackupsPage {
@@ -28,7 +29,8 @@ struct BackupsPage {
             let advice: HTML = "<p>To list them here, add a check with <code>uses: backup</code> to the plan.</p>"
             return Page(section: "No backups are reported", "\(each: faults)\(advice)")
         }
-        let details: [HTML] = Set(sets.map(\.application)).count == 1 ? sets.map(points) : []
+        let details: [HTML] =
+            Set(sets.map(\.application)).count == 1 ? sets.flatMap { [points(of: $0), skipped(in: $0)] } : []
         return Page(
             section: "\(sets.count(where: \.isHealthy)) of \(sets.count) backup sets healthy",
             #"\#(each: faults)<ul class="rows">\#(each: sets.map(row))</ul>\#(each: details)"#
@@ -57,18 +59,37 @@ struct BackupsPage {
         test.map { view.link(view.times.relative($0.at), to: view.places.place(of: $0.execution)) } ?? "never"
     }
 
+    private func time(of point: RecoveryPoint) -> HTML {
+        guard let end = point.notableEnd else { return view.clock(point.time) }
+        return "\(view.clock(point.time)) to \(view.clock(end))"
+    }
+
+    private func skipped(in set: BackupSetView) -> HTML {
+        guard let all = set.skipped, !all.isEmpty else { return "" }
+        let rows: [[HTML]] = all.reversed().map {
+            ["\(text: $0.backup)", view.clock($0.time), $0.isSuspect ? "suspect" : "unusable", "\(text: $0.reason)"]
+        }
+        let advice: HTML = "<p>To restore a suspect backup, name it and override <code>suspect-backup</code>.</p>"
+        return """
+            <section><h2>Skipped backups of \(text: set.name) in \(text: set.region)</h2>\
+            \(HTML.table(["Backup", "Time", "State", "Reason"], rows))\(advice, if: all.contains(where: \.isSuspect))</section>
+            """
+    }
+
     private func points(of set: BackupSetView) -> HTML {
         guard !set.points.isEmpty else { return "" }
         let rows: [[HTML]] = set.points.reversed().map { point in
             [
-                "\(text: point.backup)", view.clock(point.time), point.until.map(view.clock) ?? "–",
+                "\(text: point.backup)", time(of: point), point.until.map(view.clock) ?? "–",
                 "\(text: point.bytes.map(ByteText.size) ?? "–")", test(set.tests.first { $0.backup == point.backup }),
             ]
         }
+        let hasRange: Bool = set.points.contains { $0.notableEnd != nil }
         let list: HTML = .command("holdfast-agent backup list \(ShellText.word(set.name.rawValue))")
         return """
             <section><h2>Recovery points of \(text: set.name) in \(text: set.region)</h2>\
             \(HTML.table(["Backup", "Time", "Any time until", "Size", "Tested"], rows))\
+            \("<p>\(text: RecoveryPointText.rangeNote.asSentence).</p>", if: hasRange)\
             \("<p>\(text: set.omitted) more; on the agent's host: \(list)</p>", if: set.omitted > 0)\
             <p class="lead">\(view.link("Restore with a scenario of the plan", to: view.places.place(of: .plans, set.application)))</p></section>
             """
