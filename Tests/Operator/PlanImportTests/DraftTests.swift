@@ -140,7 +140,14 @@ struct DraftTests {
         let draft = draft("## Restore test\n1. Try", dumps: Dumps(directory: "/dumps", entries: entries))
         let plan = try linted(draft.plan)
         #expect(plan.drills.map(\.scenario) == ["restore-test"] && plan.checks.count == 1)
-        #expect(draft.commands?.contains(#"names: "shop-*.sql.gz""#) == true)
-        #expect(draft.summary.notes.first?.contains("not wiki-*.dump") == true)
+        #expect(draft.commands?.contains(#"names: "shop-[0-9]*[0-9].sql.gz""#) == true)
+        #expect(draft.summary.notes.first?.contains("not wiki-[0-9]*[0-9].dump") == true)
+    }
+
+    @Test(arguments: ["shop-staging-2026-12-21.dump", "shop-2026-12-21-staging.dump"])
+    func aNewerDumpOfStagingIsNeitherChosenNorMatched(other: String) {
+        let dumps = Dumps(directory: "/dumps", entries: [other, "shop-2026-12-20.dump"])
+        let commands = draft("## Restore test\n1. Try", dumps: dumps).commands
+        #expect(commands?.contains(#"names: "shop-[0-9]*[0-9].dump""#) == true)
     }
 }

@@ -7,25 +7,37 @@ package struct Dumps: Sendable {
     package static let drill: String = "restore-test"
 
     private let directory: String
-    /// A pattern for each series of dumps, that of the newest first. They keep logs and checksums from counting as backups.
+    /// A pattern for each series of dumps, that of production's newest first. They keep logs and checksums from counting
+    /// as backups.
     let series: [String]
 
     /// `entries` are the names in the directory, the newest first.
     package init(directory: String, entries: [String]) {
         self.directory = directory
         var seen: Set<String> = []
-        series = entries.compactMap(Self.pattern).filter { seen.insert($0).inserted }
+        let ranked: [String] = entries.filter { !Self.isNonProduction($0) } + entries.filter(Self.isNonProduction)
+        series = ranked.compactMap(Self.pattern).filter { seen.insert($0).inserted }
     }
 
-    /// `shop-*.sql.gz` for `shop-2026-12-20.sql.gz`.
+    private static func isNonProduction(_ name: String) -> Bool {
+        let environments: Set<Substring> = ["staging", "stage", "stg", "preprod", "test", "dev", "qa", "uat"]
+        return !environments.isDisjoint(with: name.lowercased().split { !$0.isLetter })
+    }
+
+    /// `shop-[0-9]*[0-9].sql.gz` for `shop-2026-12-20.sql.gz`, so that no other word may precede or follow the date.
     private static func pattern(of name: String) -> String? {
         guard !name.hasPrefix("."), !Phrase(name).has("globals roles schema"),
             let suffix = name.firstMatch(
                 of: /\.(?:p?sql|pgsql|dump|pgdump|dmp|backup|bak|custom)(?:\.(?:gz|zst|lz4|xz|bz2))?$/
             )
         else { return nil }
-        let date: String.Index? = name.firstRange(of: /\d{4}|\d\d[-_.]\d\d/)?.lowerBound
-        return "\(name[..<(date ?? name.startIndex)].prefix { !"*?[\\".contains($0) })*\(suffix.0)"
+        let stem: Substring = name[..<suffix.range.lowerBound]
+        guard let date = stem.firstRange(of: /[0-9]{4}|[0-9]{2}[-_.][0-9]{2}/)?.lowerBound else {
+            return "*\(suffix.0)"
+        }
+        let prefix: String = stem[..<date].map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
+        let endsWithDate: Bool = stem[date...].wholeMatch(of: /[-_.:+T 0-9]+[0-9]/) != nil
+        return "\(prefix)[0-9]*\(endsWithDate ? "[0-9]" : "")\(suffix.0)"
     }
 
     func definition(named name: String) -> [String] {
