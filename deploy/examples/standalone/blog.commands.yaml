@@ -1,14 +1,29 @@
 # The commands of blog.yaml. They start in this directory, beside compose.yaml. backups/latest links to the newest set.
 hooks:
-  test-set:
+  # Drills and recoveries run the same commands. Only the destination differs.
+  load-set:
     run: |
-      cd "backups/$HOLDFAST_SET"
-      sha256sum --check SHA256SUMS
-      scratch=$(docker run --detach --network none --env POSTGRES_HOST_AUTH_METHOD=trust postgres:17)
-      trap 'docker rm --force --volumes "$scratch"' EXIT
-      until docker exec "$scratch" pg_isready --host 127.0.0.1; do sleep 1; done
-      docker exec --interactive "$scratch" pg_restore --username postgres --dbname postgres --no-owner --no-acl <blog.dump
-      echo "::output recovery_point=$(date --utc --reference blog.dump +%FT%TZ)"
+      set=backups/$HOLDFAST_SET
+      (cd "$set" && sha256sum --check SHA256SUMS)
+      if [ "$HOLDFAST_INTO" = production ]; then
+        docker compose up --wait db
+        db=$(docker compose ps --quiet db)
+        files=.
+      else
+        db=$(docker run --detach --network none --env POSTGRES_HOST_AUTH_METHOD=trust "$(docker compose config --images db)")
+        files=$(mktemp -d scratch.XXXX)
+        trap 'docker rm --force --volumes "$db"; rm -rf "$files"' EXIT
+      fi
+      postgres() { docker exec --interactive "$db" "$@" --username postgres --dbname postgres; }
+      until postgres pg_isready --host 127.0.0.1; do sleep 1; done
+      # Only a new server needs the roles: an existing one keeps its passwords.
+      if [ "$(postgres psql -Atc 'SELECT count(*) FROM pg_user')" = 1 ]; then
+        sed '/ ROLE postgres[ ;]/d' "$set/roles.sql" | postgres psql
+      fi
+      postgres pg_restore --create --clean --if-exists <"$set/blog.dump"
+      # Only uploads/ is restored: this directory also holds the plan, and the journal in .holdfast.
+      tar -xf "$set/uploads.tar" -C "$files" uploads
+      echo "::output recovery_point=$(date --utc --reference "$set/blog.dump" +%FT%TZ)"
   stop-web:
     command: [docker, compose, stop, web]
   keep-current:
@@ -17,10 +32,5 @@ hooks:
       kept=$(mktemp -d "kept/$HOLDFAST_EXECUTION.XXXX")
       docker compose exec -T db pg_dump --username postgres --format custom blog >"$kept/blog.dump"
       if [ -d uploads ]; then mv uploads "$kept"; fi
-  load-set:
-    run: |
-      docker compose up --wait db
-      docker compose exec -T db pg_restore --username postgres --dbname postgres --create --clean --if-exists <"backups/$HOLDFAST_SET/blog.dump"
-      tar -xf "backups/$HOLDFAST_SET/uploads.tar"
   start:
     command: [docker, compose, up, --wait]

@@ -29,12 +29,15 @@ def run(laptop):
     laptop.do("mkdir -p backups/latest uploads && echo good >uploads/a && tar -cf backups/latest/uploads.tar uploads")
     laptop.do("echo bad >uploads/a && cd backups/latest && touch blog.dump && sha256sum * >SHA256SUMS")
     laptop.do("holdfast drill run blog.yaml weekly")
-    called("docker run", "docker rm")
+    load = "docker exec --interactive  pg_restore --create --clean --if-exists --username"
+    called("docker run", load, "docker rm")
+    expect(laptop.do("cat uploads/a").split() == ["bad"], "the drill leaves the uploads alone")
+    laptop.do("holdfast ready blog.yaml")
     laptop.do("holdfast run blog.yaml wrong-data --input set=latest --approve confirm")
-    called("docker compose stop", "docker compose exec -T db pg_dump", "docker compose exec -T db pg_restore")
+    called("docker compose stop", "docker compose exec -T db pg_dump", "docker compose ps", load)
     expect(laptop.do("cat uploads/a kept/*/uploads/a").split() == ["good", "bad"], "the uploads are restored, the old ones kept")
     laptop.do("holdfast run blog.yaml server-lost --input set=latest --approve fetch,finish")
-    called("docker compose exec -T db pg_restore", "docker compose up")
+    called("docker compose ps", load, "docker compose up")
 
     laptop.write("down-us-east-1", "")
     laptop.do("holdfast run orders.yaml triage --approve decide")
