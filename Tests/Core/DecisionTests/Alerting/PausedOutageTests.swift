@@ -64,6 +64,24 @@ import Testing
         #expect(pages(of: cluster).count == 1 && cluster.pages.contains { $0.severity == .resolved })
     }
 
+    @Test func outageThatIsEndingRecommendsNeitherRepairNorResume() throws {
+        let cluster = paused()
+        cluster.serving.remove("a")
+        cluster.run(for: .seconds(20))
+        #expect(briefing(cluster)?.next.command.contains("resume") == true)
+        cluster.serving.insert("a")
+        try #require(
+            cluster.run(atMost: .seconds(5)) { briefing(cluster)?.headline.contains("is recovering") == true } != nil
+        )
+        let ending = try #require(briefing(cluster))
+        #expect(ending.service == .unknown && ending.next.command == "holdfast status" && ending.choices.isEmpty)
+        #expect(!ending.wrong.contains { $0.contains("db down") || $0.contains("repair") }, "\(ending.wrong)")
+        let took = cluster.run(atMost: .seconds(10)) {
+            briefing(cluster)?.wrong.contains { $0.hasSuffix("does not count as healthy yet") } == true
+        }
+        #expect(took != nil)
+    }
+
     @Test func fenceThatDoesNotReopenAfterARebootPages() {
         let cluster = paused(stopping: ["a1"])
         cluster.agents["a1"]?.fenceTakes = .seconds(60)

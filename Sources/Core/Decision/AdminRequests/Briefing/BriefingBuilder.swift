@@ -43,7 +43,10 @@ struct BriefingBuilder {
     }
 
     /// A base briefing that only says what is wrong.
-    func make(_ need: Briefing.Need, _ summary: String, next: Briefing.Next) -> Briefing {
+    func make(_ need: Briefing.Need, _ summary: String, next: Briefing.Next, service: Briefing.Service? = nil)
+        -> Briefing
+    {
+        let service: Briefing.Service = service ?? self.service
         var briefing = Briefing(
             service,
             need,
@@ -308,6 +311,13 @@ struct BriefingBuilder {
                 ?? "the scenario \(scenario.id), which \(scenario.mode == .automatic ? "starts automatically" : "asks for approval")\(lasting)"
             return briefing
         }
+        // A failover would lose writes to end an outage that is ending anyway.
+        if graph.isOutageEnding {
+            let next = Briefing.Next("to see whether it has recovered, and your options if not", "holdfast status")
+            var briefing: Briefing = make(.patience, summary, next: next, service: .unknown)
+            briefing.waitsFor = "the checks of \(active) to keep passing, which loses nothing"
+            return briefing
+        }
         let isHeld = scenario != nil
         var briefing = make(
             .action,
@@ -364,7 +374,9 @@ struct BriefingBuilder {
     }
 
     private func serving() -> Briefing {
-        let readiness = recovery.readiness(of: state)
+        var readiness: ReadinessView = recovery.readiness(of: state)
+        // It closes no gate.
+        readiness.obstacles.removeAll { $0.code == .rpoUnmeasured }
         let (noun, verb) = state.plan.isSingleSite ? ("recovery", "recover") : ("failover", "fail over")
         let ready = Briefing.Next("to see whether a \(noun) would succeed now", "holdfast ready \(application)")
         let roots: [Node] = graph.rootCauses

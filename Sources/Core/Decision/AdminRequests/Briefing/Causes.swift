@@ -23,7 +23,9 @@ extension BriefingBuilder {
                 !state.isDormant(region),
                 !graph.nodes.contains(where: { $0.region == region && $0.problem != nil && $0.kind != .dns })
             else { return nil }
-            return verdict.plainDescription(region)
+            return monitoring.suspected(region, of: state)?.verdict == .healthy && verdict != .unknown
+                ? "\(region) was \(verdict == .failed ? "down" : verdict.rawValue), and does not count as healthy yet"
+                : verdict.plainDescription(region)
         }
         return verdicts + graph.rootCauses.dropFirst(DependencyGraph.maxCausesShown).compactMap(\.problem)
     }

@@ -84,6 +84,7 @@ extension GraphBuilder {
         } else if !down.isEmpty {
             node.label = node.label ?? "down"
             node.mark(.failed, "\(title) \(down.failure)", evidence: down.map(\.text), remedy: remedy)
+            noteRecovery(of: &node, from: down)
         } else if region == active, move == nil,
             let refusing = monitoring.refusingDatabase(of: application, in: region), refusing.database.name == name
         {
@@ -106,6 +107,13 @@ extension GraphBuilder {
             node.evidence = seen.prefix(2).map(\.text)
         }
         graph.add(node, impact, failing: (down + idle).map(\.check.id))
+    }
+
+    /// A node whose failed checks all pass again needs no repair.
+    private mutating func noteRecovery(of node: inout Node, from down: [Result]) {
+        guard down.allSatisfy(\.isRecovering) else { return }
+        node.remedy = .manual("wait until its checks count as up; to see whether they do", check: "holdfast status")
+        graph.noteRecovering(node.id)
     }
 
     /// Whether the server there answers, and is fenced only because of the planned move under way, or until its rollback is done.
@@ -190,6 +198,7 @@ extension GraphBuilder {
                 evidence: hints + down.map(\.text),
                 remedy: remedy
             )
+            noteRecovery(of: &node, from: down)
         } else if against.count > votes.count / 2, !isSeenUp {
             node.mark(
                 .failed,

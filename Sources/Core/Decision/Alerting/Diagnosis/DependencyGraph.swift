@@ -28,6 +28,7 @@ struct DependencyGraph {
     private var roots: [NodeID: [NodeID]] = [:]
     private var impacts: [NodeID: Impact] = [:]
     private var failingChecks: [CheckID: [NodeID]] = [:]
+    private var recovering: Set<NodeID> = []
 
     subscript(id: NodeID) -> Node? { indices[id].map { nodes[$0] } }
 
@@ -55,6 +56,9 @@ struct DependencyGraph {
         nodes.append(node)
     }
 
+    /// Notes that all failed checks of a node pass again, though not yet often enough to count as up.
+    mutating func noteRecovering(_ id: NodeID) { recovering.insert(id) }
+
     func ids(of kinds: SystemMap.Kind..., in regions: [RegionID]? = nil) -> [NodeID] {
         nodes.filter { node in kinds.contains(node.kind) && regions?.contains { $0 == node.region } ?? true }.map(\.id)
     }
@@ -73,6 +77,9 @@ struct DependencyGraph {
 
     /// Those that keep the application from serving, or the controllers from deciding.
     var causesOfOutage: [Node] { rootCauses.filter { impacts[$0.id] ?? .precaution <= .service } }
+
+    /// Whether every cause of the outage passes its checks again.
+    var isOutageEnding: Bool { !causesOfOutage.isEmpty && causesOfOutage.allSatisfy { recovering.contains($0.id) } }
 
     /// The root causes that explain these nodes, the most urgent first.
     func rootCauses(of symptoms: [NodeID]) -> [Node] {

@@ -109,7 +109,10 @@ struct GraphBuilder {
         /// One that passes again still holds a move, until it counts as up.
         var isDown: Bool { report.status == .down }
         var isRecovering: Bool { report.latest.outcome == .passed }
-        var text: String { "agent \(agent): \(check.id) \(report.status.rawValue), \(report.latest.summary)" }
+        var text: String {
+            let status: String = isDown && isRecovering ? "passes again" : report.status.rawValue
+            return "agent \(agent): \(check.id) \(status), \(report.latest.summary)"
+        }
     }
 
     /// The first few results of each check that counts in the region, failures first.
