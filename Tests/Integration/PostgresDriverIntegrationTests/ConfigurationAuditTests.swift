@@ -88,19 +88,47 @@ import Testing
         #expect(await reports("GRANT pg_read_all_stats"))
         try primary.execute("GRANT pg_read_all_stats TO rejoin")
         #expect(await reports("user shop and database postgres", isDefect: true))
-        try write("host all agent,shop all trust", to: "pg_hba.conf", of: standby)
+        try write("host all agent,shop,postgres all trust", to: "pg_hba.conf", of: standby)
         #expect(await reports(nil))
+        try primary.execute("ALTER ROLE rejoin NOLOGIN")
+        #expect(await reports("the primary cannot be queried"))
         try standby.execute("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()")
         #expect(await reports("would take no writes", isDefect: true))
+        try standby.execute("ALTER SYSTEM RESET default_transaction_read_only", "SELECT pg_reload_conf()")
+        #expect(await reports("the primary cannot be queried"))
+        try write("wrok_mem = 1MB", to: "postgresql.auto.conf", of: standby)
+        #expect(await reports("would not start again", isDefect: true))
+    }
+
+    @Test func auditThatFailsIsNotedAndRefusesNoMove() async throws {
+        let (host, server) = (try ServerHost(), try PostgresServer())
+        let audit = ConfigurationAudit(
+            DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition),
+            named: "main",
+            environment: ["DSN": server.place(user: "nobody")]
+        )
+        await audit.refresh()
+        let seen = audit.annotate(Observation(outcome: .passed, summary: "", took: .zero, figures: ["a": 1]), in: "a")
+        #expect(seen.notes?.first?.contains("is not checked for configuration errors") == true)
+        #expect(seen.figure(.misconfigured) == nil)
     }
 
     @Test func unloggedTablesAreFoundInAnyDatabaseExceptThoseOfTheFence() throws {
         let server = try PostgresServer()
         try server.execute("CREATE DATABASE shop", "CREATE SCHEMA holdfast; CREATE UNLOGGED TABLE holdfast.closed ()")
-        #expect(try UnloggedTables.first(at: server.place(), within: .seconds(60)) == nil)
+        #expect(try UnloggedTables(at: server.place(), within: .seconds(60)).warning == nil)
         _ = try PostgresConnection(server.place() + " dbname=shop", until: .now + .seconds(60)).ask(
             "CREATE UNLOGGED TABLE carts ()"
         )
-        #expect(try UnloggedTables.first(at: server.place(), within: .seconds(60)) == "shop.public.carts")
+        #expect(try UnloggedTables(at: server.place(), within: .seconds(60)).first == "shop.public.carts")
+        try server.execute("CREATE ROLE agent LOGIN")
+        for (change, reason) in [
+            ("ALTER DATABASE shop CONNECTION LIMIT 0", "too many connections"),
+            ("REVOKE CONNECT ON DATABASE shop FROM PUBLIC", "GRANT CONNECT"),
+        ] {
+            try server.execute(change)
+            let warning = try UnloggedTables(at: server.place(user: "agent"), within: .seconds(60)).warning ?? ""
+            #expect(warning.contains("not checked for unlogged tables in database shop") && warning.contains(reason))
+        }
     }
 }

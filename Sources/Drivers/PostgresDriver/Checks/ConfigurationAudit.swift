@@ -12,6 +12,8 @@ final class ConfigurationAudit: Sendable {
         var defects: [String] = []
         /// They refuse no move.
         var warnings: [String] = []
+        /// Set if the last audit has failed, so that the others may be outdated.
+        var failure: String?
     }
 
     private struct Client {
@@ -26,7 +28,7 @@ final class ConfigurationAudit: Sendable {
     private let findings = Mutex(Findings())
     /// The recent clients of its source. An application without a pool is not in every sample.
     private let clients = Mutex<[ClientLogin: Client]>([:])
-    private let tableScan = Mutex<(at: Instant, unlogged: String?)?>(nil)
+    private let tableScan = Mutex<(at: Instant, warning: String?)?>(nil)
 
     init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
         self.definition = definition
@@ -38,14 +40,24 @@ final class ConfigurationAudit: Sendable {
     func refresh() async {
         guard definition.server != nil, let place = try? definition.place.connectionString(of: name, in: environment)
         else { return }
-        let found: Findings? = await DedicatedThread.run { try? self.audit(at: place) }
-        if let found { findings.withLock { $0 = found } }
+        let found: Findings = await DedicatedThread.run { self.latestFindings(at: place) }
+        findings.withLock { $0 = found }
+    }
+
+    private func latestFindings(at place: String) -> Findings {
+        do throws(PostgresFailure) {
+            return try audit(at: place)
+        } catch {
+            var last: Findings = findings.withLock { $0 }
+            last.failure = "is not checked for configuration errors: \(error.message)"
+            return last
+        }
     }
 
     /// The observation with the findings as its first notes.
     func annotate(_ observation: Observation, in region: RegionID) -> Observation {
         let found: Findings = findings.withLock { $0 }
-        let texts: [String] = found.defects + found.warnings
+        let texts: [String] = found.defects + [found.failure].compactMap(\.self) + found.warnings
         guard !texts.isEmpty, !observation.figures.isEmpty else { return observation }
         var result: Observation = observation
         result.notes = texts.map { "database \(name) in \(region) \($0)" } + (observation.notes ?? [])
@@ -71,16 +83,9 @@ final class ConfigurationAudit: Sendable {
                 "would take no writes once promoted: turn default_transaction_read_only off there, and reload"
             )
         }
-        if let table = unloggedTable(at: place) {
-            found.warnings.append(
-                "lacks the rows of unlogged tables such as \(table): every move empties them, unless you SET LOGGED"
-            )
-        }
-        guard let source else { return found }
-        if (try? sampleClients(at: source)) == false {
-            found.warnings.append(
-                "is not checked for missing pg_hba.conf rules: on the primary, GRANT pg_read_all_stats TO the role of source_dsn_file"
-            )
+        if let warning = unloggedTablesWarning(at: place) { found.warnings.append(warning) }
+        if let reason = refreshClients() {
+            found.warnings.append("is not checked for missing pg_hba.conf rules: \(reason)")
         }
         let writers: [ClientLogin: Client] = clients.withLock { $0.filter { $0.value.writes != false } }
         for login in writers.keys.sorted(by: { ($0.role, $0.database) < ($1.role, $1.database) }) {
@@ -99,12 +104,27 @@ final class ConfigurationAudit: Sendable {
     }
 
     /// A scan connects to every database, so it is repeated less often.
-    private func unloggedTable(at place: String) -> String? {
+    private func unloggedTablesWarning(at place: String) -> String? {
         let now: Instant = SystemTime().instant
-        if let last = tableScan.withLock({ $0 }), now - last.at < Self.tableScanInterval { return last.unlogged }
-        let table: String? = try? UnloggedTables.first(at: place, within: Self.timeLimit)
-        tableScan.withLock { $0 = (now, table) }
-        return table
+        if let last = tableScan.withLock({ $0 }), now - last.at < Self.tableScanInterval { return last.warning }
+        do throws(PostgresFailure) {
+            let warning: String? = try UnloggedTables(at: place, within: Self.timeLimit).warning
+            tableScan.withLock { $0 = (now, warning) }
+            return warning
+        } catch {
+            return "is not checked for unlogged tables: \(error.message)"
+        }
+    }
+
+    /// - Returns: why the primary's clients could not be sampled.
+    private func refreshClients() -> String? {
+        guard let source else { return "its agent needs a valid server.source_dsn_file" }
+        do throws(PostgresFailure) {
+            return try sampleClients(at: source)
+                ? nil : "on the primary, GRANT pg_read_all_stats TO the role of source_dsn_file"
+        } catch {
+            return "the primary cannot be queried with source_dsn_file: \(error.message)"
+        }
     }
 
     /// The connection string of the primary, among the servers that it may follow.
@@ -137,4 +157,16 @@ final class ConfigurationAudit: Sendable {
     private static let maxClients: Int = 1000
     private static let maxWarnings: Int = 3
     private static let tableScanInterval: Duration = .seconds(60)
+}
+
+extension UnloggedTables {
+    /// Continues "database NAME in REGION"; `nil` only if every database was searched, and has none.
+    var warning: String? {
+        if let first {
+            return "lacks the rows of unlogged tables such as \(first): every move empties them, unless you SET LOGGED"
+        }
+        guard let (database, reason) = skipped.first else { return nil }
+        let others: String = skipped.count > 1 ? " and \(skipped.count - 1) more" : ""
+        return "is not checked for unlogged tables in database \(database)\(others): \(reason)"
+    }
 }
