@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from testbed.bench import beside
+from testbed.bench import listing
 from testbed.bench import many
 from testbed.bench import objects
 from testbed.bench import overload
@@ -71,6 +72,7 @@ def main():
     switchover.add_command(commands)
     objects.add_command(commands)
     restore.add_command(commands)
+    listing.add_command(commands)
     chosen = options.parse_args()
     if "validate" in chosen:
         chosen.validate(chosen)
