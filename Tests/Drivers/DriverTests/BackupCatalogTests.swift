@@ -59,6 +59,7 @@ struct BackupCatalogTests {
     @Test(arguments: [
         ["shop-DATE.sql", "shop-DATE.sql.gz"], ["weekly/db_DATE.Sunday.sql", "daily/db_DATE.Monday.sql"],
         ["db-DATE-4711.sql", "db-DATE-98.sql"], ["db-DATE-3fa91bc.sql", "db-DATE-ffe0a11.sql"],
+        ["DATE_v16.4.tar", "DATE_v16.5.tar"], ["db-a1b2c3d-DATE.sql", "db-ffe0a11-DATE.sql"],
         ["db.sql.1.gz", "db.sql.gz"], ["DATE/shop.dump", "DATE/shop.dump"], ["first.dump", "second.dump"],
         ["db-22-11-2026.sql", "db-23-11-2026.sql"], ["shop_backup_Sun.sql", "shop_backup_Mon.sql"],
     ])
@@ -74,6 +75,15 @@ struct BackupCatalogTests {
         #expect(latest(catalog(backups)) == backups[0].name)
         (backups[0].origin, backups[1].origin) = (.unknown, .other("it is of test"))
         #expect(latest(catalog(backups)) == backups[0].name)
+    }
+
+    @Test func numberedDatabasesAreNotTakenForOneJob() {
+        #expect(latest(catalog([file("DATE/tenant_1.sql", 2), file("DATE/tenant_2.sql", 1.9)])) == nil)
+    }
+
+    @Test func renamedJobFailsTheCheckUntilItIsChosen() {
+        let all = catalog(good + [file("prod-DATE.sql", 1), file("prod-DATE.sql", 0)])
+        #expect(problems(all).map { $0.contains("set names") } == [true])
     }
 
     @Test func overrideRestoresASuspectBackupButNoDamagedOne() throws {

@@ -20,6 +20,7 @@ struct ProfileComparisonTests {
         #expect(doubts(usual, ["a": 100, "b": 49], usual) == ["b has 49 rows, and in production at least 100"])
         #expect(doubts(nil, ["a": 1, "b": 1], usual) == ["it has 2 rows, and production at least 200"])
         #expect(doubts(usual, ["a": 0], [:], isRecent: false) == ["it has 0 rows, and production at least 200"])
+        #expect(doubts(nil, ["a": 900, "b": 0], ["a": 900, "b": 500]).count == 1)
         #expect(doubts(nil, ["a": 0], nil) == ["it has no rows"])
     }
 

@@ -150,32 +150,21 @@ package struct BackupCatalog: Sendable {
     /// One directory may have the backups of several databases.
     private mutating func chooseSeries() {
         guard let setting = listing.filterSetting else { return }
-        let files: [BackupFacts] = entries.map(\.facts).filter { $0.isRecognized && !$0.isForeign }
-        func series(where matches: (BackupFacts, BackupFileName) -> Bool) -> Set<[String]> {
-            Set(files.compactMap { facts in facts.file.flatMap { matches(facts, $0.name) ? $0.name.series : nil } })
-        }
-        let named: Set<[String]> = series { _, name in listing.subject.map(name.isNamed) ?? false }
-        let dated: Set<[String]> = series { _, name in name.isDated }
-        let proven: Set<[String]> = series { facts, name in name.isDated && facts.origin == .production }
-        // One file that an operator has left there does not outrank a job.
-        let job: Set<[String]> = named.isDisjoint(with: dated) ? proven.isEmpty ? dated : proven : []
-        let chosen: Set<[String]> = named.union(job.count == 1 ? job : [])
-        guard !chosen.isEmpty || !job.isEmpty else {
-            mixesNames = series { facts, _ in facts.origin != .production }.count > 1
-            return
-        }
-        let isAmbiguous: Bool = job.count > 1 || !named.isEmpty && !job.isEmpty && proven.isEmpty
-        let examples: [String] = named.union(job).compactMap { one in files.last { $0.file?.name.series == one }?.name }
-        let list: String = examples.sorted().prefix(2).joined(separator: " and ")
+        let choice = BackupSeries(entries.map(\.facts).filter { $0.isRecognized && !$0.isForeign }, of: listing.subject)
+        mixesNames = choice.mixesNames
         for index in entries.indices {
-            let facts: BackupFacts = entries[index].facts
-            guard let name = facts.file?.name, !facts.isForeign else { continue }
+            guard let name = entries[index].facts.file?.name, !entries[index].facts.isForeign else { continue }
             if case .ignored = entries[index].standing { continue }
-            if isAmbiguous {
-                let reason: String = "\(list) may be backups of different data; choose one series with \(setting)"
+            if choice.isAmbiguous {
+                let reason: String =
+                    "\(choice.examples) may be backups of different data; choose one series with \(setting)"
                 entries[index].standing = .suspect(.implausible, reason)
-            } else if !chosen.contains(name.series) {
-                entries[index].standing = .suspect(.foreign, "it is not named like \(list); to use it, set \(setting)")
+            } else if choice.chosen?.contains(name.series) == false {
+                let reason: String = "it is not named like \(choice.examples); to use it, set \(setting)"
+                entries[index].standing = .suspect(
+                    choice.successors.contains(name.series) ? .implausible : .foreign,
+                    reason
+                )
             }
         }
     }

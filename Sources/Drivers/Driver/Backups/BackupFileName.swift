@@ -29,8 +29,10 @@ struct BackupFileName: Hashable, Sendable {
         var scanner = DateScanner(stem)
         let (before, after): ([UInt8], [UInt8]) = scanner.removeDates()
         (date, isDated) = (scanner.date, scanner.hasFound)
-        // Before a date, a number tells databases apart. Elsewhere it is a counter, a process ID or a commit.
-        let kept: [String] = Self.words(in: before) + Self.words(in: after).filter { !Self.isSerial($0) }
+        // A number tells databases apart, unless it counts rotations or is a process ID that follows the date.
+        let tail: [String] = Self.words(in: after)
+        let rest: [String] = isDated ? Array(tail.drop(while: Self.isNumber)) : tail.filter { !Self.isNumber($0) }
+        let kept: [String] = (Self.words(in: before) + rest).filter { !Self.isCommit($0) }
         var seen: Set<String> = []
         series = kept.filter { !Self.schedule.contains($0) && seen.insert($0).inserted }
     }
@@ -45,8 +47,10 @@ struct BackupFileName: Hashable, Sendable {
         bytes.split { !$0.isDigit && !$0.isLetter }.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    private static func isSerial(_ word: String) -> Bool {
-        word.utf8.allSatisfy(\.isDigit) || word.count >= 7 && word.allSatisfy(\.isHexDigit)
+    private static func isNumber(_ word: String) -> Bool { word.utf8.allSatisfy(\.isDigit) }
+
+    private static func isCommit(_ word: String) -> Bool {
+        word.utf8.count >= 7 && word.allSatisfy(\.isHexDigit) && !isNumber(word)
     }
 
     private static let suffixes: Set<Substring> = Set(

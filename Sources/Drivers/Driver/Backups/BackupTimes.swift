@@ -9,6 +9,10 @@ extension [BackupFacts] {
         for index in indices {
             guard let file = self[index].file else { continue }
             self[index].point.narrow(to: file.written)
+            // A file without a date in its name may have been overwritten since its creation.
+            if let header = file.header, !file.name.isDated, file.written.contains(header) {
+                self[index].point.time = header
+            }
             if let range = file.rangeOfHeader { self[index].point.narrow(to: range) }
             guard let date = file.name.date else { continue }
             let entry = DatedFile(index: index, date: date, created: file.written.lowerBound)

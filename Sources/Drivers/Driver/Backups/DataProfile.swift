@@ -55,6 +55,8 @@ struct ProfileComparison {
     private(set) var doubts: [String] = []
     /// Differences that a change of production may explain.
     private(set) var differences: [String] = []
+    /// What production has lost too, on purpose or in the disaster.
+    private(set) var vanished: [String] = []
     /// Whether there was anything to compare it with.
     let isCompared: Bool
 
@@ -72,13 +74,19 @@ struct ProfileComparison {
         let isFarSmaller: Bool = !isTwoSided && isRecent && total >= Self.minCount && own <= total / Self.maxGrowth
         if own == 0 || isFarSmaller { doubts = ["it has \(own) \(copy.unit), and production at least \(total)"] }
         for (name, item) in first.items.sorted(by: { $0.key < $1.key }) {
-            guard let later = last.items[name] else { continue }
+            guard let later = last.items[name] else {
+                if copy.items[name] == nil { vanished.append("it lacks \(name)") }
+                continue
+            }
             let expected: UInt64 = min(item.count ?? 0, later.count ?? 0)
             var shortfall: String? = copy.items[name] == nil ? "it lacks \(name)" : nil
             if let count = copy.items[name]?.count, expected >= Self.minCount, count < expected / 2 {
                 shortfall = "\(name) has \(count) \(copy.unit), and in production at least \(expected)"
             }
-            if let shortfall { if isTwoSided { doubts.append(shortfall) } else { differences.append(shortfall) } }
+            let isLeftEmpty: Bool = isRecent && own > 0 && copy.items[name]?.count == 0 && expected >= Self.minFilled
+            if let shortfall {
+                if isTwoSided || isLeftEmpty { doubts.append(shortfall) } else { differences.append(shortfall) }
+            }
             guard let present = copy.items[name]?.properties else { continue }
             let missing: [String] = Set(item.properties).intersection(later.properties).subtracting(present).sorted()
             if !missing.isEmpty { doubts.append("\(name) lacks \(missing.excerpt(separator: ", "))") }
@@ -87,6 +95,8 @@ struct ProfileComparison {
 
     /// Smaller counts halve and double in normal operation.
     private static let minCount: UInt64 = 10
+    /// An empty table rarely grows to this size between two backups.
+    private static let minFilled: UInt64 = 500
     private static let maxGrowth: UInt64 = 5
 }
 

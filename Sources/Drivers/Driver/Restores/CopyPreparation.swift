@@ -99,6 +99,8 @@ struct CopyPreparation: Sendable {
         }
         let failure: String? = doubts.isEmpty ? nil : doubts.excerpt()
         await record {
+            // A later comparison may be weaker than the one that has failed.
+            if failure == nil, options.acceptsSuspect { return }
             $0.recordRestore(of: request.backup, failure: failure)
             if failure == nil, request.shrinkage != nil { $0.recordVerifiedSize(of: request.backup) }
         }
@@ -110,7 +112,9 @@ struct CopyPreparation: Sendable {
             }
             return "suspect: \(failure)"
         }
-        guard isCompared, let differences = comparison?.differences else { return "not compared with production" }
+        guard isCompared, let differences = comparison.map({ $0.differences + $0.vanished }) else {
+            return "not compared with production"
+        }
         return differences.isEmpty
             ? "matches production" : "production may have changed since: \(differences.excerpt())"
     }

@@ -261,7 +261,9 @@ extension RestoreOperation {
         let candidates: [RestoreRecord]
         switch self {
         case .restore:
-            let interrupted: RestoreRecord? = records.last { $0.phase == .restoring && $0.name.hasPrefix("manual-") }
+            let interrupted: RestoreRecord? = records.last {
+                $0.phase == .restoring && $0.copy == nil && $0.name.hasPrefix("manual-")
+            }
             let name: String = "manual-\(now.description.filter(\.isNumber).prefix(14))"
             guard interrupted == nil, records.contains(where: { $0.name == name }) else {
                 return interrupted?.name ?? name
