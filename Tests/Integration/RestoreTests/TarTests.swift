@@ -70,6 +70,13 @@ struct TarTests {
         #expect(try await host.judge().problems.first?.contains("cannot be identified") == true)
     }
 
+    @Test func archiveOfTheParentIsNotTakenForTheDirectory() async throws {
+        try await host.sh("mkdir srv; cp -r data srv; tar -cf backups/1.tar -C srv .")
+        #expect(try await host.judge().problems.first?.contains("set files.root to data") == true)
+        try await host.sh("mv srv/data data; tar -cf backups/1.tar -C data .")
+        #expect(try await host.judge().problems == [])
+    }
+
     @Test func checkDoesNotReadALargeArchiveThatIsGrowing() async throws {
         try await host.sh("tar -c data | tee backups/1.tar > backups/2.tar; truncate -s 40M backups/2.tar")
         let judgement = try await host.judge()

@@ -125,6 +125,8 @@ struct TarArchives: FileArchive {
         facts.root = Directory(path: root.path.joined(separator: "/"))
         if !root.isMember { facts.details[Self.implicitRootKey] = "" }
         if !root.hasFiles { facts.size = 0 }
+        let nested: String? = await DedicatedThread.run { listing.nestedRoot(matching: files.path.path) }
+        facts.doubt = nested.map { "it seems to be of a parent directory; set files.root to \($0), or else to ." }
         if let omitted = root.omitted {
             let remedy: String = "take full backups, or list what the job excludes in backups.\(name).ignore"
             (facts.size, facts.doubt) = (nil, "it is incremental, and omits files such as \(omitted); \(remedy)")

@@ -12,6 +12,8 @@ struct TarListing {
         var members: Int = 0
         var isMember: Bool = false
         var hasFiles: Bool = false
+        /// The first few names directly below it.
+        var children: [String] = []
         /// An example of what an incremental archive lacks.
         var omitted: String?
         /// The same, until the empty line shows that it is not part of a name with a line break.
@@ -24,6 +26,8 @@ struct TarListing {
         "--list", "--incremental", "--verbose", "--verbose", "--block-number", "--numeric-owner",
         "--quoting-style=literal",
     ]
+
+    private static let maxChildren: Int = 32
 
     private(set) var space: UInt64 = 0
     /// tar reports no error for an archive that is cut off between two members.
@@ -49,6 +53,17 @@ struct TarListing {
         return expected ?? roots.dropFirst().first { $0.members == top.members }
     }
 
+    /// The real root if `tar -C /srv .` has made the archive, which only production can show. It may block on a disk.
+    func nestedRoot(matching production: String) -> String? {
+        guard isDetected, let top = root, top.path.isEmpty else { return nil }
+        func matches(_ root: Root) -> Int { root.children.count { Directory(path: "\(production)/\($0)").exists } }
+        let own: Int = matches(top)
+        let nested: Root? = roots.dropFirst().first { root in
+            !Directory(path: "\(production)/\(root.path[0])").exists && matches(root) > own
+        }
+        return nested?.path.joined(separator: "/")
+    }
+
     /// Returns whether the line is part of the listing.
     mutating func read(_ line: String) -> Bool {
         let fields: [Substring] = line.utf8.split(separator: UInt8(ascii: " "), maxSplits: 7).map { Substring($0) }
@@ -63,6 +78,9 @@ struct TarListing {
             roots[index].members += 1
             roots[index].pending = nil
             if path.count == roots[index].path.count { roots[index].isMember = true }
+            if path.count == roots[index].path.count + 1, roots[index].children.count < Self.maxChildren {
+                roots[index].children.append(String(path[path.count - 1]))
+            }
             if directory == nil { roots[index].hasFiles = true }
         }
         return true
