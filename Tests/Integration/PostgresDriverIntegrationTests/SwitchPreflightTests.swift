@@ -64,9 +64,11 @@ import Testing
     }
 
     @Test func onlyDumpsNeedTheLoginOfASuperuser() async throws {
+        try site.shell(#"echo 'host template1,postgres,replication all all trust' >"$PGDATA/pg_hba.conf""#)
+        await expectDefect("cannot log in to new databases", of: try site.backups())
         try site.shell(#"sed -i '1i host template1 all all reject' "$PGDATA/pg_hba.conf"; pg_ctl reload"#)
         #expect(try await eventually { try site.shell("psql -Xc '' template1 || :").contains("reject") })
-        await expectDefect("must log in", of: try site.backups())
+        await expectDefect("as a superuser", of: try site.backups())
         try site.backUp("rm one; pg_basebackup -c fast -D one")
         #expect(try await site.backups().switchDefect() == nil)
         #expect(try await site.backups().profileProduction()?.lineage?.hasSuffix(":1") == true)

@@ -111,8 +111,9 @@ struct SwitchPreflight: Sendable {
             guard !isLate, files.pidFileLines == state, await !isFull else {
                 throw PortError(.unavailable, error.message)
             }
-            let need: String = "\(owner) must log in to databases.\(server.name) as a superuser, without a password"
-            throw PortError(.rejected, "\(need) (\(error.message)): check pg_hba.conf; \(Self.containerAdvice)")
+            let problem: String = "\(owner) cannot log in to databases.\(server.name) as a superuser"
+            let remedy: String = "allow that without a password; \(Self.containerAdvice)"
+            throw PortError(.rejected, "\(problem) (\(error.message.trimmingPrefix("env: "))): \(remedy)")
         }
         if let obstacle = obstacles.first { throw PortError(.rejected, "databases.\(server.name): \(obstacle)") }
     }
@@ -157,6 +158,10 @@ struct SwitchPreflight: Sendable {
         return """
             SELECT 'the server is read-only: turn off default_transaction_read_only'
                 WHERE current_setting('transaction_read_only')::boolean AND NOT pg_is_in_recovery()
+            UNION ALL SELECT format('%I cannot log in to new databases: add "local all %1$I peer" to pg_hba.conf', current_user)
+                FROM pg_hba_file_rules, unnest(database) name
+                WHERE auth_method IN ('trust', 'peer', 'ident') AND (type = 'local') = (inet_client_addr() IS NULL)
+                HAVING bool_or(name = 'template1' AND user_name && ARRAY['all', current_user::text]) AND NOT bool_or(name ~ '^(all$|/)')
             UNION ALL SELECT 'waited' WHERE CASE WHEN EXISTS (SELECT FROM \(prepared)) THEN pg_sleep(2) IS NULL END
             UNION ALL SELECT format('%I cannot be renamed while the transaction %L is prepared: commit it, or roll it back', database, gid)
                 FROM \(prepared)
