@@ -7,7 +7,12 @@ extension Recovery {
         guard let hook = hookRequest(request, purpose: .run) else {
             return refuse(request, "the step does not name all that it takes to run it")
         }
-        if let denial = lossDenial(of: request) { return refuse(request, "denied: \(denial)") }
+        if let denial = lossDenial(of: request) {
+            // A failed compensation ends its execution.
+            let command: String = "holdfast executions undo \(request.key.execution)"
+            let remedy: String = request.isCompensation ? "add that to \(command)" : "retry the step with that"
+            return refuse(request, "denied: \(denial); \(remedy)")
+        }
         guard let agent = request.agent else {
             let region = request.action.hookRegion?.rawValue ?? "its region"
             let absence =

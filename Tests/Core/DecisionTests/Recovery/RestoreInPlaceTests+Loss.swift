@@ -58,7 +58,7 @@ extension RestoreInPlaceTests {
         #expect(Self.denials(answer).map(\.code) == [code])
     }
 
-    @Test func aLateCompensationWaitsForItsLossToBeAccepted() throws {
+    @Test func aLateCompensationLeavesTheUndoToAnOperator() throws {
         let cluster = Self.strict { plan in
             plan.scenarios[1].runbook[2].compensation = Self.step("undo", "backup.undo", ["backup": "main"]).action
             plan.scenarios[1].runbook.append(
@@ -74,8 +74,8 @@ extension RestoreInPlaceTests {
         try Self.run(cluster)
         cluster.run(for: .seconds(25))
         #expect(Self.ran(cluster).last == "start")
-        _ = cluster.ask(.retry("app-1", step: "switch", reason: "x", acceptedLoss: .seconds(600)))
-        #expect(Self.ran(cluster) == ["backup.undo.main"])
+        _ = cluster.ask(.undo("app-1", reason: "x", dryRun: false, acceptedLoss: .seconds(600)))
+        #expect(Self.ran(cluster) == ["stop", "backup.undo.main", "start"])
     }
 
     @Test func aPromotionAfterASkippedFenceIsLimitedToTheAcceptedLoss() throws {

@@ -22,7 +22,7 @@ struct BackupSkew {
         }
         let spread: Duration = restores.compactMap(\.selection).spread
         return """
-            \(scenario.id) restores \(times.joined(separator: " and ")), which are \(spread.roundedText) apart; its skew is \
+            scenario \(scenario.id) would take \(times.joined(separator: " and ")), which are \(spread.roundedText) apart; its skew is \
             \(limit.text)
             """
     }
