@@ -107,7 +107,7 @@ struct CopyPreparation: Sendable {
         if let failure {
             guard options.acceptsSuspect else {
                 let remedy: String =
-                    "fix the backup job, or list what it omits on purpose in backups.\(driver.name).ignore"
+                    "fix the backup job, or, if that is intended, set backups.\(driver.name).ignore"
                 throw PortError(.rejected, "\(request.backup.name) is suspect: \(failure); \(remedy)")
             }
             return "suspect: \(failure)"
