@@ -71,13 +71,14 @@ import Testing
     }
 
     @Test(arguments: [
-        #"pg_dump -v -n public -f .a 2>.b; cat .b .a | sed 's/$/\r/' | iconv -t UTF-16 >x.sql; zip -qm - x.sql | \#(cipher) >one"#,
+        #"pg_dump -v --rows-per-insert=2 -n public -f .a 2>.b; cat .b .a | sed 's/$/\r/' | iconv -t UTF-16 >x.sql; zip -qm - x.sql | \#(cipher) >one"#,
         "pg_dump -Fd -n public -f 'a dump'; tar --remove-files -czf one 'a dump'",
     ])
     func packedDumpOfOneFencedSchemaIsRestored(job: String) async throws {
         try site.server.execute("CREATE DATABASE shop")
+        let note = #"E'it''s "\n\\connect other\nSET default_tablespace = x;\r\nCOPY x FROM stdin;\n'"#
         let schema = """
-            CREATE TABLE orders AS SELECT 'a' AS note; ALTER SCHEMA public OWNER TO rejoin; CREATE SCHEMA holdfast;
+            CREATE TABLE orders AS SELECT \(note) AS note; ALTER SCHEMA public OWNER TO rejoin; CREATE SCHEMA holdfast;
             CREATE FUNCTION holdfast.watch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
             CREATE TRIGGER holdfast_lease BEFORE INSERT ON orders EXECUTE FUNCTION holdfast.watch();
             ALTER TABLE orders ENABLE ALWAYS TRIGGER holdfast_lease
@@ -85,7 +86,24 @@ import Testing
         _ = try site.query(schema, at: "shop")
         try site.shell("export PGDATABASE=shop; \(job)")
         let owner = "SELECT nspowner = 'rejoin'::regrole FROM pg_namespace WHERE nspname = 'public'"
-        try await site.drill(backups(database: "shop"), "SELECT note = 'a' FROM orders", owner)
+        try await site.drill(backups(database: "shop"), "SELECT note = \(note) FROM orders", owner)
+    }
+
+    @Test(arguments: [0, 1]) func truncatedFileOfADirectoryDumpFailsTheRestore(level: Int) async throws {
+        try site.server.execute("ALTER TABLE orders ALTER number TYPE text USING md5(number::text)")
+        try site.backUp("pg_dump -Fd -Z\(level) -f one; truncate -s 1000 one/[0-9]*")
+        await site.expectRefusal(level == 0 ? "is truncated" : "end of file") { try await site.restore(backups()) }
+    }
+
+    @Test func undecryptableSegmentFailsOnlyRestoresThatNeedIt() async throws {
+        try site.backUp()
+        for _ in 1...3 {
+            try await site.order()
+            try await site.archive(after: .zero)
+        }
+        try site.shell(#"cd "$PGDATA.archive"; set -- $(ls -r); rm $2; echo Salted__ >$2.enc"#)
+        await site.expectRefusal("can be read only up to") { try await site.restore(backups()) }
+        _ = try await site.restore(backups(), to: .backup("one"))
     }
 
     @Test func walMayChangeItsFormatButIsNeverIgnored() async throws {

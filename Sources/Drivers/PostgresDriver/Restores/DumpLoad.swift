@@ -105,10 +105,27 @@ struct DumpLoad: Sendable {
             "$bin/pg_restore" --create --list "$file" | sed -E "$omitted" >list
             set -- "$@" --use-list=list
         fi
-        setpriv --pdeathsig KILL "$bin/pg_restore" "$@" --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" "$file"
+        ( \#(dataFileTest) ) >tested 2>&1 &
+        setpriv --pdeathsig KILL "$bin/pg_restore" "$@" --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" "$file" &&
+            status=0 || status=$?
+        wait $! || { tail -1 tested; exit 1; }
+        [ $status = 0 ] || exit $status
         [ -e public ] || exit 0
         if [ -e foreign ]; then set -- --dbname="$target"; else set -- --dbname="$admin" -f connects; fi
         "$bin/psql" -Xq -v ON_ERROR_STOP=1 "$@" -f public
+        """#
+
+    /// In the directory format, pg_restore may take the end of a truncated file for the end of the table.
+    private static let dataFileTest: String = #"""
+        shopt -s nullglob
+        for part in "$file"/[0-9]*.dat; do
+            [ -z "$(tail -c 2 "$part")" ] || { echo "${part##*/} is truncated" | tee truncated; exit 1; }
+        done
+        for kind in gz:gzip zst:zstd "lz4:lz4 -m"; do
+            set -- ${kind#*:}; parts=("$file"/*.dat."${kind%:*}")
+            [ ${#parts[@]} != 0 ] && command -v "$1" >/dev/null || continue
+            printf '%s\0' "${parts[@]}" | xargs -0 "$@" -tq || exit
+        done
         """#
 
     private static let sqlPreparation: String = #"""
@@ -134,6 +151,19 @@ struct DumpLoad: Sendable {
         eval "$reader" <"$file" | awk "$filter" 2>/dev/null | "$bin/psql" -Xq -o /dev/null -v ON_ERROR_STOP=1 -v VERBOSITY=terse --dbname="$target"
         """#
 
+    /// Keeps the lines of `COPY` and `INSERT` from all later rules, because a value may contain any statement.
+    private static func dataRules(then action: String) -> String {
+        #"""
+        rows { rows = $0 != "\\."; \#(action) }
+        quote || data && /^(INSERT INTO |\t\()/ {
+            rest = quote $0; gsub(/'[^']*'|"[^"]*"/, "", rest)
+            quote = match(rest, /['"]/) ? substr(rest, RSTART, 1) : ""; \#(action)
+        }
+        /^-- (Data for )?Name: / { data = /; Type: TABLE DATA;/ }
+        data && /^COPY .* FROM stdin;$/ { rows = 1 }
+        """#
+    }
+
     /// Reads SQL, and prints a `CREATE ROLE` for each role that it refers to. psql itself accepts a truncated file.
     private static let survey: String = #"""
         function roles(list) {
@@ -144,8 +174,7 @@ struct DumpLoad: Sendable {
             }
         }
         function after(word) { if (at = index($0, word)) roles(substr($0, at + length(word))) }
-        rows { rows = $0 != "\\."; next }
-        /^COPY .* FROM stdin;$/ { rows = 1 }
+        \#(dataRules(then: "next"))
         /^\\connect / { print >"connects" }
         /^CREATE SCHEMA "?public"?;$/ { public = 1; print "" >"public" }
         public && /^ALTER SCHEMA "?public"? OWNER TO / { print >"public" }
@@ -165,8 +194,7 @@ struct DumpLoad: Sendable {
     /// what `initdb` has created, and tablespaces, whose directories belong to production. A partial dump may also
     /// have the triggers of a fence without their functions, and one from a terminal has warnings between databases.
     private static let filter: String = #"""
-        rows { print; rows = $0 != "\\."; next }
-        /^COPY .* FROM stdin;$/ { rows = 1 }
+        \#(dataRules(then: "print; next"))
         /^-- PostgreSQL database (cluster )?dump$/ { preamble = 1; between = 0 }
         /^-- Database .* dump$/ { between = 1 }
         between && /^(pg_dump|WARNING|DETAIL|HINT): / { next }

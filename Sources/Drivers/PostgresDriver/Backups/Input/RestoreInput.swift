@@ -50,7 +50,7 @@ struct RestoreInput: Sendable {
     /// These programs exit with 1 for a full disk too. They run in the C locale.
     private static let signsOfDamage: [String] = [
         "could not uncompress data", "could not decompress", "input file: end of file", "unrecognized data block type",
-        "checksum mismatch for file", "invalid compressed data", "stdin: unexpected end of file", "premature end",
+        "checksum mismatch for file", "invalid compressed data", ": unexpected end of file", "premature end",
         "Compressed data is corrupt", "Data integrity error",
     ]
 }

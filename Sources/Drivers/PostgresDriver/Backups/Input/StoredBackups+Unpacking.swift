@@ -37,13 +37,14 @@ extension StoredBackups {
         guard let log = source.log, !wal.isEmpty else { return "false" }
         let directory: String = try await decrypt(wal, in: log, for: copy)
         let suffixes: Set<String> = Set(wal.compactMap { WALFileName($0.name)?.suffix })
-        // After an exit code above 125, PostgreSQL does not take a failure for the end of the WAL.
+        // PostgreSQL reads ahead of its target, so a bad file only ends the WAL. The replay notices an early end.
         return #"""
             for suffix in \#(suffixes.sorted().map { "'\($0)'" }.joined(separator: " ")); do
                 file=\#(ShellText.word(directory))/$1$suffix
+                [ ! -e "$file-failed" ] || exit 1
                 [ -f "$file" ] || continue
                 \#(choiceOfReader)
-                $reader <"$file" >"$2" && exit 0 || exit 200
+                $reader <"$file" >"$2" && exit 0 || exit 1
             done
             exit 1
             """#
@@ -111,7 +112,7 @@ extension StoredBackups {
                     [[ $file == *.history && $magic == 3?09* ]]
                 then \#(owner) ln -s "$file" "$folder/"
                 else \#(CopyDirectory.reading) if="$file" | \#(decryption) | \#(owner) dd status=none bs=1M of="$folder/${file##*/}"
-                fi || { echo "error in ${file##*/}"; exit 1; }
+                fi || \#(owner) touch "$folder/${file##*/}-failed" || exit
             done
             """#
         copy.print("decrypting the WAL")
@@ -119,6 +120,10 @@ extension StoredBackups {
         for start in stride(from: 0, to: wal.count, by: Self.batchSize) {
             let paths: [String] = wal[start...].prefix(Self.batchSize).map { "\(log)/\($0.name)" }
             try await CopyDirectory.runAsAgent(script, [folder] + paths, named: "decrypting the WAL")
+        }
+        // The replay may end before it.
+        if let failed = wal.first(where: { access("\(folder)/\($0.name)-failed", F_OK) == 0 }) {
+            copy.print("warning: \(failed.name) cannot be decrypted: the restore fails if it needs that file")
         }
         return folder
     }
