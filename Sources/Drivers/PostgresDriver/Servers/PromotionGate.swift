@@ -18,7 +18,9 @@ struct PromotionGate: Sendable {
         let now: Timestamp = SystemTime().wall
         guard case .standby(let standby) = try ReplicationState(of: place, within: Self.timeout) else { return }
         if let end = limit.sourceEnd, let received = standby.received, received >= end { return }
-        let loss: Duration? = standby.completeAgo.map { $0 - (now - limit.writesEnded) }
+        // It may have replayed no transaction since its start.
+        let age: Duration? = standby.completeAgo ?? (try? LastCheckpoint(of: place, within: Self.timeout))?.age
+        let loss: Duration? = age.map { $0 - (now - limit.writesEnded) }
         if let loss, loss <= limit.allowed { return }
         let problem: String =
             loss.map {

@@ -65,6 +65,14 @@ extension RestoreInPlaceTests {
         #expect(start.readable(by: JournalKinds.supervision) != start)
     }
 
+    @Test func theAgentChoosesAmongSuspectBackupsWithWAL() throws {
+        let cluster = Self.cluster()
+        let doubted = SkippedBackup(cluster.backups.points[0], reason: "two timelines", isSuspect: true)
+        (cluster.backups.points, cluster.backups.skipped) = ([], [doubted, doubted])
+        cluster.run(for: .seconds(5))
+        #expect(Self.denials(try Self.run(cluster) { $0.overrides = [.suspectBackup] }).map(\.code) == [.lossUnknown])
+    }
+
     @Test func aCopyOfASuspectBackupNeedsNoOverride() throws {
         let cluster = Self.suspicious()
         try Self.run(cluster, to: "small") { $0.restoreOnly = true }

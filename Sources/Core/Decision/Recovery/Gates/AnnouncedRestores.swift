@@ -106,9 +106,12 @@ extension Recovery {
             return restore.choose(usable)
         }
         let mayBeUnlisted: Bool = target.isName && nearer.isEmpty && list.skipped?.count == RecoveryPointList.maxSkipped
-        guard !mayFetch, !(mayBeUnlisted && occasion.acceptsSuspect) else { return }
+        // Naming a backup would give up its WAL, so the agent chooses among these.
+        let rollsForward: Bool = !target.isName && nearer.contains { $0.isSuspect && $0.until != nil }
+        guard !mayFetch, !((mayBeUnlisted || rollsForward) && occasion.acceptsSuspect) else { return }
         if let last = nearer.last {
-            let remedy: String = "; choose a backup by name, and add --override \(GateOverride.suspectBackup.rawValue)"
+            let naming: String = rollsForward ? "to restore it anyway," : "choose a backup by name, and"
+            let remedy: String = "; \(naming) add --override \(GateOverride.suspectBackup.rawValue)"
             throw RecoveryTarget.Unavailable(
                 message: last.summary + (nearer.contains(where: \.isSuspect) ? remedy : "")
             )
