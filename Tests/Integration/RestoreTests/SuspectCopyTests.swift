@@ -41,6 +41,17 @@ struct SuspectCopyTests {
         }
     }
 
+    @Test func latestDoesNotFallBackToABackupWithTheSameFault() async throws {
+        try await TestedSource.tar.withHost { host throws in
+            let tar: TestedSource = .tar
+            try await host.sh("\(tar.write("day1")); \(tar.backUp(day: 1)); mkdir data/logos; echo 1 >data/logos/a")
+            try await host.succeed("test")
+            try await host.sh("tar -C data --exclude=logos -czf backups/2.tar.gz .")
+            await host.fail("test", with: "2.tar.gz is suspect")
+            await host.fail("restore", with: "1.tar.gz is suspect")
+        }
+    }
+
     @Test func drillAcceptsASmallerBackupOnceProductionHasShrunk() async throws {
         try await withHost { host throws in
             try await host.sh("rm -r data/cache data/large; \(TestedSource.tar.backUp(day: 3))")

@@ -73,6 +73,7 @@ struct CopyPreparation: Sendable {
         request.precedesSwitch = options.precedesSwitch
         if case .suspect(.shrunken, let reason) = entry.standing { request.shrinkage = reason }
         request.isNewest = catalog.points.allSatisfy { $0.time <= selection.point.time }
+        request.knownFaults = skipped
         return request
     }
 
@@ -96,6 +97,11 @@ struct CopyPreparation: Sendable {
         if let shrinkage = request.shrinkage {
             // Only a copy that matches production in full shows that production has shrunk too.
             doubts += isCompared ? comparison?.differences ?? [] : [shrinkage]
+        } else {
+            // What is a fault of the job in a newer backup is no change of production in this one.
+            doubts += (comparison?.differences ?? []).filter { difference in
+                request.knownFaults.contains { "\($0);".contains("\(difference);") }
+            }
         }
         let failure: String? = doubts.isEmpty ? nil : doubts.excerpt()
         await record {

@@ -43,7 +43,8 @@ package struct RestoreTest: Sendable {
             let reaches: Timestamp = restored.reaches ?? request.selection.reaches
             outputs.merge(["took": took.text, "reaches": reaches.description, "comparison": comparison]) { $1 }
             outputs["backup"] = restored.backup ?? request.backup.name
-            outputs["summary"] = "restored \(request.backup.name) to \(reaches) in \(took.rough); \(comparison)"
+            outputs["summary"] =
+                "restored \(request.backup.name) to \(reaches) in \(took.rough); \(comparison)\(restored.warningText)"
         } catch {
             failure = error
         }

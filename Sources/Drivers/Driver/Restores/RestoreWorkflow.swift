@@ -65,12 +65,13 @@ package struct RestoreWorkflow: Sendable {
                 record.target == options.target.description, record.queries == options.queries.fingerprint,
                 record.reaches >= options.notBefore ?? record.reaches
             else { return nil }
+            let findings: String = record.comparison.map { " (\($0)\(copy.warningText))" } ?? ""
             return [
                 "backup": record.point.backup, "reaches": record.reaches.description, "connection": copy.connection,
                 "took": record.took ?? "", "bytes": String(record.point.bytes ?? 0),
                 "comparison": record.comparison ?? "",
                 "summary":
-                    "restored \(backup) to \(record.reaches)\(record.comparison.map { " (\($0))" } ?? ""): \(copy.connection)",
+                    "restored \(backup) to \(record.reaches)\(findings): \(copy.connection)",
             ]
         case .switchOver:
             guard let record, [.switched, .finalizing, .finalized].contains(record.phase), try newestSwitch() == record

@@ -56,6 +56,8 @@ package struct RestoreRequest: Hashable, Sendable {
     /// Why the catalog doubts the backup's size.
     var shrinkage: String?
     var isNewest: Bool = true
+    /// Why newer backups are skipped.
+    var knownFaults: [String] = []
 
     package init(_ backup: BackupFacts, target: RecoveryTarget, selection: RecoveryTarget.Selection, queries: [String])
     {
@@ -108,6 +110,11 @@ package struct RestoredCopy: Hashable, Codable, Sendable {
     /// What a drill reports as the backup and its recovery point, if the driver knows better than the listing.
     package var backup: String?
     package var reaches: Timestamp?
+    /// What operators must know before they rely on it.
+    package var warnings: [String]?
+
+    /// The end of a step's summary.
+    var warningText: String { (warnings ?? []).isEmpty ? "" : "; warning: \((warnings ?? []).excerpt())" }
 
     package init(connection: String, details: [String: String] = [:]) {
         self.connection = connection
