@@ -15,6 +15,11 @@ struct IgnoredPaths {
         let name = String(whole.pathSegments.last ?? "")
         return patterns.contains { fnmatch($0, whole, 0) == 0 || fnmatch($0, name, 0) == 0 }
     }
+
+    /// Whether it contains the path or one of its parents.
+    func covers(_ path: [Substring]) -> Bool {
+        path.indices.contains { index in contains(path[...index].joined(separator: "/")) }
+    }
 }
 
 /// Counts the files of each top-level directory, and samples who can use them. It reads no file.
@@ -36,20 +41,29 @@ struct DirectoryProfile {
     private let ignored: IgnoredPaths
     private let clock = SystemTime()
     private let deadline: Instant
+    private var external: ExternalData
 
     /// `nil` if there is no such directory.
-    static func take(of path: String, as side: Side, ignoring ignored: IgnoredPaths) async throws(PortError)
+    static func take(of path: String, as side: Side, ignoring ignored: IgnoredPaths, external: ExternalData)
+        async throws(PortError)
         -> DataProfile?
     {
-        try await DedicatedThread.run { () throws(PortError) -> DataProfile? in
+        var result: (profile: DataProfile?, external: ExternalData)
+        result = try await DedicatedThread.run { () throws(PortError) -> (DataProfile?, ExternalData) in
             let deadline: Instant = SystemTime().instant + side.timeLimit
-            return try DirectoryProfile(side: side, ignored: ignored, deadline: deadline).profile(of: path)
+            var scan = DirectoryProfile(side: side, ignored: ignored, deadline: deadline, external: external)
+            let profile: DataProfile? = try scan.profile(of: path)
+            scan.external.addMounts(missingFrom: side == .copy ? path : nil, ignoring: ignored)
+            return (profile, scan.external)
         }
+        let found: DataProfile.External? = await result.external.measure()
+        result.profile?.external = found
+        return result.profile
     }
 
     private var isLate: Bool { clock.instant > deadline }
 
-    private func profile(of path: String) throws(PortError) -> DataProfile? {
+    private mutating func profile(of path: String) throws(PortError) -> DataProfile? {
         let time: Timestamp = clock.wall
         guard let top = opendir(path) else {
             let number: Int32 = errno
@@ -58,28 +72,27 @@ struct DirectoryProfile {
         }
         defer { closedir(top) }
         var own = Tally(of: dirfd(top))
-        var names: [(UInt64, String)] = []
+        var names: [Name] = []
         while let entry = next(in: top, at: "") {
             guard entry.isDirectory else {
                 own.add(entry.name, in: dirfd(top))
                 continue
             }
-            let name = String(cString: entry.name)
-            names.append((name.fingerprint, name))
+            names.append(Name(entry.name))
             if names.count > 2 * side.maxDirectories { names = Array(names.sorted(by: <).prefix(side.maxDirectories)) }
         }
         var items: [String: DataProfile.Item] = ["the top directory": own.item(of: side)]
-        for (_, name) in names.sorted(by: <).prefix(side.maxDirectories) where !isLate {
-            guard let directory = enter(name, in: top) else { continue }
+        for name in names.sorted(by: <).prefix(side.maxDirectories) where !isLate {
+            guard let directory = enter(name.bytes, in: top) else { continue }
             defer { closedir(directory) }
             var tally = Tally(of: dirfd(directory))
-            count(directory, at: "\(name)/", depth: 1, into: &tally)
-            items[name] = tally.item(of: side)
+            count(directory, at: "\(name.text)/", depth: 1, into: &tally)
+            items[name.text] = tally.item(of: side)
         }
         return side == .copy && isLate ? nil : DataProfile(at: time, counting: "files", items)
     }
 
-    private func count(_ directory: OpaquePointer, at prefix: String, depth: Int, into tally: inout Tally) {
+    private mutating func count(_ directory: OpaquePointer, at prefix: String, depth: Int, into tally: inout Tally) {
         while !tally.isFull, let entry = next(in: directory, at: prefix) {
             if !entry.isDirectory {
                 tally.add(entry.name, in: dirfd(directory))
@@ -91,7 +104,7 @@ struct DirectoryProfile {
     }
 
     /// The next directory, file or symbolic link. Its name is valid until the next call.
-    private func next(in directory: OpaquePointer, at prefix: String) -> Entry? {
+    private mutating func next(in directory: OpaquePointer, at prefix: String) -> Entry? {
         while !isLate, let entry = readdir(directory), let field = entry.pointer(to: \.d_name) {
             let name: UnsafePointer<CChar> = UnsafeRawPointer(field).assumingMemoryBound(to: CChar.self)
             // DTTOIF of <dirent.h>. Some file systems report no type.
@@ -102,7 +115,9 @@ struct DirectoryProfile {
             }
             let isData: Bool =
                 type == S_IFDIR ? !Self.system.contains(String(cString: name)) : type == S_IFREG || type == S_IFLNK
-            if isData, !ignored.contains(prefix + String(cString: name)) { return (name, type == S_IFDIR) }
+            guard isData, !ignored.contains(prefix + String(cString: name)) else { continue }
+            if type == S_IFLNK { external.addLink(name, in: dirfd(directory), at: prefix) }
+            return (name, type == S_IFDIR)
         }
         return nil
     }
@@ -126,13 +141,36 @@ struct DirectoryProfile {
     private static let system: Set<String> = [".", "..", "lost+found"]
 }
 
+/// The name of a directory, which need not be UTF-8, in the order of its hash.
+private struct Name: Comparable {
+    let bytes: [CChar]
+    let text: String
+    private let hash: UInt64
+
+    init(_ name: UnsafePointer<CChar>) {
+        bytes = Array(UnsafeBufferPointer(start: name, count: strlen(name) + 1))
+        let units: [UInt8] = bytes.dropLast().map { UInt8(truncatingIfNeeded: $0) }
+        func escaped(_ unit: UInt8) -> String {
+            unit < 0x80 ? "\(Unicode.Scalar(unit))" : "\\\(String(unit, radix: 8))"
+        }
+        text = String(validatingCString: name) ?? units.map(escaped).joined()
+        hash = text.fingerprint
+    }
+
+    static func < (left: Name, right: Name) -> Bool { (left.hash, left.text) < (right.hash, right.text) }
+}
+
 /// The files below one directory.
 private struct Tally {
-    private var directory: stat = stat()
+    private let directory: Permissions
     private var count: UInt64 = 0
-    private var samples: [stat] = []
+    private var samples: [Permissions] = []
 
-    init(of file: Int32) { fstat(file, &directory) }
+    init(of file: Int32) {
+        var status: stat = stat()
+        fstat(file, &status)
+        directory = Permissions(of: "/proc/self/fd/\(file)/.", status)
+    }
 
     var isFull: Bool { count >= Self.maxCount }
 
@@ -144,7 +182,7 @@ private struct Tally {
         guard count <= Self.sampleStep || count.isMultiple(of: Self.sampleStep),
             fstatat(parent, name, &status, AT_SYMLINK_NOFOLLOW) == 0, status.st_mode & S_IFMT == S_IFREG
         else { return }
-        samples.append(status)
+        samples.append(Permissions(of: "/proc/self/fd/\(parent)/\(String(cString: name))", status))
     }
 
     /// Production needs what all of its files allow, and a copy has what any of its files allows.
@@ -153,15 +191,17 @@ private struct Tally {
         var files: Set<Access>
         switch side {
         case .production:
-            own = Access.needed(for: directory)
-            let each: [Set<Access>] = samples.map(Access.needed)
+            own = directory.needed(of: directory.granted)
+            let each: [Set<Access>] = samples.map { $0.needed(of: $0.granted) }
             files = each.reduce(each.first ?? []) { $0.intersection($1) }
-            if each.count < Self.minSamples || directory.st_mode & S_IWOTH != 0 { files.formIntersection(own) }
+            if each.count < Self.minSamples || directory.isWorldWritable { files.formIntersection(own) }
         case .copy:
-            own = Access.granted(by: directory)
-            files = samples.isEmpty ? own : Set(samples.flatMap(Access.granted))
+            own = directory.granted
+            files = samples.isEmpty ? own : Set(samples.flatMap(\.granted))
         }
-        let properties: [String] = own.map(\.description) + files.map { "\($0) to its files" }
+        let inherited: Set<Access> = side == .copy ? directory.inherited : directory.needed(of: directory.inherited)
+        var properties: [String] = own.map(\.description) + files.map { "\($0) to its files" }
+        properties += inherited.map { "\($0) to new files (default ACL or setgid)" }
         return DataProfile.Item(count: count, properties: properties.sorted())
     }
 
@@ -169,53 +209,4 @@ private struct Tally {
     private static let sampleStep: UInt64 = 50
     /// Fewer files may have their owner by chance, unless the directory has the same.
     private static let minSamples: Int = 10
-}
-
-/// A permission on which an application may depend.
-private struct Access: Hashable, CustomStringConvertible {
-    private enum Principal: Hashable {
-        case user(uid_t)
-        case group(gid_t)
-        case others
-    }
-
-    private let principal: Principal
-    private let isWrite: Bool
-
-    static func granted(by status: stat) -> Set<Access> {
-        let search: mode_t = status.st_mode & S_IFMT == S_IFDIR ? S_IXOTH : 0
-        let classes: [(Principal, mode_t)] = [
-            (.user(status.st_uid), status.st_mode >> 6), (.group(status.st_gid), status.st_mode >> 3),
-            (.others, status.st_mode),
-        ]
-        var granted: Set<Access> = []
-        for (principal, bits) in classes where bits & search == search {
-            if bits & S_IROTH != 0 { granted.insert(Access(principal: principal, isWrite: false)) }
-            if bits & S_IWOTH != 0 { granted.insert(Access(principal: principal, isWrite: true)) }
-        }
-        return granted
-    }
-
-    /// root needs no permission, and a mode such as 777 does not show who does.
-    static func needed(for status: stat) -> Set<Access> {
-        guard status.st_mode & S_IWOTH == 0 else { return [] }
-        let isPublic: Bool = status.st_mode & S_IROTH != 0
-        return granted(by: status).filter { access in
-            switch access.principal {
-            case .user(let id): id != 0 && (access.isWrite || !isPublic)
-            case .group(let id): id != 0 && id != status.st_uid && (access.isWrite || !isPublic)
-            case .others: status.st_uid == 0
-            }
-        }
-    }
-
-    var description: String {
-        let name: String =
-            switch principal {
-            case .user(let id): "uid \(id)"
-            case .group(let id): "gid \(id)"
-            case .others: "other users"
-            }
-        return "\(isWrite ? "write" : "read") access for \(name)"
-    }
 }

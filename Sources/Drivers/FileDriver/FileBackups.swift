@@ -16,6 +16,8 @@ package final class FileBackups: BackupDriver {
     private let environment: [String: String]
     /// An intact backup that does not fit on the disk. The check asks again soon, and need not read it again.
     private let oversized: Mutex<BackupFacts?> = Mutex(nil)
+    /// What the last profile of production has found.
+    private let external: Mutex<[String]> = Mutex([])
 
     /// `nil` if the definition names no tool for files.
     package init?(
@@ -58,6 +60,12 @@ package final class FileBackups: BackupDriver {
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         var listing: BackupListing = try await archive.list(request)
         if request.isForCheck { listing.location = await DedicatedThread.run { [archive] in archive.location } }
+        let places: [String] = external.withLock { $0 }
+        if request.isForCheck, let first = places.first {
+            let others: String = places.count > 1 ? ", and \(places.count - 1) more such places" : ""
+            let remedy: String = "make sure that it has a backup, and then list it in backups.\(name).ignore"
+            listing.notes.append("backups \(name): they may lack \(first)\(others); \(remedy)")
+        }
         return listing
     }
 
@@ -84,11 +92,19 @@ package final class FileBackups: BackupDriver {
     }
 
     package func profileProduction() async throws(PortError) -> DataProfile? {
-        try await DirectoryProfile.take(of: path, as: .production, ignoring: ignored)
+        let profile: DataProfile? = try await scan(path, as: .production)
+        external.withLock { $0 = profile?.external?.places ?? [] }
+        return profile
     }
 
     package func profile(of copy: RestoredCopy, _: RestoreContext) async throws(PortError) -> DataProfile? {
-        try await DirectoryProfile.take(of: copy.connection, as: .copy, ignoring: ignored)
+        try await scan(copy.connection, as: .copy)
+    }
+
+    private func scan(_ directory: String, as side: DirectoryProfile.Side) async throws(PortError) -> DataProfile? {
+        let production: Directory = await DedicatedThread.run { [path] in Directory(resolving: path) }
+        let empty = ExternalData(of: production, besides: [Directory(path: path)] + protected.compactMap(\.production))
+        return try await DirectoryProfile.take(of: directory, as: side, ignoring: ignored, external: empty)
     }
 
     // MARK: Restores
@@ -120,6 +136,7 @@ package final class FileBackups: BackupDriver {
         }
         let files = Directory(path: top.path + root.path)
         guard Directory(resolving: files.path) == files, let identity = files.identity else { throw noRoot }
+        if request.backup.hasImplicitRoot { try Permissions.copyACLs(from: places.production, to: files) }
         for query in queries { try query.verify(in: files) }
         try await BackupTool.run("sync", "--file-system", "--", files.path)
         try await files.move(to: places.restored)

@@ -7,10 +7,17 @@ package struct ProtectedPath: Sendable {
     private let path: String
     private let purpose: String
     private let remedy: String
+    /// Set for the directory of a set of backups. Two sets may share one, but neither may contain the other.
+    private(set) var production: Directory?
 
     /// `path` is absolute. `purpose` is a setting or a noun.
     package init(_ path: String, _ purpose: String, remedy: String = "move it elsewhere") {
         (self.path, self.purpose, self.remedy) = (path, purpose, remedy)
+    }
+
+    package init(production path: String, _ setting: String) {
+        self.init(path, setting, remedy: "move it elsewhere, remove that set")
+        production = Directory(path: path)
     }
 
     /// Why the directory must not be switched; `nil` if it has none of the paths.
@@ -28,7 +35,7 @@ package struct ProtectedPath: Sendable {
         defer { timer.cancel() }
         var found: [ProtectedPath] = []
         for (path, result) in zip(paths, results) {
-            let isInside: Bool = await result.value ?? directory.contains(Directory(path: path.path))
+            let isInside: Bool = await result.value ?? path.isReplaced(at: Directory(path: path.path), with: directory)
             if isInside { found.append(path) }
         }
         guard let first = found.first else { return nil }
@@ -48,12 +55,16 @@ package struct ProtectedPath: Sendable {
                 current = next
                 continue
             }
-            if directory.contains(next) { return true }
+            if production == nil, directory.contains(next) { return true }
             if target.hasPrefix("/") { current = Directory(path: "/") }
             rest += target.pathSegments.reversed()
             links += 1
         }
-        return directory.contains(current)
+        return isReplaced(at: current, with: directory)
+    }
+
+    private func isReplaced(at place: Directory, with directory: Directory) -> Bool {
+        directory.contains(place) && (production == nil || place != directory)
     }
 
     /// As many as Linux follows.

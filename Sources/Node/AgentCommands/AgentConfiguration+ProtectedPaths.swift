@@ -16,6 +16,10 @@ extension AgentConfiguration {
         let settings: PathSettings? = try? JSONDecoder().decode(PathSettings.self, from: JSONEncoder().encode(self))
         var paths: [ProtectedPath] = standalone?.protectedPaths ?? agentPaths(in: path)
         if let program { paths.append(ProtectedPath(program, "Holdfast's program")) }
+        for (name, backup) in (shared.own.backups ?? [:]).sorted(by: { $0.key < $1.key }) {
+            guard let files = backup.files else { continue }
+            paths.append(ProtectedPath(production: files.path.path, "backups.\(name).files.path"))
+        }
         return paths + (settings?.paths ?? [])
     }
 

@@ -120,6 +120,8 @@ struct FileTests {
         ("state_dir: data/outward/state", "", "state_dir"),
         ("state_dir: state, databases: {db: {dsn_file: data/dsn}}", "", "databases.db.dsn_file"),
         ("state_dir: state", ", db: {directory: inward/dumps}", "backups.db.directory"),
+        ("state_dir: state", ", b: {files: {path: inward/b, tar: {directory: other}}}", "backups.b.files.path"),
+        ("state_dir: state", ", b: {files: {path: data/outward/b, tar: {directory: other}}}", ""),
         ("state_dir: data/../data2", ", second: {files: {path: data, tar: {directory: other}}}", ""),
     ])
     func switchNeverReplacesWhatHoldfastNeeds(keys: String, sets: String, setting: String) async throws {

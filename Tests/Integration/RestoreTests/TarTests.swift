@@ -26,6 +26,24 @@ struct TarTests {
         #expect(try await host.judge().problems.first?.contains("cannot be restored") == true)
     }
 
+    @Test(arguments: [
+        "tar -cz data/large; tar -cz data/value", "tar -c data/large; tar -c data/value", "tar -c data; seq 999",
+    ])
+    func everyArchiveInAFileIsRestored(job: String) async throws {
+        try await host.sh("{ \(job); } > backups/1.tar; \(age)")
+        try await host.succeed("test --query value --query large")
+    }
+
+    @Test(arguments: [
+        "{ tar -c data/value; tar -c data/large | head -c 2048; } > backups/1.tar",
+        "{ tar -c data/large; tar -c data/value | head -c 1024; } > backups/1.tar",
+        "tar -cML 200 -f first -f backups/1.tar data", "tar -cML 200 -f backups/1.tar -f second data",
+    ])
+    func partOfABackupIsDamaged(job: String) async throws {
+        try await host.sh("\(job); \(age)")
+        #expect(try await host.judge().problems.first?.contains("cannot be restored") == true)
+    }
+
     @Test func encryptedArchiveNeedsTheRightDecryptCommand() async throws {
         try await host.sh("tar -cz data | openssl enc -aes-256-cbc -pbkdf2 -k 'a $b' > backups/1.tgz.enc; \(age)")
         await host.fail("test", with: "encrypted with openssl; set backups.main.decrypt")

@@ -13,6 +13,16 @@ package struct DataProfile: Hashable, Codable, Sendable {
         package init(count: UInt64?, properties: [String] = []) { (self.count, self.properties) = (count, properties) }
     }
 
+    /// Data that a copy refers to, but does not contain.
+    package struct External: Hashable, Codable, Sendable {
+        /// Worded to follow "lacks".
+        package var places: [String]
+        /// A lower bound of their rows or files.
+        package var count: UInt64
+
+        package init(places: [String], count: UInt64) { (self.places, self.count) = (places, count) }
+    }
+
     package var time: Timestamp
     /// What is counted: `rows` or `files`.
     package var unit: String
@@ -22,6 +32,7 @@ package struct DataProfile: Hashable, Codable, Sendable {
     package var lineage: String?
     /// For a copy: the prefixes of the items that its backup covers; `nil` for all.
     package var scope: [String]?
+    package var external: External?
 
     package init(at time: Timestamp, counting unit: String, _ items: [String: Item], lineage: String? = nil) {
         (self.time, self.unit, self.items, self.lineage) = (time, unit, items, lineage)
@@ -55,7 +66,7 @@ struct ProfileComparison {
     private(set) var doubts: [String] = []
     /// Differences that a change of production may explain.
     private(set) var differences: [String] = []
-    /// What production has lost too, on purpose or in the disaster.
+    /// Reported, but never held against it: what production has lost too, and what the job may omit on purpose.
     private(set) var vanished: [String] = []
     /// Whether there was anything to compare it with.
     let isCompared: Bool
@@ -65,14 +76,25 @@ struct ProfileComparison {
         // An empty database or directory is what a disaster leaves behind.
         let sides: [DataProfile] = [before, after].compactMap(\.self).filter { $0.total > 0 }
         isCompared = !sides.isEmpty || before != nil && after != nil
+        if let external = copy.external {
+            // The references count towards the copy's total.
+            let isMost: Bool = external.count + UInt64(external.places.count) > copy.total
+            let gaps: [String] = external.places.map { "it lacks \($0)" }
+            if isMost, external.count >= Self.minCount { doubts = gaps } else { vanished = gaps }
+        }
         guard let first = sides.first, let last = sides.last else {
-            if copy.total == 0, before == nil { doubts = ["it has no \(copy.unit)"] }
+            if copy.total == 0, before == nil { doubts += ["it has no \(copy.unit)"] }
             return
         }
         let isTwoSided: Bool = sides.count == 2
         let (own, total): (UInt64, UInt64) = (copy.total, min(first.total, last.total))
         let isFarSmaller: Bool = !isTwoSided && isRecent && total >= Self.minCount && own <= total / Self.maxGrowth
-        if own == 0 || isFarSmaller { doubts = ["it has \(own) \(copy.unit), and production at least \(total)"] }
+        let totals: String = "it has \(own) \(copy.unit), and production at least \(total)"
+        if own == 0 || isFarSmaller { doubts.append(totals) }
+        // Files are counted, whereas rows may be estimated.
+        func isFewer(_ count: UInt64, than expected: UInt64) -> Bool {
+            copy.unit == "files" && expected >= Self.minCount && count < expected - expected / 20
+        }
         for (name, item) in first.items.sorted(by: { $0.key < $1.key }) {
             guard let later = last.items[name] else {
                 if copy.items[name] == nil { vanished.append("it lacks \(name)") }
@@ -80,8 +102,13 @@ struct ProfileComparison {
             }
             let expected: UInt64 = min(item.count ?? 0, later.count ?? 0)
             var shortfall: String? = copy.items[name] == nil ? "it lacks \(name)" : nil
-            if let count = copy.items[name]?.count, expected >= Self.minCount, count < expected / 2 {
-                shortfall = "\(name) has \(count) \(copy.unit), and in production at least \(expected)"
+            if let count = copy.items[name]?.count, expected >= Self.minCount, count < expected {
+                let counts: String = "\(name) has \(count) \(copy.unit), and in production at least \(expected)"
+                if count < expected / 2 {
+                    shortfall = counts
+                } else if isFewer(count, than: expected) {
+                    vanished.append(counts)
+                }
             }
             let isLeftEmpty: Bool = isRecent && own > 0 && copy.items[name]?.count == 0 && expected >= Self.minFilled
             if let shortfall {
@@ -91,6 +118,7 @@ struct ProfileComparison {
             let missing: [String] = Set(item.properties).intersection(later.properties).subtracting(present).sorted()
             if !missing.isEmpty { doubts.append("\(name) lacks \(missing.excerpt(separator: ", "))") }
         }
+        if differences.isEmpty, vanished.isEmpty, isFewer(own, than: total) { vanished = [totals] }
     }
 
     /// Smaller counts halve and double in normal operation.

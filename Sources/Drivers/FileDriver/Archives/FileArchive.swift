@@ -22,6 +22,12 @@ extension BackupFacts {
         get { details["root"].map { Directory(path: $0) } }
         set { details["root"] = newValue?.path }
     }
+
+    /// Whether it has the directory's contents, but not its owner and permissions.
+    var hasImplicitRoot: Bool {
+        get { details["implicitRoot"] != nil }
+        set { details["implicitRoot"] = newValue ? "" : nil }
+    }
 }
 
 extension UInt64 {

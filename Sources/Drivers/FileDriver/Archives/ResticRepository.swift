@@ -101,7 +101,7 @@ struct ResticRepository: FileArchive {
     func inspect(_ backup: BackupFacts, checksRepository: Bool) async throws(PortError) -> BackupFacts {
         var facts: BackupFacts = backup
         let top = Directory(path: root.joined(separator: "/"))
-        (facts.condition, facts.root) = (.intact, top)
+        (facts.condition, facts.root, facts.hasImplicitRoot) = (.intact, top, root.isEmpty)
         if checksRepository, restic.check ?? true { facts.problem = try await checkRepository() }
         // Listing a damaged repository may retry for minutes.
         guard facts.problem == nil else { return facts }

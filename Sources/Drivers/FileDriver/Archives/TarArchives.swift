@@ -4,6 +4,7 @@ import Driver
 import Glibc
 import Host
 import Ports
+import Synchronization
 
 /// A directory of tar archives, which may be compressed and encrypted.
 struct TarArchives: FileArchive {
@@ -108,8 +109,9 @@ struct TarArchives: FileArchive {
         }
         let expected: String = files.root ?? files.path.path
         let empty = TarListing(expected: expected.pathSegments, isDetected: files.root == nil, ignored: ignored)
-        let listing: TarListing = try await stream.tool(TarListing.options, failure: .damaged).reduce(into: empty) {
-            $0.read($1)
+        let listing: TarListing = try await members(of: stream, into: empty)
+        guard !listing.isLaterVolume else {
+            throw PortError(.damaged, "it is one volume of several (tar -M); write each backup to one file")
         }
         guard listing.isTerminated else { throw PortError(.damaged, "the archive is truncated") }
         guard listing.space > 0 else { throw PortError(.damaged, "the archive is empty") }
@@ -123,7 +125,8 @@ struct TarArchives: FileArchive {
         }
         (facts.condition, facts.space) = (.intact, listing.space)
         facts.root = Directory(path: root.path.joined(separator: "/"))
-        if !root.isMember { facts.details[Self.implicitRootKey] = "" }
+        facts.hasImplicitRoot = !root.isMember
+        if listing.isConcatenated { facts.details[Self.concatenatedKey] = "" }
         if !root.hasFiles { facts.size = 0 }
         let nested: String? = await DedicatedThread.run { listing.nestedRoot(matching: files.path.path) }
         facts.doubt = nested.map { "it seems to be of a parent directory; set files.root to \($0), or else to ." }
@@ -134,18 +137,32 @@ struct TarArchives: FileArchive {
         return facts
     }
 
+    private func members(of stream: TarStream, into empty: TarListing) async throws(PortError) -> TarListing {
+        let listing: Mutex<TarListing> = Mutex(empty)
+        let tool: BackupTool = stream.tool(TarListing.options + ["--ignore-zeros"], failure: .damaged)
+        do throws(PortError) {
+            try await tool.reduce(into: ()) { _, line in listing.withLock { $0.read(line) } }
+            return listing.withLock { $0 }
+        } catch {
+            guard error.code == .damaged, listing.withLock({ $0.hasEnd && !$0.isConcatenated }) else { throw error }
+        }
+        // What follows the end may be no archive, but the job's log or a signature.
+        return try await stream.tool(TarListing.options, failure: .damaged).reduce(into: empty) { $0.read($1) }
+    }
+
     /// Extracts everything, because hard links may lead out of the root.
     func extract(_ request: RestoreRequest, into directory: Directory, _: RestoreContext) async throws(PortError) {
         guard let stream = try await stream(of: request.backup) else { throw PortError(.rejected, Self.notTar) }
-        if let root = request.backup.root, root.path != "/", request.backup.details[Self.implicitRootKey] != nil {
+        if let root = request.backup.root, root.path != "/", request.backup.hasImplicitRoot {
             let top = Directory(path: directory.path + root.path)
             try await BackupTool.run("mkdir", "-p", "--", top.parent.path)
             try top.create(like: Directory(resolving: files.path.path))
         }
-        let options: [String] = [
+        var options: [String] = [
             "--extract", "--preserve-permissions", "--acls", "--xattrs", "--xattrs-include=*", "--no-unquote",
             "--directory=\(directory)",
         ]
+        if request.backup.details[Self.concatenatedKey] != nil { options.append("--ignore-zeros") }
         _ = try await stream.tool(options, failure: .rejected).output(atMost: 0)
     }
 
@@ -158,8 +175,7 @@ struct TarArchives: FileArchive {
     private static let notTar: String = "it is not a tar archive"
     /// No other archive has a similar name.
     private static let strayKey: String = "stray"
-    /// The archive has the directory's contents, but not its owner and mode.
-    private static let implicitRootKey: String = "implicitRoot"
+    private static let concatenatedKey: String = "concatenated"
     private static let datedDirectories: [String] = [
         "*[0-9][0-9]*", "./hourly*", "./daily*", "./nightly*", "./weekly*", "./monthly*", "./yearly*",
     ]

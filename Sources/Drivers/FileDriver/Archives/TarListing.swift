@@ -32,6 +32,12 @@ struct TarListing {
     private(set) var space: UInt64 = 0
     /// tar reports no error for an archive that is cut off between two members.
     private(set) var isTerminated: Bool = false
+    /// Whether it has an end marker anywhere.
+    private(set) var hasEnd: Bool = false
+    /// Members follow an end marker, as after `cat a.tar b.tar`. tar reads them only with `--ignore-zeros`.
+    private(set) var isConcatenated: Bool = false
+    /// It continues a file from another volume (`tar -M`).
+    private(set) var isLaterVolume: Bool = false
     private let isDetected: Bool
     private let ignored: IgnoredPaths
     /// Each suffix of the expected path, from the empty one to the whole.
@@ -68,9 +74,15 @@ struct TarListing {
     mutating func read(_ line: String) -> Bool {
         let fields: [Substring] = line.utf8.split(separator: UInt8(ascii: " "), maxSplits: 7).map { Substring($0) }
         guard fields.count > 2, fields[0] == "block" else { return readEntry(line, markedAs: fields.first) }
-        isTerminated = fields[2...] == ["**", "Block", "of", "NULs", "**"]
+        if fields[2] == "**" || fields[2] == "block" && line.hasSuffix(" **") {
+            if line.hasSuffix("** Block of NULs **") { (isTerminated, hasEnd) = (true, true) }
+            return true
+        }
+        isTerminated = false
         // A volume label is no member.
         guard fields.count == 8, fields[2].first != "V" else { return true }
+        isConcatenated = hasEnd
+        if fields[2].first == "M" { isLaterVolume = true }
         space.addEntry(ofSize: UInt64(fields[4]) ?? 0)
         let path: [Substring] = fields[7].pathSegments
         directory = fields[2].first == "d" ? path : nil
@@ -93,8 +105,7 @@ struct TarListing {
             guard mark == "N", roots[index].pending == nil else { continue }
             let path: [Substring] =
                 Array(directory.dropFirst(roots[index].path.count)) + [line.dropFirstScalars(2)[...]]
-            let isIgnored: Bool = path.indices.contains { ignored.contains(path[...$0].joined(separator: "/")) }
-            if !isIgnored { roots[index].pending = path.joined(separator: "/") }
+            if !ignored.covers(path) { roots[index].pending = path.joined(separator: "/") }
         }
         return true
     }

@@ -1,0 +1,107 @@
+import Driver
+import DriverFactory
+import TestSupport
+import Testing
+
+/// What an intact archive may lack: files, the data behind links and mounts, and ACLs.
+struct FileCoverageTests {
+    private let host: RestoreHost
+    private let files = "files: {path: data, tar: {directory: backups}}"
+    private let matches = "matches production"
+
+    init() async throws {
+        host = try RestoreHost()
+        try host.configure("{\(files)}")
+        try await host.sh("mkdir backups data volume; touch $(seq -f data/%g 20) $(seq -f volume/%g 30)")
+    }
+
+    private func backUp(_ members: String = "data") async throws {
+        try await host.sh("tar -cf backups/1.tar \(members); touch -d '1 hour ago' backups/1.tar")
+    }
+
+    private func comparison() async throws -> String { try await host.succeed("test")["comparison"] ?? "" }
+
+    private func notes() async throws -> String {
+        let backups = BackupSet(try host.definition.makeDriver(named: "main"), in: host.directories)
+        return try await backups.judge(by: BackupLimits(), within: .seconds(120)).get().notes.joined()
+    }
+
+    @Test(arguments: [
+        ("touch data/a.x data/b.x data/c.x", "the top directory has 20 files"),
+        ("for d in a b c; do mkdir data/$d; touch data/$d/1.x; done", "it has 20 files, and production at least 23"),
+        (#"mkdir data/$(printf '\344').x"#, #"it lacks \344.x"#),
+    ])
+    func fewerFilesAreReported(change: String, message: String) async throws {
+        try await host.sh(change)
+        try await backUp("--exclude '*.x' data")
+        #expect(try await comparison().contains(message))
+    }
+
+    @Test func linkToMostOfTheDataNeedsAnotherSet() async throws {
+        try await host.sh("mkdir data/a; ln -s ../../volume data/a/media")
+        try await backUp()
+        #expect(try await notes().contains("the link a/media -> "))
+        await host.fail("test", with: "the link a/media -> ")
+        try host.configure("{\(files)}, b: {files: {path: volume, tar: {directory: other}}}")
+        #expect(try await comparison() == matches)
+    }
+
+    @Test(arguments: ["$PWD/volume/1", "../data.kept-main@a/1"])
+    func linkToLittleDataIsOnlyReported(target: String) async throws {
+        try await host.sh("ln -s \(target) data/link")
+        try await backUp()
+        #expect(try await comparison().contains("the link link -> "))
+    }
+
+    @Test func harmlessLinksAreNotReported() async throws {
+        try host.configure("{ignore: [volume], \(files)}")
+        try await host.sh("ln -s data alias; mkdir data/a; ln -s ../1 $PWD/data/2 $PWD/alias/3 /usr $PWD/volume data/a")
+        try await backUp()
+        #expect(try await !notes().contains("link"))
+        #expect(try await comparison() == matches)
+    }
+
+    @Test func followedLinkHasABackup() async throws {
+        try await host.sh("ln -s ../volume data/media")
+        try await backUp("-h data")
+        #expect(try await comparison() == matches)
+    }
+
+    @Test func skippedMountIsReported() async throws {
+        try await host.sh("mkdir data/disk")
+        let disk = try SmallDisk(at: host.scratch.file("data/disk"), size: "1m")
+        defer { disk.remove() }
+        try await host.sh("touch data/disk/1")
+        try await backUp("--one-file-system data")
+        #expect(try await notes().contains("mounted at disk"))
+        #expect(try await comparison().contains("mounted at disk"))
+        try await backUp()
+        #expect(try await comparison() == matches)
+    }
+
+    @Test(arguments: [
+        ("access", 2, "data", "access for uid 700"), ("access", 8, "data/*", "gid 700 to its files"),
+        ("default", 2, "data", "uid 700 to new files"),
+    ])
+    func lostACLFailsTheDrill(kind: String, tag: Int, paths: String, message: String) async throws {
+        let setfacl = """
+            import os, struct, sys
+            entries = sorted([(1, 7, -1), (\(tag), 7, 700), (4, 5, -1), (16, 7, -1), (32, 0, -1)])
+            value = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+            for path in sys.argv[1:]: os.setxattr(path, "system.posix_acl_\(kind)", value)
+            """
+        try await host.sh("python3 -c '\(setfacl)' \(paths)")
+        try await backUp()
+        await host.fail("test", with: message)
+        for members in ["data", "data/*"] {
+            try await backUp("--acls \(members)")
+            #expect(try await comparison() == matches)
+        }
+    }
+
+    @Test func lostSetgidFailsTheDrill() async throws {
+        try await host.sh("chgrp 700 data; chmod 2770 data")
+        try await backUp("--mode g-s data")
+        await host.fail("test", with: "gid 700 to new files")
+    }
+}
