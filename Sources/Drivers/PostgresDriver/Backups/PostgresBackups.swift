@@ -14,10 +14,13 @@ package struct PostgresBackups: BackupDriver {
         let inventory: Mutex<BackupInventory?> = Mutex(nil)
         /// The major version of `restore.programs`.
         let programs: Mutex<Int?> = Mutex(nil)
+        let isOpaque: Mutex<Bool> = Mutex(false)
     }
 
     package let name: BackupName
-    let source: any BackupSource
+    private let configured: any BackupSource
+    /// The same files as if `restore` were missing: earlier releases required `restore.scratch` to verify checksums.
+    private let opaque: StoredBackups?
     let definition: RestoreDefinition?
     /// The database that a switch replaces.
     let replaced: (name: DatabaseName, definition: DatabaseDefinition)?
@@ -33,7 +36,13 @@ package struct PostgresBackups: BackupDriver {
         replacing replaced: (name: DatabaseName, definition: DatabaseDefinition)? = nil,
         environment: [String: String] = [:]
     ) {
-        source = StoredBackups(definition, named: name, over: web)
+        configured = StoredBackups(definition, named: name, over: web)
+        var plain: BackupDefinition = definition
+        plain.restore = nil
+        let isBare: Bool =
+            definition.restore.map { $0.scratch != nil && $0.database == nil && $0.replaces == nil } ?? false
+        opaque =
+            isBare && plain.member == nil && plain.decrypt == nil ? StoredBackups(plain, named: name, over: web) : nil
         self.definition = definition.restore
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
     }
@@ -46,7 +55,8 @@ package struct PostgresBackups: BackupDriver {
         replacing replaced: (name: DatabaseName, definition: DatabaseDefinition)? = nil,
         environment: [String: String] = [:]
     ) {
-        source = PgBackRestRepository(definition: definition, user: restore?.owner ?? "postgres")
+        opaque = nil
+        configured = PgBackRestRepository(definition: definition, user: restore?.owner ?? "postgres")
         self.definition = restore
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
     }
@@ -64,6 +74,13 @@ package struct PostgresBackups: BackupDriver {
         }
         var listing: BackupListing = inventory.listing(of: inventory.backups.map { facts(of: $0, in: inventory) })
         listing.notes = inventory.notes.map { "backups \(name): \($0)" }
+        if request.isForCheck, inventory.backups.last?.log != nil, await live != nil, clock.instant < deadline,
+            let server = try? production(within: min((deadline - clock.instant) / 2, Self.maxControlTime)),
+            let table = await server.unloggedTable
+        {
+            let remedy: String = "to keep their rows, use ALTER TABLE … SET LOGGED"
+            listing.notes.append("backups \(name): unlogged tables such as \(table) are restored empty; \(remedy)")
+        }
         listing.subject = definition?.database
         guard let stored else { return listing }
         if definition != nil { listing.filterSetting = "backups.\(name).names" }
@@ -115,7 +132,17 @@ package struct PostgresBackups: BackupDriver {
     }
 
     private func scan(within limit: Duration) async throws(PortError) -> BackupInventory {
-        do throws(BackupFault) { return try await source.scan(within: limit) } catch {
+        let deadline: Instant = clock.instant + limit
+        do throws(BackupFault) {
+            let inventory: BackupInventory = try await configured.scan(within: limit)
+            var files: BackupInventory?
+            if !inventory.backups.contains(where: \.mayBeOfPostgres), clock.instant < deadline {
+                files = try await opaque?.scan(within: deadline - clock.instant)
+            }
+            let isOpaque: Bool = files?.backups.contains(where: \.hasSums) == true
+            memory.isOpaque.withLock { $0 = isOpaque }
+            return isOpaque ? files ?? inventory : inventory
+        } catch {
             throw PortError(error.isOurs ? .unavailable : .damaged, error.message)
         }
     }
@@ -132,6 +159,14 @@ package struct PostgresBackups: BackupDriver {
             facts.origin = .other("it is a dump of \(own), and backups.\(name).restore.database is \(wanted)")
         }
         return facts
+    }
+
+    /// Whether the agent only verifies the checksums of what it has last listed.
+    var isOpaque: Bool { definition == nil || memory.isOpaque.withLock { $0 } }
+
+    var source: any BackupSource {
+        guard let opaque, isOpaque else { return configured }
+        return opaque
     }
 
     private var stored: StoredBackups? { source as? StoredBackups }
@@ -174,6 +209,13 @@ package struct PostgresBackups: BackupDriver {
 }
 
 extension Backup {
+    fileprivate var mayBeOfPostgres: Bool {
+        switch condition {
+        case .damaged, .unreadable: true
+        case .intact, .unread, .unfinished, .unrecognized: dump != nil || log != nil
+        }
+    }
+
     /// Why programs of that major version cannot restore it. Only a dump can be loaded into a newer one.
     func mismatch(with programs: Int, of backups: BackupName) -> String? {
         guard let version, dump == nil ? version != programs : version > programs else { return nil }

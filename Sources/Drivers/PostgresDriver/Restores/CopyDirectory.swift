@@ -20,6 +20,8 @@ struct CopyDirectory: Sendable {
         var lastCommit: Timestamp?
         /// Where the archived WAL ended, if no commit in it was after the target time.
         var exhaustedAt: Backup.Log?
+        /// If set, the copy is unverified, and must be restored again with these settings: see ``UnfinishedDrop``.
+        var earlierStop: [String: String]?
     }
 
     let path: String

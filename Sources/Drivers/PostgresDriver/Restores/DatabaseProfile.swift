@@ -68,9 +68,11 @@ struct DatabaseProfile: Sendable {
                 CASE WHEN owner IN (SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper) THEN 'its owner (pg_dump --no-owner)' END,
                 CASE WHEN EXISTS (SELECT FROM aclexplode(nullif(acl, '{}')) WHERE grantee <> owner
                     AND (grantee = 0 AND is_private OR grantee IN (SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper)))
-                    THEN 'its grants (pg_dump --no-acl)' END
+                    THEN 'its grants (pg_dump --no-acl)' END,
+                CASE WHEN name = '(large objects)' THEN 'their data (pg_dump --blobs)' END
             FROM objects LIMIT \#(Self.maxItems);
             \set ON_ERROR_STOP off
+            \#(isProduction ? "" : Self.danglingLargeObjects)
             \#(Self.objects)
             SELECT statement FROM (
                 SELECT 0, $$SET lock_timeout = '2ms'; SET statement_timeout = '1s'$$ WHERE \#(isProduction)
@@ -80,6 +82,14 @@ struct DatabaseProfile: Sendable {
             ) s (step, statement) ORDER BY step LIMIT \#(Self.maxItems) \gexec
             """#
     }
+
+    /// A copy that refers to large objects, and has none, gets their item without its data.
+    private static let danglingLargeObjects: String = #"""
+        SELECT format($$SELECT encode('(large objects)', 'hex'), '' FROM ONLY %s WHERE %I <> 0 LIMIT 1$$, attrelid::regclass, attname)
+        FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_type t ON t.oid = atttypid
+        WHERE c.oid >= 16384 AND relkind = 'r' AND attnum > 0 AND 'oid'::regtype IN (t.oid, typbasetype)
+            AND NOT EXISTS (TABLE pg_largeobject_metadata) \gexec
+        """#
 
     /// Those of the application. The sequence of a column is part of its table, so that one pattern ignores both.
     private static let objects: String = """

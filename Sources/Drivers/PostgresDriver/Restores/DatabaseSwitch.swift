@@ -24,7 +24,11 @@ struct DatabaseSwitch {
     var hasBegun: Bool { get throws(PortError) { try files.exists(listFile) } }
 
     func run() async throws(PortError) -> [String: String] {
-        let production = try await connect()
+        let remedy: String = """
+            if it is beyond repair, move \(files.data) away and retry the switch: the copy then becomes the server, \
+            with only the databases and roles of the dump (see restore-postgresql.md)
+            """
+        let production = try await connect(remedy: remedy)
         if try !files.exists(copy.switchMark) { try await load(into: production) }
         try await copy.stop()
         if try await !isSwitched(production) { try await exchange(in: production, from: \.restored, to: \.original) }
@@ -59,7 +63,7 @@ struct DatabaseSwitch {
     }
 
     /// Also opens the databases that an interrupted exchange has closed.
-    private func connect() async throws(PortError) -> SuperuserSession {
+    private func connect(remedy: String? = nil) async throws(PortError) -> SuperuserSession {
         try await server.production.requireOwnData()
         try server.requireMayBecomePrimary()
         guard try !files.exists(files.signal) else {
@@ -68,7 +72,7 @@ struct DatabaseSwitch {
                 "a dump cannot be loaded into a fenced server or a standby: unfence or promote it first"
             )
         }
-        try await server.start()
+        try await server.start(remedy: remedy)
         let production = try await server.production.session()
         if try files.exists(copy.switchMark) { try await allowConnections(true, in: production) }
         return production

@@ -10,6 +10,8 @@ struct DumpLoad: Sendable {
     let dump: Dump
     let file: String
     let copy: CopyDirectory
+    /// Whether a materialized view whose query fails is left unpopulated instead.
+    let skipsBrokenViews: Bool
 
     func run(then verify: CopyDirectory.Verification) async throws(PortError) -> CopyDirectory.Content {
         // The authentication applies once an empty host has this cluster in production.
@@ -44,6 +46,7 @@ struct DumpLoad: Sendable {
             "database=\(copy.definition.database ?? (isNameNeeded ? "" : copy.definition.queried))",
             "key=backups.\(copy.backups).restore.database", "jobs=\(dump.format == .tar ? 1 : CopyDirectory.jobs)",
             "replaces=\(copy.definition.replaces?.rawValue ?? "")",
+            "lenient=\(skipsBrokenViews ? "yes" : "")",
             "admin=\(copy.session.connection(to: "template1"))",
             "target=\(copy.session.connection(to: copy.definition.queried))",
         ]
@@ -65,8 +68,26 @@ struct DumpLoad: Sendable {
             if dump.format != .cluster { try await copy.session.run(Self.unusedRoles) }
         } catch {
             let isTruncated: Bool = FileTree(at: "\(copy.path)/truncated") != nil
-            throw PortError(isTruncated ? .damaged : error.code, "\(backup.name): \(error.message)")
+            let isDamaged: Bool = isTruncated || Self.blamesDump(error.message)
+            let isView: Bool = isDamaged && error.message.contains("Command was: REFRESH MATERIALIZED VIEW")
+            let remedy: String = isView ? " (a restore that chooses it by name skips the view that fails)" : ""
+            throw PortError(isDamaged ? .damaged : error.code, "\(backup.name)\(remedy): \(error.message)")
         }
+    }
+
+    /// Whether the dump contradicts itself. Missing extensions, locales, roles and resources are faults of the host.
+    /// pg_restore prints no SQLSTATE, and the server runs in the C locale.
+    static func blamesDump(_ message: String) -> Bool {
+        guard let error = message.firstMatch(of: #/ERROR: +([^|]*)/#)?.1 else { return false }
+        let signs: [String] = [
+            "could not create unique index", "could not create exclusion constraint", " violates ", " is violated by ",
+            "invalid input ", "invalid byte sequence", "missing data for column", "extra data after", "syntax error",
+            "value too long", "division by zero", "multiple primary keys",
+        ]
+        return signs.contains { error.contains($0) }
+            || error.contains(
+                #/^(?:relation|column|function|operator|type|schema) .*(?:does not exist|already exists)/#
+            )
     }
 
     /// How much the programs that read the dump have read (proc(5), `rchar`).
@@ -100,6 +121,9 @@ struct DumpLoad: Sendable {
         if [ -e foreign ]; then set -- --dbname="$target"; else set -- --create --dbname="$admin"; fi
         omitted=
         [ ! -e public ] || omitted='/^[0-9; ]* SCHEMA - public /d;'
+        views='/^[0-9; ]* MATERIALIZED VIEW DATA /'
+        [ -e views ] || lenient=
+        [ -z "$lenient" ] || omitted+="${views}d;"
         [ ! -e orphans ] || omitted+='/^[0-9; ]* (EVENT )?TRIGGER .* holdfast_(lease|new_tables) /d'
         if [ -n "$omitted" ]; then
             "$bin/pg_restore" --create --list "$file" | sed -E "$omitted" >list
@@ -110,9 +134,11 @@ struct DumpLoad: Sendable {
             status=0 || status=$?
         wait $! || { tail -1 tested; exit 1; }
         [ $status = 0 ] || exit $status
-        [ -e public ] || exit 0
         if [ -e foreign ]; then set -- --dbname="$target"; else set -- --dbname="$admin" -f connects; fi
-        "$bin/psql" -Xq -v ON_ERROR_STOP=1 "$@" -f public
+        [ ! -e public ] || "$bin/psql" -Xq -v ON_ERROR_STOP=1 "$@" -f public
+        [ -n "$lenient" ] || exit 0
+        "$bin/pg_restore" --list "$file" | sed -n "${views}p" >list
+        "$bin/pg_restore" --use-list=list --file=- "$file" | awk "$filter" | "$bin/psql" -Xq -o /dev/null -v ON_ERROR_STOP=1 "$@" -f -
         """#
 
     /// In the directory format, pg_restore may take the end of a truncated file for the end of the table.
@@ -178,6 +204,7 @@ struct DumpLoad: Sendable {
         /^\\connect / { print >"connects" }
         /^CREATE SCHEMA "?public"?;$/ { public = 1; print "" >"public" }
         public && /^ALTER SCHEMA "?public"? OWNER TO / { print >"public" }
+        /^CREATE MATERIALIZED VIEW / { print "" >"views" }
         /^CREATE SCHEMA "?holdfast"?;$/ { fence = 1 }
         !fence && /^CREATE TRIGGER "?holdfast_lease"? / { print "" >"orphans" }
         /^SET client_encoding = / && !encoded++ { split($0, part, "'"); print part[2] >"encoding" }
@@ -206,6 +233,11 @@ struct DumpLoad: Sendable {
         database && /^CREATE DATABASE "?(postgres|template1)"? / || /^SET default_tablespace = .*;$/ { next }
         database && /^CREATE DATABASE / { sub(/ TABLESPACE = .*;$/, ";") }
         database && /^CREATE DATABASE / && ENVIRON["foreign"] { sub(/( (LOCALE|LC_COLLATE|LC_CTYPE) = '[^']*')+/, " LOCALE = 'C'") }
+        /^-- (Data for )?Name: / { view = ENVIRON["lenient"] && /; Type: MATERIALIZED VIEW DATA;/ }
+        view && /^REFRESH MATERIALIZED VIEW .*;$/ {
+            $0 = "DO $holdfast$ BEGIN " $0 " EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception"
+            $0 = $0 " OR integrity_constraint_violation OR object_not_in_prerequisite_state OR connection_exception OR plpgsql_error THEN END $holdfast$;"
+        }
         { print }
         """#
 

@@ -30,12 +30,21 @@ extension PostgresBackups: Restorer {
         if let server { try await server.createDirectoryForCopies() } else { try await requireScratch() }
         let control: ControlData? = try? await production()?.files.control()
         input.replay?.production = control
+        let warnings: Mutex<[String]> = Mutex([])
+        // Also after an error: they may explain a failed query.
+        defer { for warning in warnings.withLock({ $0 }) { context.print("warning: \(warning)") } }
         let content: CopyDirectory.Content = try await copy.create(needing: input.space) {
             [input] () async throws(PortError) in
             let content: CopyDirectory.Content = try await input.load(into: copy) { database async throws(PortError) in
-                try await RestoredFence.adapt(in: copy.session.using(database), to: try? production(), context)
+                let (session, isDump): (SuperuserSession, Bool) = (
+                    copy.session.using(database), input.backup.dump != nil
+                )
+                let missing: [String] = try await MissingData.review(in: session, isDump: isDump)
+                let logins: String? = try? await production()?.loginWarning(for: input.backup, in: session)
+                warnings.withLock { $0 = missing + (logins.map { [$0] } ?? []) }
+                try await RestoredFence.adapt(in: session, to: try? production(), context)
                 try await copy.verify(database, by: request.queries)
-                try await requireSwitchable(copy, isDump: input.backup.dump != nil, request)
+                try await requireSwitchable(copy, session: session, isDump: isDump, request)
                 if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
             }
             if case .time(let time) = request.target, let end = content.exhaustedAt, let control {
@@ -51,18 +60,29 @@ extension PostgresBackups: Restorer {
         if input.backup.dump != nil {
             restored.details[Detail.token] = String(UInt32.random(in: 1 << 28 ... .max), radix: 16)
         }
+        restored.warnings = warnings.withLock { $0 }
         restored.reaches = max(request.selection.point.time, content.lastCommit ?? request.selection.point.time)
         return restored
     }
 
     /// The part of the preflight that depends on the backup.
-    private func requireSwitchable(_ copy: CopyDirectory, isDump: Bool, _ request: RestoreRequest)
+    private func requireSwitchable(
+        _ copy: CopyDirectory,
+        session: SuperuserSession,
+        isDump: Bool,
+        _ request: RestoreRequest
+    )
         async throws(PortError)
     {
         do throws(PortError) {
             guard let preflight = try preflight() else { return }
             let files: ServerFiles = preflight.server.files
-            if isDump { try await preflight.requireLoadable(copy) } else { try await files.requireMovable() }
+            if isDump {
+                try await preflight.requireLoadable(copy)
+            } else {
+                try await files.requireMovable()
+                try await preflight.requireStartable(copy, session: session)
+            }
             // A drill's copy may be on another disk than that of a recovery.
             let place: String = files.existingAncestor(of: preflight.server.copies)
             var (own, other): (stat, stat) = (stat(), stat())

@@ -107,8 +107,31 @@ struct ReplacedServer: Sendable {
     }
 
     /// Starts the server and waits until it accepts connections. A closed fence may still refuse them.
-    func start() async throws(PortError) {
+    ///
+    /// If it fails, the error has the server's reason, followed by `remedy`.
+    func start(remedy: String? = nil) async throws(PortError) {
         try operation.requireCurrentEpoch()
+        let begin: Timestamp = SystemTime().wall
+        do throws(PortError) { try await startAndWait() } catch {
+            let parts: [String?] = [error.message, await loggedFailure(since: begin), remedy]
+            throw PortError(error.code, parts.compactMap { $0 }.joined(separator: "; "))
+        }
+    }
+
+    /// From the file of `pg_ctl -l`, Debian's, or the default directory of the logging collector.
+    private func loggedFailure(since begin: Timestamp) async -> String? {
+        let command: String = files.definition.start.words.joined(separator: " ")
+        let named: [String] = command.matches(of: #/ (?:-l ?|--log[= ])['"]?(/[^ '";]+)/#).map { String($0.1) }
+        let logs: [String] = named + DebianCluster.all(in: command).map(\.log) + ["\(files.data)/log"]
+        let script: String = #"""
+            cd /; find -H "$@" -type f -newermt "$0" -exec tail -qn 8 {} + 2>/dev/null | grep -aoE '(FATAL|PANIC): .*' |
+                grep -av 'the database system is'
+            """#
+        let (end, line): (CommandEnd, String) = await files.programs.end(of: ["sh", "-c", script, "\(begin)"] + logs)
+        return end == .exited(0) ? "the server has logged \(line)" : nil
+    }
+
+    private func startAndWait() async throws(PortError) {
         if !production.isReady { try await files.start() }
         var (pace, lastSeen) = (Pace(), SystemTime().instant)
         while !["ready", "standby"].contains(files.pidFileLines.dropFirst(7).first)

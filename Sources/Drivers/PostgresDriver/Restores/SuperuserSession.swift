@@ -23,6 +23,12 @@ struct SuperuserSession: Sendable {
         return session
     }
 
+    /// Unchanged if none of them accepts a connection.
+    func usingFirstOpen(of databases: [String]) async -> SuperuserSession {
+        for database in databases where (try? await using(database).run("")) != nil { return using(database) }
+        return self
+    }
+
     func connection(to database: String) -> String {
         let options =
             "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none"

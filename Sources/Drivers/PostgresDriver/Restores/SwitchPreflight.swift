@@ -88,9 +88,8 @@ struct SwitchPreflight: Sendable {
     /// The data directories that a call of `pg_ctl`, or of Debian's `pg_ctlcluster` or unit, names.
     private static func directories(in command: [String]) -> [String] {
         let line: String = command.map(ShellText.word).joined(separator: " ")
-        let clusters: [String] = line.matches(of: #/(?:pg_ctlcluster |postgresql@)(\d+)[ /-]([\w-]+)/#).compactMap {
-            match in
-            let settings: String = TextFile.read("/etc/postgresql/\(match.1)/\(match.2)/postgresql.conf") ?? ""
+        let clusters: [String] = DebianCluster.all(in: line).compactMap { cluster in
+            let settings: String = TextFile.read(cluster.configuration) ?? ""
             return settings.matches(of: #/\ndata_directory *= *'([^']+)'/#).last.map { String($0.1) }
         }
         return clusters + line.matches(of: #/ '?(?:-D ?|--pgdata[= ])(/[^ ';]+)/#).map { String($0.1) }

@@ -15,6 +15,7 @@ struct WALReplay: Sendable {
     private let last: WALArchive.Segment?
     /// The server that the copy is to replace, if it has readable data.
     var production: ControlData?
+    private var earlierStop: [String: String]?
 
     /// `nil` if it is no base backup.
     ///
@@ -51,6 +52,26 @@ struct WALReplay: Sendable {
         in copy: CopyDirectory,
         then verify: CopyDirectory.Verification
     ) async throws(PortError) -> CopyDirectory.Content {
+        let first: CopyDirectory.Content = try await restore(backup, from: source, in: copy, then: verify)
+        guard let stop = first.earlierStop else { return first }
+        copy.print("the WAL after the last commit drops a database or tablespace: restoring again, up to that commit")
+        try await copy.owner.shell(#"cd "$1"; find . -mindepth 1 -delete"#, copy.path)
+        var shortened: WALReplay = self
+        shortened.earlierStop = stop
+        var content: CopyDirectory.Content = try await shortened.restore(backup, from: source, in: copy, then: verify)
+        if let wanted = first.lastCommit, content.lastCommit != wanted {
+            throw PortError(.rejected, "replay has missed the commit at \(wanted): choose an earlier time")
+        }
+        content.exhaustedAt = first.exhaustedAt
+        return content
+    }
+
+    private func restore(
+        _ backup: Backup,
+        from source: any BackupSource,
+        in copy: CopyDirectory,
+        then verify: CopyDirectory.Verification
+    ) async throws(PortError) -> CopyDirectory.Content {
         let fetch = try await source.unpack(backup, wal: wal.files(from: start, through: last), into: copy)
         try await copy.owner.shell(
             Self.preparation,
@@ -66,7 +87,7 @@ struct WALReplay: Sendable {
         }
         let newest = max(wal.newestTimeline, model?.timeline ?? 1)
         try await Timelines(data: copy.data, owner: copy.owner).reserve(after: timeline, through: newest)
-        var stop = stopSettings
+        var stop = earlierStop ?? stopSettings
         while true {
             var settings = Timelines.settings(like: model ?? control)
             let prepared = [control, model].compactMap { $0?.minSettings[Self.prepared] }.max() ?? 0
@@ -79,6 +100,11 @@ struct WALReplay: Sendable {
                 control = now
                 // The setting was raised after the backup.
                 if now.minSettings[Self.prepared, default: 0] > prepared { continue }
+                // The last commit was during the backup.
+                if earlierStop != nil, stop != Self.earliestStop, error.message.contains("before consistent recovery") {
+                    stop = Self.earliestStop
+                    continue
+                }
                 // Only a later commit shows PostgreSQL that it has reached a time. Its log has no code for this.
                 guard !stop.isEmpty, error.message.contains("before configured recovery target was reached") else {
                     throw error
@@ -104,7 +130,8 @@ struct WALReplay: Sendable {
         }
         let database = copy.definition.queried
         return try await copy.temporaryServer(settings, hasNetwork: hasNetwork).run { () async throws(PortError) in
-            let replay = try await copy.ask(database) { server throws(PostgresFailure) in try server.replay() }
+            let session: SuperuserSession = await copy.session.usingFirstOpen(of: [database, "postgres"])
+            let replay = try await copy.ask(session.database) { server throws(PostgresFailure) in try server.replay() }
             var content = CopyDirectory.Content(database: database, lastCommit: replay.lastCommit)
             if stop.isEmpty, let archive, let last, let end = replay.end {
                 guard end > archive.start(of: last) else {
@@ -114,6 +141,14 @@ struct WALReplay: Sendable {
                     )
                 }
                 content.exhaustedAt = Backup.Log(timeline: timeline, start: end)
+            }
+            let victims: [String] = try await UnfinishedDrop.victims(in: session)
+            if !victims.isEmpty, earlierStop == nil, stop != Self.earliestStop, let end = replay.end {
+                content.earlierStop = try await UnfinishedDrop.stop(before: "\(end)", in: copy, hasNetwork: hasNetwork)
+                if content.earlierStop != nil { return content }
+            }
+            guard !victims.contains("the database \(database)") else {
+                throw PortError(.rejected, "\(database) was already being dropped: choose an earlier time or backup")
             }
             try await verify(database)
             return content
@@ -128,7 +163,7 @@ struct WALReplay: Sendable {
     private var stopSettings: [String: String] {
         switch target {
         case .latest: [:]
-        case .backup: ["recovery_target": "immediate"]
+        case .backup: Self.earliestStop
         case .time(let time): ["recovery_target_time": "\(time.inSQL)+00"]
         }
     }
@@ -139,11 +174,14 @@ struct WALReplay: Sendable {
         return #"""
             case $1 in
                 *.history) ;;
-                *) [ "${1#????????}" \> "\#(end)" ] && exit 1; echo "$1" >../replaying ;;
+                *) [ "${1#????????}" \> "\#(end)" ] && exit 1; echo "$1" >../replaying; echo "$1" >>../requested ;;
             esac
             \#(fetch)
             """#
     }
+
+    /// Stops at the end of the backup.
+    static let earliestStop: [String: String] = ["recovery_target": "immediate"]
 
     private static let prepared: String = "max_prepared_transactions"
 

@@ -11,6 +11,7 @@ struct RestoreInput: Sendable {
     /// The least disk space that its restore needs.
     let space: Int64
     fileprivate let source: any BackupSource
+    fileprivate let isChosenByName: Bool
 
     /// Restores it, verifies the running server, and leaves that stopped.
     ///
@@ -44,7 +45,7 @@ struct RestoreInput: Sendable {
         }
         let (file, layers): (String, [Layer]) = try await stored.open(dump, of: backup, in: copy)
         dump.layers = layers
-        return DumpLoad(backup: backup, dump: dump, file: file, copy: copy)
+        return DumpLoad(backup: backup, dump: dump, file: file, copy: copy, skipsBrokenViews: isChosenByName)
     }
 
     /// These programs exit with 1 for a full disk too. They run in the C locale.
@@ -68,12 +69,18 @@ extension PostgresBackups {
             backup = earlier ?? backup
         }
         let replay: WALReplay? = try WALReplay(of: backup, to: request.target, in: log)
-        return RestoreInput(backup: backup, replay: replay, space: space(for: backup), source: source)
+        return RestoreInput(
+            backup: backup,
+            replay: replay,
+            space: space(for: backup),
+            source: source,
+            isChosenByName: request.target == .backup(backup.name)
+        )
     }
 
     /// The drill of files that the agent does not restore; `nil` for any other restore. It leaves nothing behind.
     func testChecksums(_ request: RestoreRequest, _ context: RestoreContext) async throws(PortError) -> RestoredCopy? {
-        guard context.isTest, definition == nil, let stored = source as? StoredBackups else { return nil }
+        guard context.isTest, isOpaque, let stored = source as? StoredBackups else { return nil }
         let backup: Backup = try await inspected(request.backup.name)
         guard backup.log == nil, backup.dump == nil || backup.hasSums else { return nil }
         guard request.queries.isEmpty, backup.hasSums else {
