@@ -31,6 +31,7 @@ struct DirectoryProfile {
 
         /// Both take the names with the lowest hashes, so those of the copy include those of production.
         fileprivate var maxDirectories: Int { self == .production ? 500 : 2000 }
+        fileprivate var maxHidden: Int { self == .production ? 50 : 10_000 }
         /// A restore may wait for production's cold disk. A copy has just been written, and is in the cache.
         fileprivate var timeLimit: Duration { .seconds(self == .production ? 5 : 120) }
     }
@@ -73,15 +74,19 @@ struct DirectoryProfile {
         defer { closedir(top) }
         var own = Tally(of: dirfd(top))
         var names: [Name] = []
+        var items: [String: DataProfile.Item] = [:]
         while let entry = next(in: top, at: "") {
             guard entry.isDirectory else {
                 own.add(entry.name, in: dirfd(top))
+                if items.count < side.maxHidden, isHiddenData(entry.name, in: top) {
+                    items[Name(entry.name).text] = DataProfile.Item(count: nil)
+                }
                 continue
             }
             names.append(Name(entry.name))
             if names.count > 2 * side.maxDirectories { names = Array(names.sorted(by: <).prefix(side.maxDirectories)) }
         }
-        var items: [String: DataProfile.Item] = ["the top directory": own.item(of: side)]
+        items["the top directory"] = own.item(of: side)
         for name in names.sorted(by: <).prefix(side.maxDirectories) where !isLate {
             guard let directory = enter(name.bytes, in: top) else { continue }
             defer { closedir(directory) }
@@ -90,6 +95,13 @@ struct DirectoryProfile {
             items[name.text] = tally.item(of: side)
         }
         return side == .copy && isLate ? nil : DataProfile(at: time, counting: "files", items)
+    }
+
+    /// `tar app/*` omits files such as `.env`, which are too few to show in a count. Empty ones are locks or markers.
+    private func isHiddenData(_ name: UnsafePointer<CChar>, in directory: OpaquePointer) -> Bool {
+        guard name.pointee == CChar(UInt8(ascii: ".")), strcmp(name, ".DS_Store") != 0 else { return false }
+        var status: stat = stat()
+        return side == .copy || fstatat(dirfd(directory), name, &status, AT_SYMLINK_NOFOLLOW) == 0 && status.st_size > 0
     }
 
     private mutating func count(_ directory: OpaquePointer, at prefix: String, depth: Int, into tally: inout Tally) {

@@ -97,8 +97,15 @@ package final class FileBackups: BackupDriver {
         return profile
     }
 
-    package func profile(of copy: RestoredCopy, _: RestoreContext) async throws(PortError) -> DataProfile? {
-        try await scan(copy.connection, as: .copy)
+    package func profile(of copy: RestoredCopy, _ context: RestoreContext) async throws(PortError) -> DataProfile? {
+        var profile: DataProfile? = try await scan(copy.connection, as: .copy)
+        // A recovery does not wait for production's disk, which may be failing.
+        if context.isTest, let time = copy.details["time"].flatMap({ Timestamp(written: $0) }) {
+            let sample = ContentSample(copy: copy.connection, production: path, time: time)
+            let outdated: [String] = await sample.outdatedFiles(ignoring: ignored)
+            profile?.outdated = outdated
+        }
+        return profile
     }
 
     private func scan(_ directory: String, as side: DirectoryProfile.Side) async throws(PortError) -> DataProfile? {
@@ -143,7 +150,10 @@ package final class FileBackups: BackupDriver {
         try await places.staging.remove()
         return RestoredCopy(
             connection: places.restored.path,
-            details: ["path": places.production.path, "identity": identity, "switches": String(request.precedesSwitch)]
+            details: [
+                "path": places.production.path, "identity": identity, "switches": String(request.precedesSwitch),
+                "time": request.backup.point.time.description,
+            ]
         )
     }
 

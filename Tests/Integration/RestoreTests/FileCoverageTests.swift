@@ -7,6 +7,7 @@ import Testing
 struct FileCoverageTests {
     private let host: RestoreHost
     private let files = "files: {path: data, tar: {directory: backups}}"
+    private let nextSecond = "now=$(date +%s); until touch clock; [ $(stat -c %Y clock) -gt $now ]; do sleep 0.1; done"
     private let matches = "matches production"
 
     init() async throws {
@@ -35,6 +36,24 @@ struct FileCoverageTests {
         try await host.sh(change)
         try await backUp("--exclude '*.x' data")
         #expect(try await comparison().contains(message))
+    }
+
+    @Test(arguments: [(".env", "it lacks .env"), ("a.x b.x c.x", "has 20 files, and in production at least 23")])
+    func whatProductionHadAllAlongFailsTheDrill(names: String, message: String) async throws {
+        try await host.sh("cd data; echo text | tee \(names)")
+        _ = try await notes()
+        try await host.sh("\(nextSecond); tar -cf backups/1.tar --exclude '*.x' data/*")
+        await host.fail("test", with: message)
+    }
+
+    @Test func missedChangeIsReported() async throws {
+        try await host.sh(
+            "echo old > data/1; tar -cf old.tar data; cp -p data/1 .; echo new > data/1; touch -r 1 data/1"
+        )
+        try await host.sh("\(nextSecond); cp old.tar backups/1.tar")
+        #expect(try await comparison().contains("1 has other content"))
+        try await host.sh("touch -r 1 data/1")
+        #expect(try await comparison() == matches)
     }
 
     @Test func linkToMostOfTheDataNeedsAnotherSet() async throws {

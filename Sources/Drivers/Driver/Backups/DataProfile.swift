@@ -33,6 +33,8 @@ package struct DataProfile: Hashable, Codable, Sendable {
     /// For a copy: the prefixes of the items that its backup covers; `nil` for all.
     package var scope: [String]?
     package var external: External?
+    /// For a copy: files that differ from production, which has not changed them since the backup.
+    package var outdated: [String]?
 
     package init(at time: Timestamp, counting unit: String, _ items: [String: Item], lineage: String? = nil) {
         (self.time, self.unit, self.items, self.lineage) = (time, unit, items, lineage)
@@ -82,6 +84,8 @@ struct ProfileComparison {
             let gaps: [String] = external.places.map { "it lacks \($0)" }
             if isMost, external.count >= Self.minCount { doubts = gaps } else { vanished = gaps }
         }
+        // Production's own disk may be at fault.
+        vanished += (copy.outdated ?? []).map { "\($0) has other content, although unmodified since the backup" }
         guard let first = sides.first, let last = sides.last else {
             if copy.total == 0, before == nil { doubts += ["it has no \(copy.unit)"] }
             return
@@ -91,9 +95,8 @@ struct ProfileComparison {
         let isFarSmaller: Bool = !isTwoSided && isRecent && total >= Self.minCount && own <= total / Self.maxGrowth
         let totals: String = "it has \(own) \(copy.unit), and production at least \(total)"
         if own == 0 || isFarSmaller { doubts.append(totals) }
-        // Files are counted, whereas rows may be estimated.
         func isFewer(_ count: UInt64, than expected: UInt64) -> Bool {
-            copy.unit == "files" && expected >= Self.minCount && count < expected - expected / 20
+            expected >= Self.minCount && count < expected - expected / 20
         }
         for (name, item) in first.items.sorted(by: { $0.key < $1.key }) {
             guard let later = last.items[name] else {
@@ -104,7 +107,8 @@ struct ProfileComparison {
             var shortfall: String? = copy.items[name] == nil ? "it lacks \(name)" : nil
             if let count = copy.items[name]?.count, expected >= Self.minCount, count < expected {
                 let counts: String = "\(name) has \(count) \(copy.unit), and in production at least \(expected)"
-                if count < expected / 2 {
+                let isSteady: Bool = isTwoSided && item.count == later.count && expected < Self.cappedCount
+                if count < expected / 2 || isSteady && isFewer(count, than: expected) {
                     shortfall = counts
                 } else if isFewer(count, than: expected) {
                     vanished.append(counts)
@@ -123,6 +127,8 @@ struct ProfileComparison {
 
     /// Smaller counts halve and double in normal operation.
     private static let minCount: UInt64 = 10
+    /// Drivers stop counting here, so equal counts no longer show that production is steady.
+    private static let cappedCount: UInt64 = 10_000
     /// An empty table rarely grows to this size between two backups.
     private static let minFilled: UInt64 = 500
     private static let maxGrowth: UInt64 = 5
