@@ -68,8 +68,8 @@ struct ProfileComparison {
     private(set) var doubts: [String] = []
     /// Differences that a change of production may explain.
     private(set) var differences: [String] = []
-    /// Reported, but never held against it: what production has lost too, and what the job may omit on purpose.
-    private(set) var vanished: [String] = []
+    /// Reported, but no doubt by themselves: what production has lost too, and what the job may omit on purpose.
+    private(set) var remarks: [String] = []
     /// Whether there was anything to compare it with.
     let isCompared: Bool
 
@@ -82,10 +82,10 @@ struct ProfileComparison {
             // The references count towards the copy's total.
             let isMost: Bool = external.count + UInt64(external.places.count) > copy.total
             let gaps: [String] = external.places.map { "it lacks \($0)" }
-            if isMost, external.count >= Self.minCount { doubts = gaps } else { vanished = gaps }
+            if isMost, external.count >= Self.minCount { doubts = gaps } else { remarks = gaps }
         }
         // Production's own disk may be at fault.
-        vanished += (copy.outdated ?? []).map { "\($0) has other content, although unmodified since the backup" }
+        remarks += (copy.outdated ?? []).map { "\($0) has other content, although unmodified since the backup" }
         guard let first = sides.first, let last = sides.last else {
             if copy.total == 0, before == nil { doubts += ["it has no \(copy.unit)"] }
             return
@@ -100,7 +100,7 @@ struct ProfileComparison {
         }
         for (name, item) in first.items.sorted(by: { $0.key < $1.key }) {
             guard let later = last.items[name] else {
-                if copy.items[name] == nil { vanished.append("it lacks \(name)") }
+                if copy.items[name] == nil { remarks.append("it lacks \(name)") }
                 continue
             }
             let expected: UInt64 = min(item.count ?? 0, later.count ?? 0)
@@ -111,7 +111,7 @@ struct ProfileComparison {
                 if count < expected / 2 || isSteady && isFewer(count, than: expected) {
                     shortfall = counts
                 } else if isFewer(count, than: expected) {
-                    vanished.append(counts)
+                    remarks.append(counts)
                 }
             }
             let isLeftEmpty: Bool = isRecent && own > 0 && copy.items[name]?.count == 0 && expected >= Self.minFilled
@@ -122,7 +122,7 @@ struct ProfileComparison {
             let missing: [String] = Set(item.properties).intersection(later.properties).subtracting(present).sorted()
             if !missing.isEmpty { doubts.append("\(name) lacks \(missing.excerpt(separator: ", "))") }
         }
-        if differences.isEmpty, vanished.isEmpty, isFewer(own, than: total) { vanished = [totals] }
+        if differences.isEmpty, remarks.isEmpty, isFewer(own, than: total) { remarks = [totals] }
     }
 
     /// Smaller counts halve and double in normal operation.

@@ -99,7 +99,7 @@ struct CopyPreparation: Sendable {
             doubts += isCompared ? comparison?.differences ?? [] : [shrinkage]
         } else {
             // What is a fault of the job in a newer backup is no change of production in this one.
-            doubts += (comparison?.differences ?? []).filter { difference in
+            doubts += (comparison.map { $0.differences + $0.remarks } ?? []).filter { difference in
                 request.knownFaults.contains { "\($0);".contains("\(difference);") }
             }
         }
@@ -118,11 +118,11 @@ struct CopyPreparation: Sendable {
             }
             return "suspect: \(failure)"
         }
-        guard isCompared, let differences = comparison.map({ $0.differences + $0.vanished }) else {
+        guard isCompared, let differences = comparison.map({ $0.differences + $0.remarks }) else {
             return "not compared with production"
         }
         return differences.isEmpty
-            ? "matches production" : "production may have changed since: \(differences.excerpt())"
+            ? "matches production" : "differs from production: \(differences.excerpt())"
     }
 
     private func comparison(of copy: RestoredCopy, _ request: RestoreRequest) async throws(PortError)
