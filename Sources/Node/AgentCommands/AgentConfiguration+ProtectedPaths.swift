@@ -67,7 +67,7 @@ private struct PathSettings: Decodable {
                 .map(\.element.stringValue)
             let prefix: Substring = text.prefix { $0 != "/" }
             let isPath: Bool =
-                text.contains("/") && (["", "local:", "file:"].contains(prefix) || prefix.hasSuffix("="))
+                text.contains("/" as Character) && (["", "local:", "file:"].contains(prefix) || prefix.hasSuffix("="))
             let path = ProtectedPath(String(text[prefix.endIndex...]), keys.joined(separator: "."))
             paths = isPath && Self.isProtected(keys) ? [path] : []
         } else if let section = try? [String: PathSettings](from: decoder) {
