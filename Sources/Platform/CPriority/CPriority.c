@@ -7,8 +7,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-// In place of the C library's. A thread that names itself by 0 stays as it is.
+// In place of the C library's. A thread that names itself by 0 gets the priority of the main thread: libdispatch may have
+// started it from one that renews leases, whose higher priority it has inherited.
 int setpriority(__priority_which_t which, id_t who, int priority) {
-    if (which == PRIO_PROCESS && who == 0) return 0;
+    if (which == PRIO_PROCESS && who == 0) priority = getpriority(PRIO_PROCESS, (id_t)getpid());
     return (int)syscall(SYS_setpriority, which, who, priority);
 }
