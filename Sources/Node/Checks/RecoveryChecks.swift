@@ -98,7 +98,9 @@ extension LocalCheckRunner {
         let took = ContinuousClock.now - start
         switch seen {
         case .failure(let fault):
-            return Observation(outcome: fault.isOurs ? .notRun : .failed, summary: fault.message, took: took)
+            var observation = Observation(outcome: fault.isOurs ? .notRun : .failed, summary: fault.message, took: took)
+            observation.recoveryPoints = fault.listed
+            return observation
         case .success(let judgement):
             let problems = judgement.problems
             var observation = Observation(

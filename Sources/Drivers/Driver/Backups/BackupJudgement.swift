@@ -27,6 +27,8 @@ package struct BackupFault: Error, Hashable {
     package var message: String
     /// The agent lacks the permission or the means to read them, which says nothing about the backups.
     package var isOurs: Bool
+    /// If only the newest cannot be read, an operator can still choose among the others.
+    package internal(set) var listed: RecoveryPointList?
 
     package init(message: String, isOurs: Bool) {
         self.message = message

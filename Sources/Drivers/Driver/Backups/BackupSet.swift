@@ -38,7 +38,9 @@ package struct BackupSet: Sendable {
         if let newest = try? catalog.select(RestoreOptions()).entry.facts,
             case .unreadable(let reason) = newest.condition, catalog.skipped(after: newest.point).isEmpty
         {
-            return .failure(BackupFault(message: reason, isOurs: true))
+            var fault = BackupFault(message: reason, isOurs: true)
+            fault.listed = RecoveryPointList(catalog.points, skipped: catalog.skipped)
+            return .failure(fault)
         }
         var judgement = BackupJudgement(of: catalog, named: driver.name, by: limits)
         let unsaved: String? = await record {
