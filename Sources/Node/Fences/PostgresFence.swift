@@ -45,9 +45,7 @@ package actor PostgresFence: Fence {
     private var reading: ClockReading?
     /// When every permission that may have been issued since the last close has expired; `nil` if there was none.
     private var lastDeadline: Instant?
-    /// The servers that may hold a permission; `nil` for one whose response was lost. The address may point to another
-    /// server by now.
-    private var permitters: Set<Int64?> = []
+    private var outstanding = OutstandingPermissions()
     /// When the permission that the database has confirmed expires.
     private var deliveredUntil = Instant.boot
     /// The server that has permitted it; `nil` for a standby.
@@ -128,7 +126,7 @@ package actor PostgresFence: Fence {
         lastClosed = holder
         holder = Self.newHolder
         while await !isClosed() { await DedicatedThread.pause(Self.pauseBetweenTries) }
-        (lastDeadline, permitters, deliveredTo) = (nil, [], nil)
+        (lastDeadline, outstanding, deliveredTo) = (nil, OutstandingPermissions(), nil)
     }
 
     /// Tries to close the fence, and returns whether writes are now impossible.
@@ -137,7 +135,7 @@ package actor PostgresFence: Fence {
         guard let deadline = lastDeadline else { return true }
         let hasEnded = clock.instant >= deadline
         switch answer {
-        case .success(let answer): return hasEnded || permitters.isSubset(of: [answer.server])
+        case .success(let answer): return hasEnded || outstanding.areOnly(on: answer.server)
         // If the fence is missing from the database, writes continue. If closing is blocked, a commit that began in
         // time is still running.
         case .failure(let failure): return hasEnded && (lead != nil || !failure.missesFence) && !failure.isHeldUp
@@ -179,7 +177,7 @@ package actor PostgresFence: Fence {
             return false
         }
         log.notice("The database's address leads to another primary now", metadata: ["application": "\(application)"])
-        if move == .closedOldServer { permitters.remove(server) }
+        if move == .closedOldServer { outstanding.revoke(on: server) }
         reading = nil
         return true
     }
@@ -307,7 +305,7 @@ package actor PostgresFence: Fence {
                 try tables.permit(requester, until: end, within: limit)
             }
             noteGap(in: answer)
-            permitters.insert((try? answer.get())?.server)
+            outstanding.record(on: (try? answer.get())?.server, until: deadline + bound.total, now: clock.instant)
             guard holder == requester, clock.instant < leaseEnd else { return .failed }
             guard case .success(let answer) = answer else { break }
             // Another server has another clock.

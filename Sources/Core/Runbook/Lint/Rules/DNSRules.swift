@@ -220,7 +220,8 @@ struct DNSProviderRule: LintRule {
     /// Route 53 answers from everywhere, but accepts changes in one region only.
     private func changesInRegion(of group: DNSGroup, _ context: LintContext) -> Finding? {
         guard context.servingRegions.contains(where: { $0.id == Self.route53Region }) else { return nil }
-        let message = "Route 53 takes changes in \(Self.route53Region) only; to survive its loss, write steered: true"
+        let fix: String = context.plan.fencing == .none ? "fencing: lease and steered: true" : "steered: true"
+        let message = "Route 53 takes changes in \(Self.route53Region) only; to survive its loss, write \(fix)"
         return Finding(.note, .primaryInRegion, at: LintContext.dns[group.id]["uses"], message)
     }
 
