@@ -64,7 +64,7 @@ dns:
     # Route 53 takes changes in us-east-1 only, so an outage there can block the DNS step. To avoid that, create the custom domain of
     # us-west-2 beforehand, write its name below, and set steered: true.
     with: {zone: printapp.example.com}
-    record:                              # leads to API Gateway; for load balancers and fixed addresses see dns.md in the guide
+    record:                              # leads to API Gateway; for load balancers and fixed addresses see integrations/dns.md in the guide
       name: printapp.example.com
       type: A
       values:

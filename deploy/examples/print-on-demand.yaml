@@ -62,7 +62,7 @@ dns:
     uses: route53
     # Route 53 takes changes in us-east-1 only. Steered records follow the agents, and need none.
     with: {zone: printapp.example.com, steered: true}
-    record:                              # leads to API Gateway; for load balancers and fixed addresses see dns.md in the guide
+    record:                              # leads to API Gateway; for load balancers and fixed addresses see integrations/dns.md in the guide
       name: printapp.example.com
       type: A
       values:

@@ -1,6 +1,6 @@
 # A web application with one PostgreSQL database: its server in us-east-1, a standby in us-west-2.
 #
-# Replace the names and addresses. Each agent's file needs the fence `shop` and the database `main` (deploy/guide/postgresql.md).
+# Replace the names and addresses. Each agent's file needs the fence `shop` and the database `main` (deploy/guide/integrations/postgresql.md).
 version: 1
 application: shop
 

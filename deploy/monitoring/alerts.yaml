@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Those with `severity: page` are a second pair of eyes, should Holdfast's own pages not arrive.
-# They expect the controllers in the job `holdfast-controller`. The guide's page monitoring.md says how to set that up.
+# They expect the controllers in the job `holdfast-controller`. The guide's page operate/monitoring.md says how to set that up.
 groups:
   - name: holdfast
     rules:

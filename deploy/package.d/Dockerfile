@@ -8,7 +8,7 @@
 #
 #   podman run --rm -i --volume holdfast-agent-config:/etc/holdfast --entrypoint sh holdfast-agent -s agent < acme/hosts/10.1.0.5
 #
-# The commands that run them are in packages.md and tutorial-kubernetes.md of the guide.
+# The commands that run them are in operate/install.md and start/kubernetes.md of the guide.
 
 ARG BASE=debian:12-slim
 

@@ -4,7 +4,7 @@ import Driver
 import Host
 import Ports
 
-/// Backups behind an operator's program. `deploy/guide/restore-commands.md` specifies the contract.
+/// Backups behind an operator's program. `deploy/guide/restore/mysql.md` specifies the contract.
 package struct CommandBackups: BackupDriver {
     private enum Verb: String {
         case list, check, restore, verify, undo, discard

@@ -158,7 +158,7 @@ package struct ContentClient: Sendable {
             response.body,
             region: response.header("x-amz-bucket-region"),
             from: bucket,
-            needing: "the rights for s3.restore (guide, aws.md)"
+            needing: "the rights for s3.restore (guide, integrations/aws.md)"
         )
     }
 

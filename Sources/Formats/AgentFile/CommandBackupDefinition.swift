@@ -1,7 +1,7 @@
 import ConfigurationFile
 import Ports
 
-/// Backups of any store, behind a program that implements the contract in `deploy/guide/restore-commands.md`.
+/// Backups of any store, behind a program that implements the contract in `deploy/guide/restore/mysql.md`.
 package struct CommandBackupDefinition: Sendable, Codable {
     /// The verb is appended to these arguments.
     package var run: ConfiguredCommand

@@ -10,7 +10,7 @@ enum PlanReference {
         let head = """
             # Plan reference
 
-            Every key of a plan, and every value of `uses:`. For examples see [Plan](plan.md).
+            Every key of a plan, and every value of `uses:`. For examples see [Plan](../plans/writing.md).
 
             A *duration* is written like `250ms`, `2s`, `1h30m` or `90d`. A *region* is one of the plan, `{{target}}` or `{{source}}`.
             A *host* is a name or address, with an optional `:port`. A *file* is an absolute path. A *map* has names of your own as keys.
@@ -109,7 +109,7 @@ enum PlanReference {
         entry.parameters.map { parameter in
             let meaning =
                 parameter.name == "region"
-                ? "whose agents run the step; default: the active one, [except in moves](plan.md#steps)"
+                ? "whose agents run the step; default: the active one, [except in moves](../plans/writing.md#steps)"
                 : parameter.meaning
             let note = parameter.isRequiredInFile ? "required" : nil
             return (

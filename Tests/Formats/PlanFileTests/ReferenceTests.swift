@@ -3,6 +3,6 @@ import Testing
 
 @Suite struct ReferenceTests {
     @Test func theGuideListsEveryKeyAndKind() throws {
-        try Golden(in: "deploy/guide").check(PlanReference.text, against: "plan-reference.md")
+        try Golden(in: "deploy/guide").check(PlanReference.text, against: "reference/plan.md")
     }
 }

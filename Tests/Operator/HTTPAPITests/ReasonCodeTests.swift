@@ -10,13 +10,13 @@ struct ReasonCodeTests {
     /// `REWRITE=1` adds new codes to the table, but never drops a published one.
     @Test func guideListsEveryCodeAndNoneIsWithdrawn() throws {
         let guide = Golden(in: "deploy/guide")
-        let page = try String(contentsOf: guide.folder.appending(path: "reason-codes.md"), encoding: .utf8)
+        let page = try String(contentsOf: guide.folder.appending(path: "reference/reason-codes.md"), encoding: .utf8)
         let published = page.matches(of: /\n\| `([^`]+)`/).map { String($0.1) }
         try #require(published.filter { ReasonCode(rawValue: $0) == nil } == [], "scripts rely on these codes")
         let rows = try ReasonCode.allCases.map { code in
             ["`\(code.rawValue)`", try #require(DocComments.text(at: "ReasonCode/\(code.rawValue)"))]
         }
-        try guide.check(table: ["code", "meaning"], rows, in: "reason-codes.md")
+        try guide.check(table: ["code", "meaning"], rows, in: "reference/reason-codes.md")
     }
 
     @Test(

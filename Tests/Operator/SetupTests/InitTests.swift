@@ -133,7 +133,7 @@ struct InitTests {
         let bench = try Bench()
         #expect(await set(bench, Self.regions + ["--postgres", "15/main"]).code == 0)
         let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
-        let page = try #require(try Guide().pages.first { $0.file.lastPathComponent == "first-plan.md" })
+        let page = try #require(try Guide().pages.first { $0.file.path.hasSuffix("start/failover.md") })
         #expect(page.code.contains(text.split(separator: "\n").joined(separator: "\n")), "\(text)")
     }
 
@@ -146,7 +146,7 @@ struct InitTests {
         #expect(run.code == 0 && run.error.contains("no step starts the application"), "\(run.error)")
         let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
         let checks = try #require(text.split(separator: "\n\n").first { $0.hasPrefix("checks:") })
-        let page = try #require(try Guide().pages.first { $0.file.lastPathComponent == "applications.md" })
+        let page = try #require(try Guide().pages.first { $0.file.path.hasSuffix("integrations/applications.md") })
         #expect(page.code.contains(checks), "\(text)")
         #expect(text.contains(#"host: "10.2.0.5:3000""#) && text.contains("restart_grace: 2m}"))
     }

@@ -5,7 +5,7 @@ import TestSupport
 /// A mock of AWS (moto): S3, the Parameter Store, Route 53, CloudWatch, RDS, Lambda, CloudFront, the token service,
 /// and an instance's metadata.
 ///
-/// One user, the instance's role and ``role`` have the rights that the guide names (aws.md). It verifies signatures, refuses what the service models of AWS do not allow, and goes with
+/// One user, the instance's role and ``role`` have the rights that the guide names (integrations/aws.md). It verifies signatures, refuses what the service models of AWS do not allow, and goes with
 /// this process, however that ends: it waits for the end of its own input, which is a pipe from here.
 package final class LocalAWS: Sendable {
     package let endpoint: String

@@ -213,7 +213,7 @@ struct ServerHost {
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
     }
 
-    // What a rejoin needs (postgresql.md).
+    // What a rejoin needs (integrations/postgresql.md).
     static let role = "CREATE ROLE rejoin LOGIN REPLICATION PASSWORD 'secret' IN ROLE pg_checkpoint"
     static let grant = """
         GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),

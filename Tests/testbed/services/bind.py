@@ -1,4 +1,4 @@
-"""The zone's primary, a BIND as the guide sets it up (deploy/guide/dns.md). It is the resolver of all hosts too."""
+"""The zone's primary, a BIND as the guide sets it up (deploy/guide/integrations/dns.md). It is the resolver of all hosts too."""
 
 from testbed.hosts.sites import SiteHost
 

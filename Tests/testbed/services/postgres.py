@@ -1,4 +1,4 @@
-"""PostgreSQL for every test cluster: a server in each of three layouts, and a replicating pair as deploy/guide/postgresql.md has it."""
+"""PostgreSQL for every test cluster: a server in each of three layouts, and a replicating pair as deploy/guide/integrations/postgresql.md has it."""
 
 import shlex
 from abc import ABC, abstractmethod

@@ -1,5 +1,5 @@
 # Runs the drills and recoveries of a standalone plan, with the role and bucket of role.yaml. Copy it to .github/workflows, and
-# fill in `env`. The guide's aws-ci.md has the steps.
+# fill in `env`. The guide's plans/standalone.md has the steps.
 name: Holdfast
 run-name: ${{ inputs.command || 'scheduled drill' }} ${{ inputs.name }}
 

@@ -6,4 +6,4 @@ fences:
 # hooks: {redeploy: {command: [/opt/shop/deploy], timeout: 10m}}   # a command that runbooks may run here
 # databases: {main: {dsn_file: main.dsn}}                          # a PostgreSQL server of this host
 # status_listen: "10.1.0.5:7422"                                   # for a load balancer on another host
-# All keys: /usr/share/doc/holdfast-agent/guide/configuration.md
+# All keys: /usr/share/doc/holdfast-agent/guide/reference/configuration.md

@@ -4,4 +4,4 @@ region: eu-west-1                        # where this controller stands
 # user holdfast. Often useful:
 # advertise: "controller.acme.example:7420"                        # where operators reach it, if there are several
 # dead_man: {url: "https://alerts.example.com/alive", every: 1m}   # alerts you when these requests stop
-# All keys: /usr/share/doc/holdfast-controller/guide/configuration.md
+# All keys: /usr/share/doc/holdfast-controller/guide/reference/configuration.md

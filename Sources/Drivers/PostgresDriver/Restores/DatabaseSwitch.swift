@@ -26,7 +26,7 @@ struct DatabaseSwitch {
     func run() async throws(PortError) -> [String: String] {
         let remedy: String = """
             if it is beyond repair, move \(files.data) away and retry the switch: the copy then becomes the server, \
-            with only the databases and roles of the dump (see restore-postgresql.md)
+            with only the databases and roles of the dump (see restore/postgresql.md)
             """
         let production = try await connect(remedy: remedy)
         if try !files.exists(copy.switchMark) { try await load(into: production) }

@@ -172,7 +172,7 @@ struct SwitchPreflight: Sendable {
         """
     }
 
-    private static let containerAdvice: String = "for a server in a container, see restore-commands.md"
+    private static let containerAdvice: String = "for a server in a container, see restore/mysql.md"
 }
 
 extension ServerFiles {

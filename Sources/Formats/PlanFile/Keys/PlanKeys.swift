@@ -31,7 +31,7 @@ extension Plan {
             "fencing_hook",
             \.fencingHook,
             .name,
-            "with `fencing: confirmed`, the [hook that stops a lost region](fencing.md#fencing-hook)"
+            "with `fencing: confirmed`, the [hook that stops a lost region](../concepts/failover.md#fencing-hook)"
         ),
         .optional(
             "fencing_hook_timeout",

@@ -2,7 +2,7 @@ import FoundationEssentials
 
 /// The monthly cost of a cluster's stacks with the template's defaults, in US dollars.
 ///
-/// The guide's aws-deploy.md names the sources of the prices.
+/// The guide's start/aws.md names the sources of the prices.
 struct StackCost: Encodable {
     struct Item: Encodable {
         let name: String

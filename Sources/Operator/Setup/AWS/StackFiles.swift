@@ -129,7 +129,7 @@ extension ClusterDirectory {
         guard (try? setUp())?.kubernetes == nil else {
             throw CommandFailure(
                 .refused,
-                "\(path) runs on Kubernetes, and this command needs hosts with ssh: see kubernetes.md in the guide"
+                "\(path) runs on Kubernetes, and this command needs hosts with ssh: see integrations/kubernetes.md in the guide"
             )
         }
         guard (try? setUp())?.aws != nil else { return }

@@ -76,7 +76,7 @@ struct DirectoryEdit {
             throw CommandFailure(
                 .refused,
                 "there is no \(directory.setUpFile), so these bundles are too old to be changed: "
-                    + "follow \"Without bundles\" in applications.md of the guide"
+                    + "follow \"Without bundles\" in integrations/applications.md of the guide"
             )
         }
         (self.directory, self.setUp) = (directory, setUp)

@@ -141,7 +141,7 @@ private struct ApplicationRemoval {
             throw CommandFailure(
                 .refused,
                 "agent \(missing.agent) fences \(application), but is skipped or has no bundle in \(edit.directory.path): "
-                    + "drain it if its host is lost, or follow \"Without bundles\" in applications.md of the guide"
+                    + "drain it if its host is lost, or follow \"Without bundles\" in integrations/applications.md of the guide"
             )
         }
         var hasActiveFence: Bool = fenced.contains { $0.region == active }

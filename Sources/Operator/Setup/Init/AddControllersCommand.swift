@@ -107,7 +107,7 @@ private struct ClusterExpansion {
     private static func byHand(_ reason: String) -> CommandFailure {
         CommandFailure(
             .refused,
-            "\(reason): go from one controller to three by hand, as controllers.md in the guide says"
+            "\(reason): go from one controller to three by hand, as operate/maintenance.md in the guide says"
         )
     }
 

@@ -148,7 +148,7 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         guard XMLNode(response)?.first("Error")?["Code"] != "NoSuchDistribution" else {
             return AWSFailure("there is no distribution \(id): correct it in agent.yaml")
         }
-        let rights = "the rights for CloudFront (guide, aws.md)"
+        let rights = "the rights for CloudFront (guide, integrations/aws.md)"
         return AWSFailure(xml: response, status: status, needing: rights)
     }
 

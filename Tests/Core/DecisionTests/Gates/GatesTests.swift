@@ -261,8 +261,8 @@ import Testing
             let request = requests.first { passes($0.1) }?.0 ?? "checked"
             return ["`\(blocker.gate.name)`", blocker.when, passes(drill) ? "not checked" : "checked", request]
         }
-        try Golden(in: "Sources/Core/Decision/Decision.docc")
-            .check(table: ["Gate", "Closed while", "A drill", "An operator's command"], rows, in: "SafetyContract.md")
+        try Golden(in: "deploy/handbook")
+            .check(table: ["Gate", "Closed while", "A drill", "An operator's command"], rows, in: "safety-contract.md")
     }
 
     @Test func anAcceptedLossIsTheMostThatMayBeLost() {

@@ -91,7 +91,7 @@ import Testing
         try #require(done.status == 0, "\(done.output)")
     }
 
-    /// A user that may do nothing but write below /holdfast/, as the guide says (controllers.md).
+    /// A user that may do nothing but write below /holdfast/, as the guide says (operate/maintenance.md).
     private func demandUsers(_ server: EtcdServer, _ files: Scratch) throws {
         try etcdctl(
             server,

@@ -56,7 +56,7 @@ from delays import Delay
 os.environ["MOTO_S3_DEFAULT_MAX_KEYS"] = "20"
 REGION = "us-east-1"
 ADDRESS = sys.argv[2] if len(sys.argv) > 2 else "127.0.0.1"
-# As the guide says (aws.md).
+# As the guide says (integrations/aws.md).
 RIGHTS = ["s3:ListBucket", "s3:GetObject", "ssm:GetParameter", "ssm:PutParameter", "ssm:DescribeParameters",
           "sts:AssumeRole"]
 # So moto calls those of `cloudwatch`.

@@ -24,7 +24,7 @@ from moto.rds.exceptions import (
 from moto.rds.models import DBInstance, RDSBackend, rds_backends
 from moto.rds.responses import RDSResponse
 
-#: As the guide says (rds.md).
+#: As the guide says (integrations/rds.md).
 RIGHTS = [f"rds:{name}" for name in (
     "DescribeDBInstances", "PromoteReadReplica", "ModifyDBInstance", "AddTagsToResource", "StopDBInstance",
     "CreateDBInstanceReadReplica", "RebootDBInstance", "DescribeDBInstanceAutomatedBackups",

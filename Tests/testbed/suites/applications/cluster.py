@@ -145,7 +145,7 @@ class ApplicationCluster(SystemdCluster):
             self.away.run("systemctl", "enable", "--now", application.name)
 
     def name_container(self, application: Application) -> None:
-        """"Unix sockets and containers" of applications.md, once `holdfast check` has named the client on the bridge."""
+        """"Unix sockets and containers" of integrations/applications.md, once `holdfast check` has named the client on the bridge."""
         def is_named() -> bool:
             view = self.desk.type("holdfast check --output json").view
             if not view["obstacles"] and view.get("next"):
@@ -164,7 +164,7 @@ class ApplicationCluster(SystemdCluster):
     @staticmethod
     def hook_of_guide(application: Application) -> str:
         """A container's published port does not answer on localhost."""
-        hook = re.findall(r"```sh\n(#!/bin/sh\n# /opt/gitea/take-over.*?)```", (DEPLOY / "guide/applications.md").read_text(), re.DOTALL)[0]
+        hook = re.findall(r"```sh\n(#!/bin/sh\n# /opt/gitea/take-over.*?)```", (DEPLOY / "guide/integrations/applications.md").read_text(), re.DOTALL)[0]
         page = f"$(hostname -I | cut -d ' ' -f 1):{application.port}{application.page}"
         return str(hook).replace("localhost:3000/api/healthz", page).replace("gitea", application.name)
 

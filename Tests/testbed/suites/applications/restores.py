@@ -54,7 +54,7 @@ class RestoreTrial(Trial):
         self.home.do(BASE_BACKUP)
         self.copying = self.home, self.away
         threading.Thread(target=self.keep_copying, daemon=True).start()
-        guide = re.findall(r"```yaml\n(checks:\n.*?)(scenarios:\n.*?)```", (DEPLOY / "guide/restore.md").read_text(), re.DOTALL)[0]
+        guide = re.findall(r"```yaml\n(checks:\n.*?)(scenarios:\n.*?)```", (DEPLOY / "guide/restore/workflow.md").read_text(), re.DOTALL)[0]
         plan = self.desk.read("/root/acme/gitea.yaml").replace("\nchecks:\n", f"\n{guide[0]}").replace("\nscenarios:\n", f"\n{guide[1]}")
         self.apply(plan)
         self.wait_until_restorable("main", "us-east-1", datetime.now(UTC))

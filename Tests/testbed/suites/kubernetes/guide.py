@@ -4,8 +4,8 @@ from testbed.paths import DEPLOY
 from testbed.suites.guide.shown import read
 from testbed.support.programs import Failure
 
-TUTORIAL: str = "tutorial-kubernetes.md"
-REFERENCE: str = "kubernetes.md"
+TUTORIAL: str = "start/kubernetes.md"
+REFERENCE: str = "integrations/kubernetes.md"
 
 
 def commands(page: str, heading: str) -> list[str]:

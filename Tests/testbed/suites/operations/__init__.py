@@ -1,1 +1,1 @@
-"""The procedures of deploy/guide/operations.md, under write load."""
+"""The procedures of deploy/guide/operate/maintenance.md, under write load."""

@@ -19,10 +19,10 @@ NEXT_VERSION: Path = NEWER / "16"
 
 
 def guide(heading: str) -> list[str]:
-    """The commands in the code blocks under a heading of operations.md."""
-    section = (DEPLOY / "guide/operations.md").read_text().split(f"# {heading}\n")[1].split("\n#")[0]
+    """The commands in the code blocks under a heading of operate/maintenance.md."""
+    section = (DEPLOY / "guide/operate/maintenance.md").read_text().split(f"# {heading}\n")[1].split("\n#")[0]
     commands = [line.strip() for block in re.findall(r"```\n(.*?)\s*```", section, re.DOTALL) for line in block.splitlines()]
-    expect(commands, f"operations.md has commands under {heading}")
+    expect(commands, f"operate/maintenance.md has commands under {heading}")
     return commands
 
 

@@ -254,7 +254,7 @@ def its_bundle_brings_it_back_as_one_of_three(cluster: SystemdCluster) -> None:
 
 
 def a_fence_can_be_opened_by_hand(cluster: SystemdCluster) -> None:
-    """Follows paged.md for the case that only one controller is left."""
+    """Follows on-call/paged.md for the case that only one controller is left."""
     for address in EAST[1], WEST[1]:
         cluster.host(address).power_off()
     wait_for("the fence to close", lambda: not writes(cluster.away)[-1].is_taken)

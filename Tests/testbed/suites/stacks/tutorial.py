@@ -1,4 +1,4 @@
-"""Follows deploy/guide/aws-deploy.md. The application and its PostgreSQL servers run on hosts without Holdfast."""
+"""Follows deploy/guide/start/aws.md. The application and its PostgreSQL servers run on hosts without Holdfast."""
 
 import os
 import shutil

@@ -10,10 +10,10 @@ import Testing
         let rows = VerdictRow.Agents.allCases.map { agents in
             [words(agents)] + VerdictRow.Vantage.allCases.map { "`\(VerdictRow(agents, $0).verdict.rawValue)`" }
         }
-        try Golden(in: "Sources/Core/Decision/Decision.docc").check(
+        try Golden(in: "deploy/handbook").check(
             table: head,
             rows,
-            in: "SafetyContract.md"
+            in: "safety-contract.md"
         )
     }
 

@@ -1,4 +1,4 @@
-"""deploy/examples/github-actions, set up by the commands of aws-ci.md. Jobs have only the role's permissions."""
+"""deploy/examples/github-actions, set up by the commands of plans/standalone.md. Jobs have only the role's permissions."""
 
 import ast
 import json
@@ -71,7 +71,7 @@ def set_up(station):
 
     station.write(".package/DEBIAN/control", "Package: holdfast\nVersion: 1\nArchitecture: amd64\n")
     station.do(f"mkdir -p .package/usr/bin && ln -s {station.binaries}/holdfast .package/usr/bin && dpkg-deb --build .package .")
-    guide = (DEPLOY / "guide/aws-ci.md").read_text().replace("ROLE_NAME", outputs["RoleName"]).replace("BUCKET", outputs["Bucket"])
+    guide = (DEPLOY / "guide/plans/standalone.md").read_text().replace("ROLE_NAME", outputs["RoleName"]).replace("BUCKET", outputs["Bucket"])
     for beginning in "holdfast ready", "aws s3 cp holdfast_":
         station.do(re.search(f"{beginning}[^`]*", guide)[0])
     enforce_policies(aws, outputs["RoleName"])
@@ -148,7 +148,7 @@ def a_lost_runner_blocks_jobs_and_cannot_save_later(repository):
 
 def the_journal_survives_manual_use_and_lost_responses(repository):
     station = repository.station
-    guide = (DEPLOY / "guide/aws-ci.md").read_text().replace("BUCKET", repository.workflow["env"]["BUCKET"])
+    guide = (DEPLOY / "guide/plans/standalone.md").read_text().replace("BUCKET", repository.workflow["env"]["BUCKET"])
     download, upload = re.search("(aws s3api get-object.*)\n(.*)", guide).groups()
     etag = json.loads(station.do(download))["ETag"]
     station.do(f"holdfast run shop.yaml smoke --state-dir ci-state && {upload.replace('ETAG', etag)}")

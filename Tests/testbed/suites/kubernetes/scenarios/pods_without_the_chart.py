@@ -18,7 +18,7 @@ STORE = "nc -ll -p 6379 -e cat & until netstat -ltn | grep -q 6379; do :; done; 
 
 
 def sidecar():
-    page = (DEPLOY / "guide/kubernetes.md").read_text()
+    page = (DEPLOY / "guide/integrations/kubernetes.md").read_text()
     return yaml.safe_load(page.partition("## Other data stores")[2].split("```")[1].removeprefix("yaml"))
 
 

@@ -22,7 +22,7 @@ from testbed.support.answer import DONE, REFUSED, USAGE, expect
 from testbed.support.programs import Program
 
 SECONDS = 40
-GUIDE = DEPLOY / "guide" / "api.md"
+GUIDE = DEPLOY / "guide" / "reference/api.md"
 
 
 def run(testbed: World) -> None:
