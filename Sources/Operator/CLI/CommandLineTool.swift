@@ -1,10 +1,8 @@
 import ArgumentParser
 import Client
 import Domain
-import HTTPAPI
 import OperatorAPI
 import Ports
-import Setup
 
 /// The program `holdfast`: reads its arguments, runs the command, and reports a failure in one line.
 package struct CommandLineTool: Sendable {
@@ -60,7 +58,7 @@ package struct CommandLineTool: Sendable {
 
     /// Requests for help or the version are not errors; everything else is a usage error.
     private func explain(_ error: any Error, of arguments: [String]) -> Int32 {
-        let text = HoldfastCommand.fullMessage(for: error)
+        let text = HoldfastCommand.text(for: error)
         guard HoldfastCommand.exitCode(for: error).isSuccess else {
             var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
             let missing = lines[0].split(separator: "'").first { $0.hasPrefix("--") }?.split(separator: " ").first
@@ -112,53 +110,4 @@ extension CommandLineTool {
         let options = arguments.filter { $0.hasPrefix("--") }
         return options.contains { $0.likelyName(among: [missing]) != nil } ? missing : nil
     }
-}
-
-/// The command `holdfast`.
-struct HoldfastCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "holdfast",
-        abstract: "Monitors your applications and runs your disaster recovery plans.",
-        discussion: """
-            Exit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule, 4 no quorum, no leader or no \
-            controller.
-            """,
-        version: ProgramVersion.text,
-        groupedSubcommands: [
-            CommandGroup(
-                name: "See",
-                subcommands: [
-                    StatusCommand.self, ConsoleCommand.self, ReadyCommand.self, ExplainCommand.self,
-                    MapCommand.self, AgentsCommand.self,
-                    ObjectivesCommand.self, RecoveryPointsCommand.self,
-                    ControllersCommand.self, JournalCommand.self,
-                ]
-            ),
-            CommandGroup(name: "Plan", subcommands: [PlanCommand.self, DNSCommand.self]),
-            CommandGroup(
-                name: "Act",
-                subcommands: [
-                    FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
-                    ApproveCommand.self,
-                    RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self, PauseCommand.self, ResumeCommand.self,
-                    DeclareCommand.self,
-                ]
-            ),
-            CommandGroup(
-                name: "Follow up",
-                subcommands: [
-                    IncidentsCommand.self, ReportCommand.self, ExecutionsCommand.self, DrillCommand.self,
-                    NotifyCommand.self, ActionsCommand.self,
-                ]
-            ),
-            CommandGroup(
-                name: "Set up",
-                subcommands: SetupCommands.all + [
-                    BackupCommand.self, RestoreCommand.self,
-                    BreakGlassCommand.self,
-                ]
-            ),
-            CommandGroup(name: "Connect programs", subcommands: [APICommand.self, TokenCommand.self]),
-        ]
-    )
 }

@@ -1,0 +1,155 @@
+import ArgumentParser
+import Client
+import Domain
+import HTTPAPI
+import Ports
+import Setup
+
+/// The command `holdfast`.
+struct HoldfastCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "holdfast",
+        abstract: "Monitors your applications and runs your disaster recovery plans.",
+        discussion: """
+            The guide, with tutorials: /usr/share/doc/holdfast/guide/README.md
+
+            Exit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule,
+            4 no quorum, no leader or no controller.
+            """,
+        version: ProgramVersion.text,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Inspect",
+                subcommands: [
+                    StatusCommand.self, ReadyCommand.self, ConsoleCommand.self, RecoveryPointsCommand.self,
+                    ExplainCommand.self, MapCommand.self, ObjectivesCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Prepare",
+                subcommands: [PlanCommand.self, DrillCommand.self, DNSCommand.self, NotifyCommand.self]
+            ),
+            CommandGroup(
+                name: "Act",
+                subcommands: [
+                    FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
+                    ApproveCommand.self, RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self,
+                    PauseCommand.self, ResumeCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Follow up",
+                subcommands: [IncidentsCommand.self, ExecutionsCommand.self, ReportCommand.self, ActionsCommand.self]
+            ),
+            CommandGroup(
+                name: "Control plane",
+                subcommands: [
+                    AgentsCommand.self, ControllersCommand.self, BackupCommand.self, RestoreCommand.self,
+                    JournalCommand.self, DeclareCommand.self, BreakGlassCommand.self,
+                ]
+            ),
+            CommandGroup(name: "Set up", subcommands: SetupCommands.all),
+            CommandGroup(name: "Integrate", subcommands: [APICommand.self, TokenCommand.self, CompletionCommand.self]),
+        ]
+    )
+
+    /// What to print when parsing ends early. The parser's own list of all commands would fill five screens.
+    static func text(for error: any Error) -> String {
+        let text: String = fullMessage(for: error)
+        return text == helpMessage() ? overview : text
+    }
+}
+
+// MARK: The help
+
+extension HoldfastCommand {
+    /// The everyday commands. The help lists all others by name only.
+    static let summaries: [String: String] = [
+        "status": "Show what is wrong, and what to do about it",
+        "ready": "Check whether a recovery would succeed now",
+        "console": "Open the web console",
+        "recovery-points": "List the backups of an application's data",
+        "plan": "Lint, apply, compare or import a plan",
+        "drill": "Run or list drills",
+        "failover": "Move an application out of a failed region",
+        "switchover": "Move it between healthy regions",
+        "failback": "Move it back to its home region",
+        "run": "Run a scenario, such as a restore of an application's data",
+        "approve": "Answer yes to a runbook's question",
+        "reject": "Answer no",
+        "incidents": "List, acknowledge or resolve incidents",
+        "executions": "Follow, retry, abort or undo the run of a runbook",
+        "report": "Print the report of a drill, a recovery or an incident",
+        "agents": "List or drain agents",
+        "controllers": "List, add or replace controllers",
+        "backup": "Back up Holdfast's own data, not an application's",
+        "restore": "Restore Holdfast's own data; for an application's, use run",
+    ]
+
+    private static var overview: String {
+        var everyday: [String] = []
+        var rare: [String] = []
+        for group in configuration.groupedSubcommands {
+            let names: [String] = group.subcommands.map { $0._commandName }
+            let described: [String] = names.compactMap { name in summaries[name].map { row(name, $0) } }
+            let others: [String] = names.filter { summaries[$0] == nil }
+            if !described.isEmpty { everyday += ["\(group.name.uppercased()):"] + described }
+            if !others.isEmpty { rare.append(row(group.name, others.joined(separator: ", "))) }
+        }
+        return """
+            \(configuration.abstract)
+
+            GET STARTED:
+              holdfast init                  Set up a cluster; then run holdfast check
+              holdfast ready PLAN.yaml       Without a cluster: check a plan on this host,
+              holdfast drill run PLAN.yaml   then rehearse it
+
+            USAGE: holdfast COMMAND [OPTIONS] | holdfast help COMMAND | holdfast --version
+
+            \(everyday.joined(separator: "\n"))
+
+            MORE COMMANDS:
+            \(rare.joined(separator: "\n"))
+
+            \(configuration.discussion)
+            """
+    }
+
+    /// Two columns, wrapped for a terminal of 80.
+    private static func row(_ name: String, _ text: String) -> String {
+        let indentation = String(repeating: " ", count: 18)
+        var lines: [String] = []
+        var line: String = "  \(name)\(indentation.dropFirst(name.count + 2))"
+        for word in text.split(separator: " ") {
+            if line.count + word.count >= 80 {
+                lines.append(line)
+                line = indentation
+            }
+            line += " \(word)"
+        }
+        return (lines + [line]).joined(separator: "\n")
+    }
+}
+
+/// `holdfast completion`
+struct CompletionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "completion",
+        abstract: "Prints the completion script for a shell.",
+        discussion: """
+            The packages install these scripts. Without a package, add this line to ~/.bashrc:
+
+            source <(holdfast completion bash)
+            """
+    )
+
+    @Argument(help: "bash, zsh or fish.", completion: .list(CompletionShell.allCases.map(\.rawValue)))
+    var shell: String
+
+    func run() throws {
+        guard let known = CompletionShell(rawValue: shell) else {
+            throw ValidationError("There is no completion for '\(shell)': choose bash, zsh or fish.")
+        }
+        throw CleanExit.message(HoldfastCommand.completionScript(for: known))
+    }
+}
