@@ -110,11 +110,11 @@ extension LeaseHolderStatus {
         metrics.gauge("agent_fenced", "1 while writes are impossible.", labels, is: isFenced)
         metrics.gauge(
             "agent_lease_remaining_seconds",
-            "What is left of the write lease.",
+            "The time left on the write lease.",
             labels,
             seconds: leaseRemaining(at: now) ?? .zero
         )
-        metrics.gauge("agent_lease_margin", "Live grants beyond a majority.", labels, Double(margin))
+        metrics.gauge("agent_lease_margin", "Unexpired lease grants beyond a majority.", labels, Double(margin))
         metrics.gauge(
             "agent_fence_found_open",
             "How often this process found its closed fence open.",

@@ -9,7 +9,7 @@ extension AdminRequests {
         var metrics = Metrics(isConfirmed: isConfirmed, isLeader: isLeader)
         metrics.gauge(
             "controller_journal_position",
-            "The last record that it has.",
+            "The number of this controller's latest journal record.",
             [:],
             Double(cluster.position.rawValue)
         )
@@ -52,7 +52,7 @@ extension AdminRequests {
             ] {
                 metrics.gauge(
                     "agents",
-                    "Agents by state, as this controller sees them.",
+                    "Agents by state (heard, silent or drained), as this controller sees them.",
                     ["region": region.rawValue, "state": state],
                     Double(count)
                 )
@@ -92,7 +92,7 @@ extension AdminRequests {
         let questions = cluster.questions.values.count { $0.question.application == application } + halts
         metrics.gauge(
             "application_served",
-            "1 while customers can use it; missing while that is unknown.",
+            "1 while checks confirm that customers can use the application; missing while that is unknown.",
             labels,
             is: availability.claim.truth
         )
@@ -112,7 +112,7 @@ extension AdminRequests {
         }
         metrics.gauge(
             "application_ready",
-            "1 while a failover would succeed; missing while that is unknown.",
+            "1 while a failover would succeed; missing while that is unknown, or the plan is watch-only.",
             labels,
             is: state.plan.isWatchOnly ? nil : isReady
         )
@@ -143,7 +143,7 @@ extension AdminRequests {
         )
         metrics.gauge(
             "application_drills_overdue",
-            "Drills that have not succeeded for too long.",
+            "The number of overdue drills.",
             labels,
             Double(drillsOverdue)
         )
@@ -155,13 +155,13 @@ extension AdminRequests {
             }
             metrics.gauge(
                 "region_healthy",
-                "1 while its verdict is healthy; missing while that is unknown.",
+                "1 while the region is healthy; missing while that is unknown, or not checked.",
                 labels,
                 is: isHealthy
             )
             metrics.gauge(
                 "application_active",
-                "1 for the region in which it is active.",
+                "1 for the application's active region.",
                 labels,
                 is: state.assignment.region == region
             )
@@ -196,7 +196,7 @@ extension Metrics {
     /// The metrics that a controller exports from startup.
     init(isConfirmed: Bool, isLeader: Bool) {
         self.init()
-        gauge("controller_leader", "1 where it leads.", is: isLeader && isConfirmed)
+        gauge("controller_leader", "1 on the leader.", is: isLeader && isConfirmed)
         gauge("controller_quorum", "1 while the coordination store answers, and a controller leads.", is: isConfirmed)
     }
 }
