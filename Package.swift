@@ -121,12 +121,15 @@ let platform: [Target] = [
     library("Platform/CPortability", []),
     // Diverts what C libraries print to `stderr`.
     library("Platform/CErrorStream", []),
+    // What commands accept, and the command lines inside messages.
+    library("Platform/CommandSyntax", [arguments]),
     // Logging, signals and start-up of the daemons.
     library(
         "Platform/Program",
         [
-            "CErrorStream", "CPortability", "CPriority", "Domain", "Host", "Ports", "TLS", arguments, deque, logging,
-            signals,
+            "CErrorStream", "CPortability", "CPriority", "CommandSyntax", "Domain", "Host", "Ports", "TLS", arguments,
+            deque,
+            logging, signals,
         ],
         small
     ),
@@ -275,7 +278,8 @@ let node: [Target] = [
     library(
         "Node/AgentCommands",
         [
-            "AgentFile", "AgentProtocol", "AgentState", "Checks", "ConfigurationFile", "Domain", "Driver",
+            "AgentFile", "AgentProtocol", "AgentState", "Checks", "CommandSyntax", "ConfigurationFile", "Domain",
+            "Driver",
             "DriverFactory", "Evidence", "Fences", "FileDriver", "Hooks", "Host", "LineTransport", "ParameterDriver",
             "Ports",
             "PostgresDriver", "Program", "ServiceDriver", "TLS", "TimeZones", arguments, logging,
@@ -317,7 +321,7 @@ let operatorTools: [Target] = [
     // The connection to the controllers, the environment, styled text, failures and output.
     library(
         "Operator/Client",
-        ["Cryptography", "Domain", "OperatorAPI", "Ports", "Runbook", "TimeZones", "YAML", arguments],
+        ["CommandSyntax", "Cryptography", "Domain", "OperatorAPI", "Ports", "Runbook", "TimeZones", "YAML", arguments],
         small
     ),
     // Documents, IAM policies, and the renderings that the console and the CLI share.
@@ -363,8 +367,8 @@ let operatorTools: [Target] = [
     library(
         "Operator/CLI",
         [
-            "AgentFile", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile",
-            "PlanImport", "Ports", "Reports", "Runbook", "Setup", "TimeZones", arguments,
+            "AgentFile", "Client", "CommandSyntax", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI",
+            "PlanFile", "PlanImport", "Ports", "Reports", "Runbook", "Setup", "TimeZones", arguments,
         ],
         small
     ),

@@ -53,8 +53,9 @@ question() { ask '.questions[0].id // empty' status; }
 execution() { ask '[.[] | select(.state != "failed")][-1].id' executions; }
 
 # The files of programs that are not where they usually are.
-holdfast-agent() { command holdfast-agent "$@" --config "$HOLDFAST_LAB/east-1.yaml"; }
-holdfast-controller() { command holdfast-controller "$@" --config "$HOLDFAST_LAB/c1.yaml"; }
+configured() { if [[ " $* " == *" --config "* ]]; then command "${@:2}"; else command "${@:2}" --config "$HOLDFAST_LAB/$1"; fi; }
+holdfast-agent() { configured east-1.yaml holdfast-agent "$@"; }
+holdfast-controller() { configured c1.yaml holdfast-controller "$@"; }
 
 # The plan of the laboratory, with a contact, a channel and drills such as the guide has.
 plan() {
