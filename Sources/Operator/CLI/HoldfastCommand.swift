@@ -1,6 +1,5 @@
 import ArgumentParser
 import Client
-import Domain
 import HTTPAPI
 import Ports
 import Setup
@@ -100,9 +99,9 @@ extension HoldfastCommand {
             \(configuration.abstract)
 
             GET STARTED:
-              holdfast init                  Set up a cluster; then run holdfast check
-              holdfast ready PLAN.yaml       Without a cluster: check a plan on this host,
-              holdfast drill run PLAN.yaml   then rehearse it
+              holdfast init                       Set up a cluster, then: holdfast check
+              holdfast ready PLAN.yaml            Check a plan here, without a cluster
+              holdfast drill run PLAN.yaml DRILL  Rehearse that plan
 
             USAGE: holdfast COMMAND [OPTIONS] | holdfast help COMMAND | holdfast --version
 
