@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 CORE = Path("Sources/Core/Decision")
-HANDBOOK = CORE / "Decision.docc/Decision.md"
+HANDBOOK = Path("deploy/handbook/README.md")
 #: The targets that all layers may use.
 BELOW = [Path("Sources/Core", name) for name in ("Domain", "OperatorAPI", "Runbook")]
 
@@ -70,7 +70,7 @@ def declared(text: str) -> set[str]:
 
 def faults() -> list[str]:
     allowed = may_use()
-    folders = {one.name for one in CORE.iterdir() if one.suffix != ".docc"}
+    folders = {one.name for one in CORE.iterdir()}
     if folders != set(allowed):
         return [f"{HANDBOOK}: its table of layers and the folders of {CORE} differ in {', '.join(sorted(folders ^ set(allowed)))}"]
     files = {layer: code(CORE / layer) for layer in allowed}

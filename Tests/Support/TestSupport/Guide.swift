@@ -21,28 +21,16 @@ package struct Guide {
                 }
             }
         }
-
-        /// As GitHub makes them of headings.
-        package var anchors: Set<String> {
-            var anchors: Set<String> = []
-            for line in text.split(separator: "\n") where line.hasPrefix("#") {
-                let title = line.drop { $0 == "#" }.drop { $0 == " " }.lowercased()
-                let anchor = title.filter { $0.isLetter || $0.isNumber || " -_".contains($0) }.replacing(" ", with: "-")
-                let number = (1...).first { !anchors.contains("\(anchor)-\($0)") } ?? 1
-                anchors.insert(anchors.contains(anchor) ? "\(anchor)-\(number)" : anchor)
-            }
-            return anchors
-        }
     }
 
     package let pages: [Page]
 
     package init() throws {
         let folder = repositoryFile("deploy/guide")
-        let files = try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
-        pages = try ([repositoryFile("README.md")] + files.filter { $0.pathExtension == "md" }).map {
-            try Page($0)
-        }
+        // The reference of commands has synopses, which cannot be typed.
+        let names = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
+            .filter { $0.hasSuffix(".md") && $0 != "reference/cli.md" }
+        pages = try ([repositoryFile("README.md")] + names.map { folder.appending(path: $0) }).map { try Page($0) }
     }
 
     /// The arguments of each command line that the guide shows of a program.

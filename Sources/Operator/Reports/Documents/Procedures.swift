@@ -124,7 +124,8 @@ struct Procedures {
         let end: Document.Prose = [
             "Afterwards do not simply start the controllers: they would route customers back. Restore them with ",
             .code("holdfast restore"), " and ",
-            .code("holdfast declare"), ", as ", .code("/usr/share/doc/holdfast/guide/on-call/control-plane.md"), " says.",
+            .code("holdfast declare"), ", as ", .code("/usr/share/doc/holdfast/guide/on-call/control-plane.md"),
+            " says.",
         ]
         return [heading, .paragraph(start), .list([stop, certain] + (plan.fencing != .none ? [opening] : []) + [end])]
     }

@@ -50,8 +50,8 @@ class Shown:
 def commands() -> list[Shown]:
     """In the order in which the guide's index names the pages."""
     readme, guide = ROOT / "README.md", ROOT / "deploy/guide"
-    named = [guide / page for page in re.findall(r"\(([\w-]+\.md)\)", (guide / "README.md").read_text())]
-    return [shown for page in dict.fromkeys([readme, *named, *sorted(guide.glob("*.md"))]) for shown in read(page)]
+    named = [guide / page for page in re.findall(r"\(([\w-][\w/-]*\.md)\)", (guide / "README.md").read_text())]
+    return [shown for page in dict.fromkeys([readme, *named, *sorted(guide.rglob("*.md"))]) for shown in read(page)]
 
 
 def read(page: Path) -> Iterator[Shown]:
