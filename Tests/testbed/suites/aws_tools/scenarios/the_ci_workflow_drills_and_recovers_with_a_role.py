@@ -73,7 +73,7 @@ def set_up(station):
     station.do(f"mkdir -p .package/usr/bin && ln -s {station.binaries}/holdfast .package/usr/bin && dpkg-deb --build .package .")
     guide = (DEPLOY / "guide/plans/standalone.md").read_text().replace("ROLE_NAME", outputs["RoleName"]).replace("BUCKET", outputs["Bucket"])
     for beginning in "holdfast ready", "aws s3 cp holdfast_":
-        station.do(re.search(f"{beginning}[^`]*", guide)[0])
+        station.do(re.search(f"{beginning}[^`]*", guide.split("### Set up")[1])[0])
     enforce_policies(aws, outputs["RoleName"])
 
     workflow = json.loads(station.do("python3 -c 'import json, sys, yaml; print(json.dumps(yaml.safe_load(sys.stdin)))' <holdfast.yml"))
