@@ -8,7 +8,7 @@ from pathlib import Path
 
 from testbed.paths import ROOT
 from testbed.suites.guide.shown import OWN, Shown
-from testbed.suites.guide.ways import NAMES, NOT_RUN, WAYS, WAYS_WITH_FAULTS
+from testbed.suites.guide.ways import NAMES, NOT_RUN, TUTORIALS, WAYS, WAYS_WITH_FAULTS
 from testbed.suites.guide.words import MISSING, UNKNOWN
 from testbed.support.answer import USAGE
 from testbed.support.programs import Failure
@@ -46,7 +46,8 @@ class Reader:
         """Runs them, the same line on several pages once, and returns what fails."""
         lines: dict[str, Shown] = {}
         for one in shown:
-            lines.setdefault(one.line.removeprefix("sudo ").removeprefix("./"), one)
+            if one.page not in TUTORIALS:
+                lines.setdefault(one.line.removeprefix("sudo ").removeprefix("./"), one)
         chosen = [(line, one) for line, one in lines.items() if way(line, NOT_RUN) is None]
         scripts = [(line, one) for line, one in chosen if line.startswith("deploy/")]
         programs = [(line, one) for line, one in chosen if line.startswith(OWN)]

@@ -93,20 +93,18 @@ WAYS_WITH_FAULTS = {
     "holdfast failover shop --source-stopped": "powered_off us-east-1; office {}",
 }
 
+#: Each continues from the previous one's files, so `deploy/operations tutorials` runs them, on hosts with systemd.
+TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("restore-drill", "monitor", "failover")]
+
 KUBERNETES = "deploy/kubernetes does it, on three clusters"
 STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"
 #: Why others are not run, by how they begin. `deploy/commands` compares their words with the program all the same.
 NOT_RUN = {
     "deploy/test": "it is run for every commit",
-    "deploy/prove": "it runs this",
-    "deploy/applications": "deploy/prove runs it",
-    "deploy/confirm-aws": "it needs an AWS account; deploy/end-to-end --aws-tools runs it against a stand-in",
     "holdfast plan rbac": "deploy/kubernetes api applies its output to a real API server",
     "deploy/package": "deploy/prove runs it",
     "deploy/package.d/test": "deploy/prove runs it",
     "deploy/end-to-end": "deploy/prove runs all scenarios",
-    "deploy/variants": "deploy/prove runs thirty sets of variants",
-    "deploy/incidents": "deploy/prove runs all incident tests",
     "deploy/lab test": "deploy/prove runs all scenarios",
     "holdfast add-application": "deploy/applications does it, on hosts with systemd",
     "holdfast remove-application": "deploy/applications does it, on hosts with systemd",
@@ -119,7 +117,6 @@ NOT_RUN = {
     "holdfast controllers replace": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
     "holdfast plan remove": "an_application_is_watched_guarded_and_removed does it: the other commands need the plan",
     "holdfast declare": "all_of_etcd_is_lost_and_a_backup_restored does it: it is for the time after a restore",
-    "holdfast drill run printapp half-yearly-simulation": "a_cold_region_on_aws_is_built_from_backups does it, with a stand-in for AWS",
     "holdfast executions undo": "deploy/applications does it, after a restore",
     "holdfast init acme --from": "Tests/Integration/AgentProgramTests does it, and has a standalone plan with a history",
     "holdfast journal export": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
@@ -140,18 +137,18 @@ NOT_RUN = {
     "holdfast switchover shop --to west": KUBERNETES,
     "holdfast render-stack": "deploy/stacks does it, with a stand-in for AWS",
     "holdfast plan apply acme/printapp.yaml": "deploy/stacks does it, with a stand-in for AWS",
-    "deploy/operations": "deploy/prove runs all scenarios",
     "holdfast run shop restore": "deploy/applications does it, and makes the backups",
+    "holdfast agent": STANDALONE,
     "holdfast drill run shop.yaml": STANDALONE,
     "holdfast executions abort shop-3 --plan": STANDALONE,
     "holdfast ready shop.yaml": STANDALONE,
     "holdfast recovery-points shop.yaml": STANDALONE,
     "holdfast run shop.yaml": STANDALONE,
+    "holdfast status shop.yaml": STANDALONE,
     "holdfast-agent backup": "Tests/Integration/AgentProgramTests does it, and makes the backups",
     "holdfast-agent database": "scenarios of deploy/end-to-end do it, each after the failure that it is for",
     "holdfast-agent fence": "a_database_elsewhere_takes_no_writes_without_its_lease does it",
     "holdfast-agent files": "deploy/applications does it, and has a replicated directory",
-    "holdfast-agent parameter": "Tests/Integration/AgentProgramTests does it, and has the parameters",
     "holdfast dns fallback": "steered_records_fall_back_to_plain_ones does it, with services such as those of AWS",
     "holdfast-agent service": "the_plan_on_aws_runs_from_the_symptom_to_the_recovery does it, with services such as those of AWS",
 }
@@ -169,10 +166,12 @@ OTHERS = {
     "caddy": OUTSIDE,
     "cat": SHELL,
     "cd": SHELL,
+    "chmod": SHELL,
     "cp": SHELL,
     "do": SHELL,
     "docker": OUTSIDE,
     "done": SHELL,
+    "echo": SHELL,
     "etcdctl": SERVER,
     "exit": SHELL,
     "for": SHELL,
@@ -181,6 +180,7 @@ OTHERS = {
     "install": HOST,
     "jq": SHELL,
     "kubectl": KUBERNETES,
+    "mkdir": SHELL,
     "mv": SHELL,
     "nft": HOST,
     "pdnsutil": SERVER,
