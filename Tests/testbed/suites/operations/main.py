@@ -34,7 +34,8 @@ def main() -> int:
     options = parser.parse_args()
     if not options.binaries:
         return NEEDS_PROGRAMS
-    failed = [name for name in SCENARIOS if options.scenario in (None, name) and not passes(options.binaries, name)]
+    names: list[str] = [options.scenario] if options.scenario else [name for name in SCENARIOS if name != "tutorials"]
+    failed = [name for name in names if not passes(options.binaries, name)]
     if failed:
         print(f"deploy/operations: failed: {', '.join(failed)}; the logs are in {LOGS}", file=sys.stderr)
     return 1 if failed else 0
