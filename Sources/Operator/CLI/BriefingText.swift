@@ -87,7 +87,8 @@ struct BriefingText {
     private func lines(of briefing: Briefing) -> [StyledText] {
         var rows = briefing.rows(at: now)
         if let claim = briefing.availability, claim.isConfirmed, let time = claim.at {
-            rows.insert(("evidence", "\(claim.evidence) (\(TimeText(now: now).relative(time)))"), at: 0)
+            // The cause of a problem must follow the headline directly.
+            rows.append(("evidence", "\(claim.evidence) (\(TimeText(now: now).relative(time)))"))
         }
         let width = rows.map(\.label.count).max() ?? 0
         return [StyledText(briefing.headline, briefing.ink)]
