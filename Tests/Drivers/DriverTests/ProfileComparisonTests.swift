@@ -53,6 +53,14 @@ struct ProfileComparisonTests {
         #expect(comparison.doubts == ["a lacks SELECT for app"])
     }
 
+    @Test func copyWithFarMoreThanProductionIsNoMatchAndNotSuspect() {
+        let production = profile(["a": 10])
+        let comparison = ProfileComparison(of: profile(["a": 1000]), before: nil, after: production, isRecent: true)
+        #expect(
+            comparison.doubts.isEmpty && comparison.remarks == ["it has at least 1000 rows, and production only 10"]
+        )
+    }
+
     @Test func lostProductionIsNoComparison() {
         let comparison = ProfileComparison(of: profile(["a": 1]), before: nil, after: profile([:]), isRecent: true)
         #expect(!comparison.isCompared && comparison.doubts == [])

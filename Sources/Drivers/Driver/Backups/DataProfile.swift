@@ -144,6 +144,10 @@ struct ProfileComparison {
             if !missing.isEmpty { doubts.append("\(name) lacks \(missing.excerpt(separator: ", "))") }
         }
         if differences.isEmpty, remarks.isEmpty, isFewer(own, than: total) { remarks = [totals] }
+        let most: UInt64 = max(first.total, last.total)
+        if most < Self.cappedCount, own >= Self.minFilled, most <= own / Self.maxGrowth {
+            remarks.append("it has at least \(own) \(copy.unit), and production only \(most)")
+        }
     }
 
     /// Smaller counts halve and double in normal operation.
