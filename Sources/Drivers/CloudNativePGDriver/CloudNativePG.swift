@@ -12,28 +12,20 @@ import PostgresDriver
 /// Steps patch the Cluster, and its operator does the work, so agents need no superuser. Checks use only SQL, and rule S1
 /// rests on the fence inside the database: neither depends on the API server.
 package struct CloudNativePG: SQLCheckedDriver {
-    private let definition: DatabaseDefinition
     private let cnpg: DatabaseDefinition.CNPG
-    private let name: DatabaseName
-    private let environment: [String: String]
     package let sql: PostgresChecks
 
-    package init(
-        _ definition: DatabaseDefinition,
-        on cnpg: DatabaseDefinition.CNPG,
-        named name: DatabaseName,
-        environment: [String: String]
-    ) {
-        (self.definition, self.cnpg, self.name, self.environment) = (definition, cnpg, name, environment)
-        sql = PostgresChecks(definition, named: name, environment: environment)
+    package init(_ database: ConfiguredDatabase, on cnpg: DatabaseDefinition.CNPG) {
+        self.cnpg = cnpg
+        sql = PostgresChecks(database)
     }
 
     private func makeClient() throws(PortError) -> ClusterClient {
         ClusterClient(
             api: cnpg.shared.makeClient(),
             resource: cnpg.own.resource,
-            mark: StepMark(environment: environment),
-            place: try definition.place.connectionString(of: name, in: environment)
+            mark: StepMark(environment: database.environment),
+            place: try database.place()
         )
     }
 
@@ -41,11 +33,7 @@ package struct CloudNativePG: SQLCheckedDriver {
 
     package func findings(hostHasFence: Bool) async -> [SetupFinding] {
         // No fence of this host closes the port of a Cluster.
-        let connection: [SetupFinding] = await definition.connectionFindings(
-            of: name,
-            in: environment,
-            hostHasFence: false
-        )
+        let connection: [SetupFinding] = await database.connectionFindings(hostHasFence: false)
         guard let client = try? makeClient() else { return connection }
         let key: String = "databases.\(name).cnpg"
         // The Role omits a Cluster that the plan only checks.
@@ -64,7 +52,7 @@ package struct CloudNativePG: SQLCheckedDriver {
     }
 
     package func defects() async -> [DatabaseAction: String] {
-        guard let client = try? makeClient() else { return definition.configurationDefects(of: name, in: environment) }
+        guard let client = try? makeClient() else { return database.configurationDefects }
         // An unreachable API server counts: a planned move would stop writes, and then be unable to go on.
         do throws(PortError) {
             let cluster: ClusterObject = try await rehearse(with: client)

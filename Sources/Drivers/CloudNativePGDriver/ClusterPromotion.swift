@@ -2,6 +2,7 @@ import Domain
 import Driver
 import Ports
 import PostgreSQL
+import PostgresDriver
 
 /// `postgres.promote`: has the operator promote the Cluster, and waits for its restart and a test write.
 ///
@@ -37,15 +38,12 @@ struct ClusterPromotion: DatabaseWork {
     }
 
     func isDone() async -> Bool? {
-        do throws(PortError) {
+        await context.inspect {
             let cluster: ClusterObject = try await client.read()
             let isRequested: Bool = context.origin == nil ? cluster.isDeclaredPrimary : hasRequested(cluster)
             guard isRequested, try await client.acceptsTestWrite() else { return false }
             report()
             return true
-        } catch {
-            context.print(error.message)
-            return nil
         }
     }
 

@@ -22,10 +22,11 @@ extension DatabaseDefinition {
         environment: [String: String],
         over web: @autoclosure () -> WebClient = WebClient()
     ) -> any DatabaseDriver {
-        if let rds { return RDSPostgres(self, on: rds, named: name, environment: environment, over: web()) }
-        if let aurora { return AuroraPostgres(self, on: aurora, named: name, environment: environment, over: web()) }
-        if let cnpg { return CloudNativePG(self, on: cnpg, named: name, environment: environment) }
-        return SelfHostedPostgres(self, named: name, environment: environment)
+        let database = ConfiguredDatabase(self, named: name, environment: environment)
+        if let rds { return RDSPostgres(database, on: rds, over: web()) }
+        if let aurora { return AuroraPostgres(database, on: aurora, over: web()) }
+        if let cnpg { return CloudNativePG(database, on: cnpg) }
+        return SelfHostedPostgres(database)
     }
 }
 
@@ -42,17 +43,8 @@ extension BackupDefinition {
         if let driver = FileBackups(self, named: name, protecting: paths, environment: environment) { return driver }
         if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }
-        let replaced: (name: DatabaseName, definition: DatabaseDefinition)? = restore?.replaces.flatMap { name in
-            databases[name].map { (name, $0) }
-        }
-        if let pgbackrest {
-            return PostgresBackups(
-                pgbackrest,
-                restore: restore,
-                named: name,
-                replacing: replaced,
-                environment: environment
-            )
+        let replaced: ConfiguredDatabase? = restore?.replaces.flatMap { name in
+            databases[name].map { ConfiguredDatabase($0, named: name, environment: environment) }
         }
         return PostgresBackups(self, named: name, over: web, replacing: replaced, environment: environment)
     }

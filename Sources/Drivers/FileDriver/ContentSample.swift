@@ -36,11 +36,7 @@ struct ContentSample {
     }
 
     private func head(of path: String) -> [UInt8]? {
-        let file: Int32 = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
-        guard file >= 0 else { return nil }
-        defer { close(file) }
-        var bytes: [UInt8] = Array(repeating: 0, count: Self.headSize)
-        return read(file, &bytes, Self.headSize) < 0 ? nil : bytes
+        OpenFile(at: path, flags: O_NOFOLLOW | O_NONBLOCK)?.bytes(at: 0, atMost: Self.headSize)
     }
 
     private static let maxFiles: Int = 100

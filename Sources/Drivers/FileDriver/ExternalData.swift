@@ -3,7 +3,6 @@ import Domain
 import Driver
 import Glibc
 import Host
-import Ports
 
 /// The symbolic links and mounts that lead out of a directory. Backup tools store a link, not the data behind it.
 struct ExternalData {

@@ -28,6 +28,8 @@ package struct PostgresFailure: Error, Hashable, Sendable, CustomStringConvertib
 
     package var description: String { message }
 
+    static let emptyAnswer = PostgresFailure(.unreachable, "the answer is empty")
+
     /// A server, or a pooler before it, refused a connection. PgBouncer uses class 08 for a wrong password, and also where its server
     /// is gone; it says the latter before it asks for a password.
     init(refusedWith state: String, _ message: String, afterPassword: Bool) {

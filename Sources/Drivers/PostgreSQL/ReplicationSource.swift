@@ -27,7 +27,7 @@ package struct ReplicationSource: Sendable {
     package init(at place: ConnectionString, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place.text, until: .now + limit)
         guard let row = try connection.simpleQuery(Self.query).first, let system = row.text("system") else {
-            throw PostgresFailure(.unreachable, "the answer is empty")
+            throw .emptyAnswer
         }
         guard !row.flag("standby"), let end = row.position("position"),
             let timeline = row.text("segment").flatMap({ Int($0.prefix(8), radix: 16) })
@@ -111,21 +111,14 @@ package struct ReplicationSource: Sendable {
     /// Whether a standby whose WAL ends there can get the rest from it, now or when the source has come so far.
     ///
     /// - Throws: why that is unknown.
-    package func hasWAL(from end: LogPosition, within limit: Duration) throws(PostgresFailure) -> Bool {
-        let connection = try PostgresConnection(place.text, until: .now + limit)
-        return try connection.simpleQuery(Self.query(forWALAfter: end)).first?.flag("has") ?? false
+    package func hasWAL(from end: LogPosition) throws(PostgresFailure) -> Bool {
+        try connect().simpleQuery(Self.query(forWALAfter: end)).first?.flag("has") ?? false
     }
 
     /// The contents of its WAL at that position, in hexadecimal; `nil` if the segment is gone.
-    package func log(
-        in segment: String,
-        at offset: UInt64,
-        bytes: Int,
-        within limit: Duration
-    ) throws(PostgresFailure) -> String? {
-        let connection = try PostgresConnection(place.text, until: .now + limit)
+    package func log(in segment: String, at offset: UInt64, bytes: Int) throws(PostgresFailure) -> String? {
         let read = "pg_read_binary_file('pg_wal/\(segment)', \(offset), \(bytes), true)"
-        return try connection.simpleQuery("SELECT encode(\(read), 'hex') AS log").first?.text("log")
+        return try connect().simpleQuery("SELECT encode(\(read), 'hex') AS log").first?.text("log")
     }
 
     /// Whether its WAL certainly cannot continue that of a standby on the same timeline.
@@ -136,33 +129,28 @@ package struct ReplicationSource: Sendable {
     ///   - replayed: the end of the standby's last record.
     ///   - earliest: a position at or before the beginning of that record.
     ///   - segmentBytes: the size of a segment.
-    ///   - limit: how long the query may take.
     /// - Returns: false also if that part of the WAL is gone, or not written yet.
     /// - Throws: why the source could not be asked.
-    package func contradicts(
-        replayed: LogPosition,
-        after earliest: LogPosition,
-        segmentBytes: UInt64,
-        within limit: Duration
-    ) throws(PostgresFailure) -> Bool {
+    package func contradicts(replayed: LogPosition, after earliest: LogPosition, segmentBytes: UInt64)
+        throws(PostgresFailure) -> Bool
+    {
         func skippingPageHeader(_ bytes: UInt64) -> UInt64 {
             bytes + (bytes.isMultiple(of: segmentBytes) ? 40 : bytes.isMultiple(of: 8192) ? 24 : 0)
         }
         let link = LogPosition(bytes: skippingPageHeader(skippingPageHeader(replayed.bytes) + 8))
         let segment = link.segment(of: segmentBytes, on: timeline)
         guard earliest < replayed, link.bytes + 8 <= end.bytes,
-            let text = try log(in: segment, at: link.bytes % segmentBytes, bytes: 8, within: limit),
+            let text = try log(in: segment, at: link.bytes % segmentBytes, bytes: 8),
             let previous = UInt64(text, radix: 16)?.bigEndian
         else { return false }
         return !(earliest.bytes..<replayed.bytes).contains(previous)
     }
 
     /// The history of its timeline.
-    package func history(within limit: Duration) throws(PostgresFailure) -> TimelineHistory {
+    package func history() throws(PostgresFailure) -> TimelineHistory {
         // The first timeline has none.
         guard timeline > 1 else { return TimelineHistory("") }
-        let connection = try PostgresConnection(place.text, until: .now + limit, replicates: true)
-        let row = try connection.ask("TIMELINE_HISTORY \(timeline)").first
+        let row = try connect(replicates: true).ask("TIMELINE_HISTORY \(timeline)").first
         return TimelineHistory(row?.text("content") ?? "")
     }
 
@@ -171,7 +159,7 @@ package struct ReplicationSource: Sendable {
     ///
     /// - Returns: whether they show it.
     package func settle(within limit: Duration) throws(PostgresFailure) -> Bool {
-        let connection = try PostgresConnection(place.text, until: .now + limit)
+        let connection: PostgresConnection = try connect(within: limit)
         if try Self.isSettled(on: timeline, connection) { return true }
         do throws(PostgresFailure) { _ = try connection.ask("CHECKPOINT") } catch {
             // Without the right to request a checkpoint, one can only wait for the next.
@@ -183,6 +171,12 @@ package struct ReplicationSource: Sendable {
     private static func isSettled(on timeline: Int, _ connection: PostgresConnection) throws(PostgresFailure) -> Bool {
         let row = try connection.simpleQuery("SELECT timeline_id AS timeline FROM pg_control_checkpoint()").first
         return row?.integer("timeline") == timeline
+    }
+
+    private func connect(within limit: Duration = .seconds(10), replicates: Bool = false) throws(PostgresFailure)
+        -> PostgresConnection
+    {
+        try PostgresConnection(place.text, until: .now + limit, replicates: replicates)
     }
 
     /// Tablespaces within the data directory have no path of their own.
@@ -221,9 +215,8 @@ extension ReplicationSource {
 
     /// It needs the rights that `pg_rewind` needs.
     package func sizes(within limit: Duration) throws(PostgresFailure) -> Sizes {
-        let connection = try PostgresConnection(place.text, until: .now + limit)
         var sizes = Sizes()
-        for row in try connection.simpleQuery(sizesQuery) {
+        for row in try connect(within: limit).simpleQuery(sizesQuery) {
             let bytes = row.number("bytes").flatMap { Int64(exactly: $0) } ?? 0
             switch row.text("place") {
             case "": sizes.data = bytes
@@ -236,9 +229,7 @@ extension ReplicationSource {
     }
 
     /// The settings that a standby's own must not be lower than (PostgreSQL 15, 27.4.3).
-    package func minSettings(within limit: Duration) throws(PostgresFailure) -> [String: Int] {
-        try PostgresConnection(place.text, until: .now + limit).settings(Self.settingsQuery)
-    }
+    package func minSettings() throws(PostgresFailure) -> [String: Int] { try connect().settings(Self.settingsQuery) }
 
     private static let settingsQuery = """
         SELECT name, setting FROM pg_settings WHERE name IN ('max_connections', 'max_worker_processes', 'max_wal_senders',

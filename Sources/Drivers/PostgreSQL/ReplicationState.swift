@@ -136,37 +136,14 @@ package enum ReplicationState: Hashable, Sendable {
         let connection = try PostgresConnection(place, until: .now + limit)
         // One round trip: a planned promotion probes its source in another region while clients wait.
         let rows: [PostgresRow] = try connection.simpleQuery("\(Self.query); \(Self.slotsQuery)")
-        guard let row = rows.first else {
-            throw PostgresFailure(.unreachable, "the answer is empty")
-        }
+        guard let row = rows.first else { throw .emptyAnswer }
         let slots = rows.dropFirst().compactMap { Slot($0) }
-        guard !row.flag("standby") else {
+        if row.flag("standby") {
             let standby = Standby(row, slots)
-            self =
-                row.text("fence")
-                .map { .fenced(Fenced(reason: $0, wasStandby: row.text("was_standby") != nil, standby)) }
-                ?? .standby(standby)
-            return
+            self = Fenced(row, standby).map { .fenced($0) } ?? .standby(standby)
+        } else {
+            self = .primary(try Primary(row, slots))
         }
-        guard let end = row.position("position") else {
-            throw PostgresFailure(.unreachable, "the response does not include the WAL position")
-        }
-        let standbys = row.integer("standbys") ?? 0
-        // The first eight digits of a segment's name (PostgreSQL 15, 70.2.4).
-        let timeline = row.text("segment").flatMap { Int($0.prefix(8), radix: 16) }
-        let fork = row.position("fork")
-        self = .primary(
-            Primary(
-                end: end,
-                timeline: timeline,
-                fork: fork,
-                standbys: standbys,
-                transactions: row.number("transactions"),
-                isSynchronous: row.flag("synchronous"),
-                archive: ArchiveSettings(row),
-                slots: slots
-            )
-        )
     }
 
     private static let query = """
@@ -204,6 +181,23 @@ package enum ReplicationState: Hashable, Sendable {
         """
 }
 
+extension ReplicationState.Primary {
+    fileprivate init(_ row: PostgresRow, _ slots: [ReplicationState.Slot]) throws(PostgresFailure) {
+        guard let position = row.position("position") else {
+            throw PostgresFailure(.unreachable, "the response does not include the WAL position")
+        }
+        self.slots = slots
+        end = position
+        // The first eight digits of a segment's name (PostgreSQL 15, 70.2.4).
+        timeline = row.text("segment").flatMap { Int($0.prefix(8), radix: 16) }
+        fork = row.position("fork")
+        standbys = row.integer("standbys") ?? 0
+        transactions = row.number("transactions")
+        isSynchronous = row.flag("synchronous")
+        archive = ArchiveSettings(row)
+    }
+}
+
 extension ReplicationState.Standby {
     fileprivate init(_ row: PostgresRow, _ slots: [ReplicationState.Slot]) {
         self.slots = slots
@@ -222,9 +216,7 @@ extension ReplicationState.Standby {
         receiver = row.text("status").map { ReplicationState.Receiver(status: $0, row) }
         timeline = [row.integer("reached"), receiver?.timeline].compactMap { $0 }.max()
     }
-}
 
-extension ReplicationState.Standby {
     /// Why it cannot take over, and how to fix that; `nil` if no reason is known.
     package var blocker: String? {
         if isPaused {
@@ -243,9 +235,10 @@ extension ReplicationState.Standby {
 }
 
 extension ReplicationState.Fenced {
-    fileprivate init(reason: String, wasStandby: Bool, _ standby: ReplicationState.Standby) {
-        self.reason = reason
-        self.wasStandby = wasStandby
+    fileprivate init?(_ row: PostgresRow, _ standby: ReplicationState.Standby) {
+        guard let fence = row.text("fence") else { return nil }
+        reason = fence
+        wasStandby = row.text("was_standby") != nil
         end = standby.received
         timeline = standby.timeline
         slots = standby.slots

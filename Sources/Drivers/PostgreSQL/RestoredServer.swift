@@ -29,7 +29,7 @@ package struct RestoredServer: Sendable {
     package var connectionString: String { "\(place) user=\(ConnectionString.quoted(superuser))" }
 
     package func replay() throws(PostgresFailure) -> Replay {
-        let row = try connect(as: superuser, within: Self.timeLimit).ask(
+        let row = try connect().ask(
             """
             SELECT extract(epoch FROM pg_last_xact_replay_timestamp()) AS last, pg_last_wal_replay_lsn() AS position
             """
@@ -42,7 +42,7 @@ package struct RestoredServer: Sendable {
 
     /// Creates the role for the plan's queries: it reads all data, but cannot change the host as a superuser could.
     package func admitReader() throws(PostgresFailure) {
-        let connection = try connect(as: superuser, within: Self.timeLimit)
+        let connection: PostgresConnection = try connect()
         _ = try connection.ask("CREATE ROLE \(Self.reader) LOGIN BYPASSRLS IN ROLE pg_read_all_data")
         _ = try connection.ask(
             """
@@ -53,22 +53,19 @@ package struct RestoredServer: Sendable {
 
     /// Removes that role again, so that it never reaches production.
     package func dropReader() throws(PostgresFailure) {
-        let connection = try connect(as: superuser, within: Self.timeLimit)
-        _ = try connection.ask("DROP OWNED BY \(Self.reader); DROP ROLE \(Self.reader)")
+        _ = try connect().ask("DROP OWNED BY \(Self.reader); DROP ROLE \(Self.reader)")
     }
 
     /// Writes out all buffers, so that the shutdown is quick.
-    package func checkpoint() throws(PostgresFailure) {
-        _ = try connect(as: superuser, within: Self.timeLimit).ask("CHECKPOINT")
-    }
+    package func checkpoint() throws(PostgresFailure) { _ = try connect().ask("CHECKPOINT") }
 
     /// Whether the first value of the query's answer is not NULL, false, 0 or nothing.
     package func holds(_ query: String, within limit: Duration) throws(PostgresFailure) -> Bool {
-        try connect(as: Self.reader, within: limit).holds(query)
+        try ConnectionString(place).using(role: Self.reader).holds(query, within: limit)
     }
 
-    private func connect(as user: String, within limit: Duration) throws(PostgresFailure) -> PostgresConnection {
-        try PostgresConnection("\(place) user=\(ConnectionString.quoted(user))", until: .now + limit)
+    private func connect() throws(PostgresFailure) -> PostgresConnection {
+        try PostgresConnection(connectionString, until: .now + Self.timeLimit)
     }
 
     private static let reader = "holdfast_reader"
@@ -79,15 +76,9 @@ package struct RestoredServer: Sendable {
 extension ConnectionString {
     /// Whether the first value of the query's answer is not NULL, false, 0 or nothing.
     package func holds(_ query: String, within limit: Duration) throws(PostgresFailure) -> Bool {
-        try PostgresConnection(text, until: .now + limit).holds(query)
-    }
-}
-
-extension PostgresConnection {
-    fileprivate func holds(_ query: String) throws(PostgresFailure) -> Bool {
         // As a subquery it can be only one query, and no more than one row is read.
         let statement = "SELECT holds FROM (\n\(query.trimmingSemicolon)\n) AS answer (holds) LIMIT 1"
-        let value = try ask(statement).first?.text("holds")
+        let value: String? = try PostgresConnection(text, until: .now + limit).ask(statement).first?.text("holds")
         guard let value, !value.isEmpty, value != "f" else { return false }
         return Double(value) != 0
     }

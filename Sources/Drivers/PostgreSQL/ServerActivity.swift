@@ -62,7 +62,7 @@ package final class ActivityProbe: Sendable {
         let rows = try connection.use(within: limit) { connection throws(PostgresFailure) in
             try connection.simpleQuery(Self.query)
         }
-        guard let server = rows.first else { throw PostgresFailure(.unreachable, "the answer is empty") }
+        guard let server = rows.first else { throw .emptyAnswer }
         let addresses = (server.text("addresses") ?? "").split { $0 == "," || $0 == " " }
         let fences = rows.compactMap { row in
             row.text("fenced").flatMap { database in row.text("application").map { (database, ApplicationID($0)) } }

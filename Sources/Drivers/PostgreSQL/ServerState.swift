@@ -1,5 +1,3 @@
-import Domain
-
 /// The state of a PostgreSQL server, from one probe on its own host.
 package struct ServerState: Hashable, Sendable {
     /// It follows another server.
@@ -51,9 +49,7 @@ package struct ServerState: Hashable, Sendable {
         let start = ContinuousClock.now
         let connection = try PostgresConnection(place, until: start + limit)
         connecting = .now - start
-        guard let row = try connection.simpleQuery(Self.query).first else {
-            throw PostgresFailure(.unreachable, "the answer is empty")
-        }
+        guard let row = try connection.simpleQuery(Self.query).first else { throw .emptyAnswer }
         isStandby = row.flag("standby")
         isAurora = row.flag("aurora")
         let stream: PostgresRow? = isStandby && !isAurora ? try connection.simpleQuery(Self.streamQuery).first : nil
@@ -117,6 +113,12 @@ package struct ServerState: Hashable, Sendable {
     /// Whether it is currently receiving WAL from another server.
     package static func isFollowing(at place: String, within limit: Duration) throws(PostgresFailure) -> Bool {
         try answer(to: "SELECT pid FROM pg_stat_wal_receiver", by: place, within: limit) != nil
+    }
+
+    /// It has every write from before that long ago. A standby's last checkpoint is one that its source has made.
+    package static func checkpointAge(of place: String, within limit: Duration) throws(PostgresFailure) -> Duration? {
+        let query: String = "SELECT extract(epoch FROM now() - checkpoint_time) FROM pg_control_checkpoint()"
+        return try answer(to: query, by: place, within: limit).flatMap { Double($0) }.map { Duration.seconds($0) }
     }
 
     /// The single value that a query selects.

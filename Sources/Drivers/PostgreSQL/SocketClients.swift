@@ -1,4 +1,3 @@
-import Domain
 import Glibc
 
 /// Finds the databases of a server that applications use by the Unix socket.
@@ -20,7 +19,7 @@ package struct SocketClients {
             usleep(Self.pauseInMicroseconds)
         }
         let used = Set(sessions.map(\.database))
-        let seen = sessions.filter { $0.endpoint == nil }.map { Login(role: $0.role, database: $0.database) }
+        let seen: [ClientLogin] = sessions.filter { $0.endpoint == nil }.map(\.login)
         var found: Set<String> = []
         for login in Set(seen + (try owners()).filter { !used.contains($0.database) }) {
             if try probe.mayWrite(login.role, in: login.database, within: TableFenceSetup.timeLimit) {
@@ -30,14 +29,9 @@ package struct SocketClients {
         return found.sorted()
     }
 
-    private struct Login: Hashable {
-        var role: String
-        var database: String
-    }
-
     /// By the first rule for the socket that names them. `peer` admits a role only where the host has a user of that name. A server
     /// that prepares transactions gets no fence on suspicion: it would refuse them.
-    private func owners() throws(PostgresFailure) -> [Login] {
+    private func owners() throws(PostgresFailure) -> [ClientLogin] {
         let query = """
             SELECT DISTINCT ON (d.datname) d.datname AS database, r.rolname AS role, h.auth_method AS method
             FROM pg_database d JOIN pg_roles r ON r.oid = d.datdba, pg_hba_file_rules() WITH ORDINALITY h
@@ -51,7 +45,7 @@ package struct SocketClients {
             guard let role = row.text("role"), let database = row.text("database"), row.text("method") != "reject",
                 row.text("method") != "peer" || getpwnam(role) != nil
             else { return nil }
-            return Login(role: role, database: database)
+            return ClientLogin(role: role, database: database, route: .socket)
         }
     }
 

@@ -31,13 +31,10 @@ package struct StoppedStream: Hashable, Sendable {
             let connection = try PostgresConnection(source, until: .now + limit, replicates: true)
             // PostgreSQL 15, 55.4; earlier versions refuse it. Names of slots need no escapes.
             guard let slot = standby.neededSlot,
-                let row = try? connection.ask("READ_REPLICATION_SLOT \"\(slot)\"").first
+                let row = try? connection.ask("READ_REPLICATION_SLOT \"\(slot)\"").first, row.text("slot_type") == nil
             else { return nil }
-            guard row.text("slot_type") != nil else {
-                return
-                    "its source lacks replication slot \(slot): run SELECT pg_create_physical_replication_slot('\(slot)') there\(host.isEmpty ? "" : ", on\(host)")"
-            }
-            return nil
+            return
+                "its source lacks replication slot \(slot): run SELECT pg_create_physical_replication_slot('\(slot)') there\(host.isEmpty ? "" : ", on\(host)")"
         } catch {
             switch error.kind {
             case .late: return "its source\(host) does not answer: the link is down, or a firewall drops it"

@@ -166,7 +166,7 @@ package final class TableFence: Sendable {
         }
         guard let row = rows.first, let clock = row.text("clock").flatMap({ Int64($0) }),
             let server = row.text("server").flatMap({ Int64($0) })
-        else { throw PostgresFailure(.unreachable, "the answer is empty") }
+        else { throw .emptyAnswer }
         // Its writes may go to another database of the same server.
         guard row.flag("guards") else { throw PostgresFailure(.refused(state: "3F000"), "no table has the fence") }
         let result: Answer.Result =

@@ -56,10 +56,6 @@ enum TableFenceScript {
         ALTER EVENT TRIGGER holdfast_new_tables ENABLE ALWAYS
         """
 
-    /// What a dump of a part of the database needs before it is restored: its tables have triggers that call this function.
-    static let beforeRestoring =
-        "CREATE SCHEMA holdfast; CREATE FUNCTION holdfast.watch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'"
-
     /// What subscribers of a publication of all tables need before they get the changes that a fence of the first release has published.
     static let forSubscribers =
         "CREATE SCHEMA holdfast; CREATE TABLE holdfast.closed (holder bigint PRIMARY KEY, at timestamptz)"

@@ -122,8 +122,9 @@ package struct TableFenceSetup: Sendable {
         _ = try connection.ask("\(TableFenceScript.start); \(statement)")
     }
 
-    /// What a dump of a part of the database needs before it is restored.
-    package static var beforeRestoring: String { TableFenceScript.beforeRestoring }
+    /// What a dump of a part of the database needs before it is restored: its tables have triggers that call this function.
+    package static let beforeRestoring: String =
+        "CREATE SCHEMA holdfast; CREATE FUNCTION holdfast.watch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'"
 
     /// Another application's fence, and what stops working with this one. The first release had a table that publications of all tables have.
     static let obstacles = """

@@ -1,6 +1,5 @@
 import AWS
 import AgentFile
-import ConfigurationFile
 import Domain
 import HTTP
 import Host

@@ -4,12 +4,10 @@ import AgentFile
 import Domain
 import HTTP
 import Host
+import PostgresDriver
 
-/// The checks `postgres` and `postgres.replication` of an Amazon RDS instance, based on what the AWS API reports.
-struct RDSChecks: Sendable {
-    let rds: DatabaseDefinition.RDS
-    let web: WebClient
-
+// The checks `postgres` and `postgres.replication` of an Amazon RDS instance, based on what the AWS API reports.
+extension RDSPostgres {
     /// Judges by the instance's status. No answer from RDS is not a sign of failure.
     func observeInstance(for check: AssignedCheck) async -> Observation {
         let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout)
@@ -56,9 +54,8 @@ struct RDSChecks: Sendable {
             }
             // It had this lag at some moment of that minute.
             let lag = Duration.seconds(newest.value) + (now - newest.at)
-            let limit = check.with["fail_above"]?.scalarText.flatMap { Duration(text: $0) }
             return Observation(
-                outcome: limit.map { lag > $0 } == true ? .failed : .passed,
+                outcome: check.isExceeded("fail_above", by: lag) ? .failed : .passed,
                 summary: "\(state.summary), at most \(lag.roundedText) behind",
                 took: ContinuousClock.now - start,
                 figures: [ReplicationFigure.lag.rawValue: lag / .seconds(1)]

@@ -11,40 +11,26 @@ import PostgresDriver
 ///
 /// Steps use the AWS API. Checks use SQL if agent.yaml has a connection string for the instance, and otherwise the API.
 package struct RDSPostgres: SQLCheckedDriver {
-    private let definition: DatabaseDefinition
-    private let rds: DatabaseDefinition.RDS
-    private let name: DatabaseName
-    private let environment: [String: String]
-    private let web: WebClient
+    let rds: DatabaseDefinition.RDS
+    let web: WebClient
     package let sql: PostgresChecks
-    private let api: RDSChecks
     private let watch: RDSWatch
 
-    package init(
-        _ definition: DatabaseDefinition,
-        on rds: DatabaseDefinition.RDS,
-        named name: DatabaseName,
-        environment: [String: String],
-        over web: WebClient
-    ) {
-        self.definition = definition
+    package init(_ database: ConfiguredDatabase, on rds: DatabaseDefinition.RDS, over web: WebClient) {
         self.rds = rds
-        self.name = name
-        self.environment = environment
         self.web = web
-        sql = PostgresChecks(definition, named: name, environment: environment)
-        api = RDSChecks(rds: rds, web: web)
+        sql = PostgresChecks(database)
         watch = RDSWatch(rds, over: web)
     }
 
     // MARK: Checks
 
     package func observeServer(for check: AssignedCheck) async -> Observation {
-        definition.hasPlace ? await sql.observeServer(for: check) : await api.observeInstance(for: check)
+        definition.hasPlace ? await sql.observeServer(for: check) : await observeInstance(for: check)
     }
 
     package func observeReplication(for check: AssignedCheck) async -> Observation {
-        let seen = definition.hasPlace ? await sql.observeReplication(for: check) : await api.observeReplica(for: check)
+        let seen = definition.hasPlace ? await sql.observeReplication(for: check) : await observeReplica(for: check)
         var observation: Observation = await watch.annotate(seen, of: check)
         if !definition.hasPlace { observation.notes = (observation.notes ?? []) + [loginAdvice] }
         return observation
@@ -69,32 +55,25 @@ package struct RDSPostgres: SQLCheckedDriver {
         let source = [await rds.sourceClient?.finding(at: "databases.\(name).rds.source")].compactMap { $0 }
         guard found.verdict != .error else { return [found] + source }
         guard definition.hasPlace else { return [found, .warning(loginAdvice)] + source }
-        return await source + definition.connectionFindings(of: name, in: environment, hostHasFence: hostHasFence)
+        return await source + database.connectionFindings(hostHasFence: hostHasFence)
     }
 
     package func defects() async -> [DatabaseAction: String] {
-        let configured = definition.configurationDefects(of: name, in: environment)
-        return configured.merging(await liveDefects()) { first, _ in first }
+        await database.configurationDefects.merging(liveDefects()) { first, _ in first }
     }
 
     /// The defects that only RDS or the running server can show.
     private func liveDefects() async -> [DatabaseAction: String] {
-        if let defect = await client.defect(named: name) {
-            return Dictionary(uniqueKeysWithValues: definition.actions.map { ($0, defect) })
-        }
+        if let defect = await client.defect(named: name) { return database.failingAllActions(defect) }
         var defects: [DatabaseAction: String] = [:]
         defects[.rejoin] = await rds.sourceClient?.defect(named: name)
-        if definition.hasPlace, let text = try? place() {
+        if definition.hasPlace, let text = try? database.place() {
             defects[.fence] = await RDSFence.defect(at: text)
         }
         return defects
     }
 
     private var client: RDSClient { RDSClient(rds.own.instance, at: rds.shared, over: web) }
-
-    private func place() throws(PortError) -> String {
-        try definition.place.connectionString(of: name, in: environment)
-    }
 
     // MARK: Steps
 
@@ -111,13 +90,13 @@ package struct RDSPostgres: SQLCheckedDriver {
                 client: client,
                 account: RDSAccount(service: rds.shared, source: rds.own.source, web: web),
                 request: PromotionRequest(name, context),
-                place: definition.hasPlace ? try place() : nil,
+                place: definition.hasPlace ? try database.place() : nil,
                 address: definition.address,
                 end: end,
                 context: context
             )
         case .promoteWithToken: throw .takesNoToken(name)
-        case .fence: try RDSFence(of: name, at: place(), context)
+        case .fence: try RDSFence(of: name, at: database.place(), context)
         case .rejoin: try RDSRejoin(of: rds, named: name, context)
         case .unfence, .follow:
             throw PortError(.rejected, "database \(name) is on RDS, for which there are only promote, fence and rejoin")

@@ -66,14 +66,11 @@ struct RDSPromotion: DatabaseWork {
 
     /// Whether it is done; `nil` if that is unknown.
     func isDone() async -> Bool? {
-        do throws(AWSFailure) {
+        await context.inspect(name) {
             let state = try await client.state()
             let isPromoted = state.isPromoted && request.acceptsPrimary
             if isPromoted { report(state) } else { context.print("not done: \(state.summary)") }
             return isPromoted
-        } catch {
-            context.print("\(name): \(error.message)")
-            return nil
         }
     }
 

@@ -6,6 +6,7 @@ import Domain
 import HTTP
 import Host
 import Ports
+import PostgresDriver
 
 /// Puts a new read replica in the place of an old instance of Amazon RDS that another one has replaced. The old one is kept under
 /// another name, and stopped.
@@ -44,7 +45,7 @@ struct RDSRejoin: DatabaseWork {
 
     /// Whether it is done; `nil` if that is unknown.
     func isDone() async -> Bool? {
-        do throws(AWSFailure) {
+        await context.inspect(name) {
             let instances = try await currentInstances()
             if let own = instances.own, instances.isFollowing, own.isAvailable, instances.lacking == nil,
                 instances.kept == nil || !own.isApplyingParameters && !own.awaitsRestart
@@ -54,9 +55,6 @@ struct RDSRejoin: DatabaseWork {
             }
             context.print("not done: \(instances.own?.summary ?? "there is no instance \(name)")")
             return false
-        } catch {
-            context.print("\(name): \(error.message)")
-            return nil
         }
     }
 
@@ -196,14 +194,13 @@ struct RDSRejoin: DatabaseWork {
     /// An instance that may write under the lease is not replaced (rule S1).
     /// Where both instances are in one region, either may accept writes under its lease.
     private func requireInactive() throws(AWSFailure) {
-        do throws(PortError) {
-            guard source.instance.region != client.instance.region, let application = try leased() else { return }
-            let message =
-                "this host holds the write lease of \(application), so the database of this region takes writes"
-            throw PortError(.rejected, message)
-        } catch {
-            throw AWSFailure(error.message)
-        }
+        guard source.instance.region != client.instance.region else { return }
+        let application: ApplicationID?
+        do throws(PortError) { application = try leased() } catch { throw AWSFailure(error.message) }
+        guard let application else { return }
+        throw AWSFailure(
+            "this host holds the write lease of \(application), so the database of this region takes writes"
+        )
     }
 
     /// A manual run does not say whose data the instance has, so any application counts.

@@ -70,6 +70,27 @@ package struct ContentClient: Sendable {
         return response
     }
 
+    /// Makes a multipart upload, which began no earlier than `start`. `send` returns the tags of its parts, and their size.
+    func upload(
+        _ key: String,
+        with headers: [AWSRequest.Pair] = [],
+        since start: Timestamp,
+        send: (S3Upload) async throws -> (tags: [String], bytes: Int64)
+    ) async throws(AWSFailure) {
+        let beginning: [UInt8] = try await ask(S3Upload.beginning(key, in: bucket, headers)).body
+        guard let upload = S3Upload(of: key, in: bucket, beginning) else {
+            throw AWSFailure("the answer names no upload")
+        }
+        do {
+            let (tags, bytes): ([String], Int64) = try await send(upload)
+            try await complete(upload, of: tags, bytes: bytes, since: start)
+        } catch {
+            // The parts of an unfinished upload would cost money.
+            await StepContext.cleanUp { _ = try? await ask(upload.aborting) }
+            throw error as? AWSFailure ?? AWSFailure("\(error)")
+        }
+    }
+
     /// Completes a multipart upload. If the first response is lost, S3 no longer knows the upload: then the object
     /// itself shows the outcome.
     ///
@@ -79,7 +100,8 @@ package struct ContentClient: Sendable {
     ///   - bytes: of all of them together.
     ///   - start: when the upload began, which becomes the time of the object.
     /// - Throws: why the object is not there.
-    func complete(_ upload: S3Upload, of tags: [String], bytes: Int64, since start: Timestamp) async throws(AWSFailure)
+    private func complete(_ upload: S3Upload, of tags: [String], bytes: Int64, since start: Timestamp)
+        async throws(AWSFailure)
     {
         do throws(AWSFailure) { _ = try await askWithRetries(upload.completing(tags), about: bytes) } catch {
             guard error.code == "NoSuchUpload",
@@ -88,9 +110,6 @@ package struct ContentClient: Sendable {
             else { throw error }
         }
     }
-
-    /// The parts of an unfinished upload would cost money.
-    func abort(_ upload: S3Upload) async { await StepContext.cleanUp { _ = try? await ask(upload.aborting) } }
 
     /// Asks whether the bucket is there. This and the next one do not retry.
     func checkAccess() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }

@@ -35,30 +35,23 @@ package struct ContentManifest: Sendable {
     /// - Returns: how many objects there are.
     /// - Throws: why it is not written.
     func write(_ content: ContentClient) async throws(AWSFailure) -> Int {
-        let start = SystemTime().wall
-        let beginning = try await client.ask(S3Upload.beginning(key, in: client.bucket)).body
-        guard let upload = S3Upload(of: key, in: client.bucket, beginning) else {
-            throw AWSFailure("the answer names no upload")
-        }
-        do throws(AWSFailure) {
-            var (text, tags, count) = (Array("\(Self.head)\n".utf8), [String](), 0)
+        var count: Int = 0
+        try await client.upload(key, since: SystemTime().wall) { upload in
+            var (text, tags) = (Array("\(Self.head)\n".utf8), [String]())
             var sent = 0
             try await content.forEachObject { object throws(AWSFailure) in
                 guard !isSelf(object.key, in: content) else { return }
                 count += 1
-                text += Entry(object).line.utf8
+                text += Entry.line(for: object).utf8
                 guard text.count >= Self.piece else { return }
                 tags.append(try await send(text, as: tags.count + 1, of: upload))
                 sent += text.count
                 text.removeAll(keepingCapacity: true)
             }
             if !text.isEmpty { tags.append(try await send(text, as: tags.count + 1, of: upload)) }
-            try await client.complete(upload, of: tags, bytes: Int64(sent + text.count), since: start)
-            return count
-        } catch {
-            await client.abort(upload)
-            throw error
+            return (tags, Int64(sent + text.count))
         }
+        return count
     }
 
     private func send(_ text: [UInt8], as part: Int, of upload: S3Upload) async throws(AWSFailure) -> String {
@@ -136,18 +129,8 @@ package struct ContentManifest: Sendable {
 }
 
 extension ContentManifest.Entry {
-    init(_ version: S3VersionPage.Version) {
-        self.init(
-            key: version.key,
-            version: version.id,
-            modified: version.modified,
-            bytes: version.bytes,
-            tag: version.tag
-        )
-    }
-
-    fileprivate var line: String {
-        "\(PercentEncoding.encode(key))\t\(version)\t\(modified.milliseconds)\t\(bytes)\t\(tag)\n"
+    fileprivate static func line(for object: S3VersionPage.Version) -> String {
+        "\(PercentEncoding.encode(object.key))\t\(object.id)\t\(object.modified.milliseconds)\t\(object.bytes)\t\(object.tag)\n"
     }
 
     fileprivate init?(_ line: ArraySlice<UInt8>) {

@@ -113,15 +113,8 @@ struct FunctionRollback: AWSWork {
     func perform() async throws(AWSFailure) {
         let present = try await currentAlias()
         guard !isMarked(present) else { return report(present) }
-        let version: String
-        var note: String = ""
-        if let wanted = context.settings["version"] {
-            version = wanted
-        } else {
-            let earlier: (version: String, hasSameCode: Bool) = try await previous(of: present)
-            version = earlier.version
-            if earlier.hasSameCode { note = ", which has the same code as version \(present.version)" }
-        }
+        let (version, hasSameCode): (String, Bool) =
+            if let wanted = context.settings["version"] { (wanted, false) } else { try await previous(of: present) }
         if let delay = try await startDelay(of: version) { context.print(delay) }
         var change = present
         change.version = version
@@ -139,7 +132,7 @@ struct FunctionRollback: AWSWork {
             // It may have been done although the answer was lost.
             guard isMarked(try await currentAlias()) else { throw error }
         }
-        report(change, note)
+        report(change, hasSameCode ? ", which has the same code as version \(present.version)" : "")
     }
 
     func inspect() async throws(AWSFailure) -> Bool? {

@@ -22,16 +22,8 @@ struct ObjectCopy {
         guard let headers = S3Upload.headers(of: version, description, tags: tags),
             let first = description.header("content-length").flatMap({ Int64($0) })
         else { throw AWSFailure("S3 does not describe version \(version.id)") }
-        let beginning = try await client.ask(S3Upload.beginning(version.key, in: bucket, headers + own)).body
-        guard let upload = S3Upload(of: version.key, in: bucket, beginning) else {
-            throw AWSFailure("the answer names no upload")
-        }
-        do throws(AWSFailure) {
-            let tags = try await copy(to: upload, by: max(first, version.bytes / Self.maxParts + 1))
-            try await client.complete(upload, of: tags, bytes: version.bytes, since: start)
-        } catch {
-            await client.abort(upload)
-            throw error
+        try await client.upload(version.key, with: headers + own, since: start) { upload in
+            (try await copy(to: upload, by: max(first, version.bytes / Self.maxParts + 1)), version.bytes)
         }
     }
 
@@ -40,34 +32,19 @@ struct ObjectCopy {
     ///   - size: of each part but the last, in bytes.
     /// - Returns: the tags of the parts.
     /// - Throws: why a part is missing.
-    private func copy(to upload: S3Upload, by size: Int64) async throws(AWSFailure) -> [String] {
+    private func copy(to upload: S3Upload, by size: Int64) async throws -> [String] {
         guard version.bytes > size else { return [try await copy(nil, as: 1, of: upload)] }
         let starts = Array(stride(from: 0, to: version.bytes, by: Int(size)))
-        return try await withTaskGroup(of: Result<(Int, String), AWSFailure>.self) { group in
+        return try await withThrowingTaskGroup(of: (Int, String).self) { group in
             var tags = [String](repeating: "", count: starts.count)
-            func take(_ result: Result<(Int, String), AWSFailure>?) throws(AWSFailure) {
-                if let (index, tag) = try result?.get() { tags[index] = tag }
+            for (index, start) in starts.enumerated() {
+                if index >= ContentClient.maxConcurrent, let (done, tag) = try await group.next() { tags[done] = tag }
+                let range: Range<Int64> = start..<min(start + size, version.bytes)
+                group.addTask { (index, try await copy(range, as: index + 1, of: upload)) }
             }
-            do throws(AWSFailure) {
-                for (index, start) in starts.enumerated() {
-                    if index >= ContentClient.maxConcurrent { try take(await group.next()) }
-                    group.addTask {
-                        do throws(AWSFailure) {
-                            let range = start..<min(start + size, version.bytes)
-                            let part = try await copy(range, as: index + 1, of: upload)
-                            return .success((index, part))
-                        } catch {
-                            return .failure(error)
-                        }
-                    }
-                }
-                while let result = await group.next() { try take(result) }
-                return Result<[String], AWSFailure>.success(tags)
-            } catch {
-                group.cancelAll()
-                return .failure(error)
-            }
-        }.get()
+            for try await (done, tag) in group { tags[done] = tag }
+            return tags
+        }
     }
 
     private func copy(

@@ -64,7 +64,7 @@ package struct AgentCapabilities: Sendable {
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
         let fenced: Set<ApplicationID> = Set((file.fencing.fences ?? [:]).filter(\.value.survivesServerStart).keys)
         supervisors = databases.compactMap { [environment] in
-            ServerSupervisor($1, named: $0, fenced: fenced, environment: environment)
+            ServerSupervisor(ConfiguredDatabase($1, named: $0, environment: environment), fenced: fenced)
         }
         checks = LocalCheckRunner(
             hooks: hooks,
@@ -163,7 +163,7 @@ package struct AgentCapabilities: Sendable {
     /// Logs what this host lacks of it.
     package func reportDefects(to logger: Logger) {
         for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
-            for defect in database.defects(of: name, in: environment) {
+            for defect in ConfiguredDatabase(database, named: name, environment: environment).defects {
                 logger.warning("\(defect)")
             }
         }

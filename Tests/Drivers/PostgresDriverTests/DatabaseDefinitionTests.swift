@@ -31,7 +31,7 @@ import Testing
             start: ["/bin/true"]
         )
         let database = DatabaseDefinition(dsnVariable: "MAIN", server: server)
-        #expect(database.defects(of: "main", in: environment) == [])
+        #expect(ConfiguredDatabase(database, named: "main", environment: environment).defects == [])
     }
 
     @Test func missingProgramsAndUsersAreReportedByTheirKey() {
@@ -46,7 +46,7 @@ import Testing
         )
         let database = DatabaseDefinition(dsnVariable: "MIAN", server: server)
         #expect(
-            database.defects(of: "main", in: environment) == [
+            ConfiguredDatabase(database, named: "main", environment: environment).defects == [
                 "database main: the agent's environment has no variable MIAN",
                 "database main: /nowhere/source.dsn cannot be read: No such file or directory",
                 "databases.main.server.programs: /nowhere/bin has no pg_controldata",

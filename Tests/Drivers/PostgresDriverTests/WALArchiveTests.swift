@@ -1,4 +1,5 @@
 import Domain
+import PostgreSQL
 import Testing
 
 @testable import PostgresDriver
@@ -70,5 +71,17 @@ struct WALArchiveTests {
         ]
         let archive = WALArchive(names, segmentBytes: Self.size) { _ in nil }
         #expect(try run(archive, 1, "0/3000028") == ["000000010000000000000003", nil])
+    }
+}
+
+extension WALArchive {
+    /// With files of these names. `history` gives the content of a timeline's history file.
+    init(_ names: [String], segmentBytes: UInt64, history: (Int) -> String?) {
+        var histories: [Int: TimelineHistory] = [:]
+        for timeline in names.compactMap(Self.timeline(ofHistory:)) {
+            histories[timeline] = history(timeline).map { TimelineHistory($0) }
+        }
+        let segments = names.compactMap { Segment($0, segmentBytes: segmentBytes) }
+        self.init(Set(segments), histories, segmentBytes: segmentBytes)
     }
 }

@@ -62,9 +62,14 @@ import Testing
         )
         let standby = try PostgresServer(following: primary)
         let checks = PostgresChecks(
-            DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: standby, source: primary).definition),
-            named: "main",
-            environment: ["DSN": standby.place(user: "agent"), "SOURCE": primary.place(user: "rejoin")]
+            ConfiguredDatabase(
+                DatabaseDefinition(
+                    dsnVariable: "DSN",
+                    server: try host.operation(on: standby, source: primary).definition
+                ),
+                named: "main",
+                environment: ["DSN": standby.place(user: "agent"), "SOURCE": primary.place(user: "rejoin")]
+            )
         )
         func reports(_ note: String?, isDefect: Bool = false) async -> Bool {
             await eventually {
@@ -103,9 +108,11 @@ import Testing
     @Test func auditThatFailsIsNotedAndRefusesNoMove() async throws {
         let (host, server) = (try ServerHost(), try PostgresServer())
         let audit = ConfigurationAudit(
-            DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition),
-            named: "main",
-            environment: ["DSN": server.place(user: "nobody")]
+            ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition),
+                named: "main",
+                environment: ["DSN": server.place(user: "nobody")]
+            )
         )
         await audit.refresh()
         let seen = audit.annotate(Observation(outcome: .passed, summary: "", took: .zero, figures: ["a": 1]), in: "a")

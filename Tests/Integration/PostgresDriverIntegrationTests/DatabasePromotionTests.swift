@@ -55,24 +55,26 @@ import Testing
             )
         }
         return try DatabasePromotion(
-            of: DatabaseDefinition(dsnVariable: "DSN", address: "10.1.0.6", server: definition),
-            named: "main",
+            of: ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", address: "10.1.0.6", server: definition),
+                named: "main",
+                environment: environment
+            ),
             after: end,
-            environment: environment,
             context: StepContext(environment: environment, directories: directories, print: printed.add)
         )
     }
 
     @Test func promotionCountsOnlyForItsExecution() async throws {
         let server = try PostgresServer(following: try PostgresServer())
-        #expect(try promotion(of: server, by: "app-7").isDone() == false)
+        #expect(try await promotion(of: server, by: "app-7").isDone() == false)
         try await promotion(of: server, by: "app-7").run()
         #expect(printed.text.contains("::output timeline=2\n::output lsn=0/"))
         #expect(printed.text.contains("\n::output address=10.1.0.6\n"))
-        #expect(try promotion(of: server, by: "app-7").isDone() == true)
+        #expect(try await promotion(of: server, by: "app-7").isDone() == true)
         try await promotion(of: server, by: "app-7").run()
         // The next one finds a server that is no standby of anybody.
-        #expect(try promotion(of: server, by: "app-8").isDone() == false)
+        #expect(try await promotion(of: server, by: "app-8").isDone() == false)
         let refusal = await #expect(throws: PortError.self) { try await promotion(of: server, by: "app-8").run() }
         #expect(refusal?.message.hasPrefix("the server is not a standby") == true)
     }
@@ -99,10 +101,10 @@ import Testing
         try await promotion(of: server, source: source, by: "app-7").run()
         let old = try PostgresServer(following: server)
         let again = try promotion(of: server, after: LogPosition("0/1"), source: old, by: "app-8")
-        #expect(again.isDone() == true)
+        #expect(await again.isDone() == true)
         try await again.run()
         try old.signal(SIGSTOP)
-        #expect(again.isDone() == false, "another one may have taken its place since")
+        #expect(await again.isDone() == false, "another one may have taken its place since")
         let isKept = Task { try await again.run() }
         #expect(await eventually { printed.text.contains("waiting for the other servers, to learn") })
         try old.signal(SIGCONT)
@@ -121,6 +123,6 @@ import Testing
     @Test func oldPrimaryIsAlsoRefusedByHand() async throws {
         let server = try PostgresServer()
         await #expect(throws: PortError.self) { try await promotion(of: server).run() }
-        #expect(try promotion(of: server).isDone() == true, "it does take writes")
+        #expect(try await promotion(of: server).isDone() == true, "it does take writes")
     }
 }

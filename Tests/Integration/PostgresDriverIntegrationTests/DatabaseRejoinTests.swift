@@ -166,9 +166,9 @@ import Testing
     @Test func serverAheadOfTheSourceIsNotOverwritten() async throws {
         let source = try await host.diverged().new
         let leader = try ReplicationSource(at: ConnectionString(source.place()), within: .seconds(10))
-        #expect(try leader.hasWAL(from: leader.end, within: .seconds(10)))
-        #expect(try leader.hasWAL(from: #require(LogPosition("FF/0")), within: .seconds(10)))
-        #expect(try !leader.hasWAL(from: #require(LogPosition("0/28")), within: .seconds(10)))
+        #expect(try leader.hasWAL(from: leader.end))
+        #expect(try leader.hasWAL(from: #require(LogPosition("FF/0"))))
+        #expect(try !leader.hasWAL(from: #require(LogPosition("0/28"))))
 
         let server = try PostgresServer(following: source)
         try host.control(source, "stop").expectSuccess()

@@ -40,10 +40,10 @@ import Testing
         if state == "stopped" { try host.control(old, "stop").expectSuccess() }
         if state.hasPrefix("fenced") {
             try await DatabaseFence(try host.operation(on: old), stops: state.hasSuffix("stopped")).run()
-            #expect(try rollback(to: old, from: target).isDone() != true)
+            #expect(try await rollback(to: old, from: target).isDone() != true)
         }
         try await rollback(to: old, from: target).run()
-        #expect(try rollback(to: old, from: target).isDone() == true)
+        #expect(try await rollback(to: old, from: target).isDone() == true)
         try host.control(old, "restart").expectSuccess()
         try host.control(target, "start").expectSuccess()
         try await host.requireEqual(target, old)

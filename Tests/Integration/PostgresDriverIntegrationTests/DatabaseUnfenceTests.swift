@@ -46,11 +46,11 @@ import Testing
         let (server, standby) = try await fenced()
         try await expectRefusal("does not hold the write lease", try unfence(server, standby))
         try host.holdLease()
-        #expect(try unfence(server, standby).isDone() == false)
+        #expect(try await unfence(server, standby).isDone() == false)
         try await unfence(server, standby).run()
         #expect(printed.output("timeline") == "2", "\(printed.text)")
         #expect(try server.execute("INSERT INTO orders VALUES (2)", "SELECT count(*) FROM orders") == "2")
-        #expect(try unfence(server, standby).isDone() == true)
+        #expect(try await unfence(server, standby).isDone() == true)
         // What kept it from following anybody is gone too, and it starts as what it is.
         try host.control(server, "restart").expectSuccess()
         #expect(
@@ -117,7 +117,7 @@ import Testing
         let (server, standby) = try await fenced()
         try host.holdLease()
         try server.execute("SELECT pg_promote()")
-        #expect(try unfence(server, standby).isDone() == false)
+        #expect(try await unfence(server, standby).isDone() == false)
         try await unfence(server, standby).run()
         #expect(try host.operation(on: server).files().fence == nil)
         try server.execute("INSERT INTO orders VALUES (2)")

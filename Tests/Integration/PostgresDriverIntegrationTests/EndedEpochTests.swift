@@ -22,9 +22,11 @@ import Testing
     {
         let definition = try host.operation(on: server, source: source).definition
         let driver = SelfHostedPostgres(
-            DatabaseDefinition(dsnVariable: "DSN", server: definition),
-            named: "main",
-            environment: ["DSN": server.place(), "SOURCE": source?.place(user: "rejoin") ?? ""]
+            ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", server: definition),
+                named: "main",
+                environment: ["DSN": server.place(), "SOURCE": source?.place(user: "rejoin") ?? ""]
+            )
         )
         return { try await driver.work(operation, for: $0).run() }
     }

@@ -75,6 +75,6 @@ import Testing
         defer { disk.remove() }
         try disk.fill()
         try await host.promotion(of: standby).run()
-        #expect(try host.promotion(of: standby).isDone() == true)
+        #expect(try await host.promotion(of: standby).isDone() == true)
     }
 }

@@ -174,13 +174,10 @@ import Testing
             pg1-port=\(server.port)
             """
         try site.shell(#"echo "$1" >"$PGDATA.conf""#, configuration)
-        let backups = PostgresBackups(
-            PgBackRestDefinition(stanza: "main", config: ConfiguredPath(site.path("conf"))),
-            restore: site.restoreDefinition(),
-            named: "main",
-            replacing: ("main", try site.database()),
-            environment: ["DSN": server.place()]
-        )
+        let backups = BackupDefinition(
+            pgbackrest: PgBackRestDefinition(stanza: "main", config: ConfiguredPath(site.path("conf"))),
+            restore: site.restoreDefinition()
+        ).postgres(replacing: try site.database(), at: server.place())
         await site.expectRefusal("missing stanza") { try await site.points(of: backups) }
         let tool = "pgbackrest --config=\(site.path("conf")) --stanza=main"
         try server.execute("ALTER SYSTEM SET archive_command = '\(tool) archive-push %p'", "SELECT pg_reload_conf()")

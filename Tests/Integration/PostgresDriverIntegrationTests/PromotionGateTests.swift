@@ -29,10 +29,12 @@ import Testing
         }
         func promote(allowing allowed: Duration) async throws {
             try await DatabasePromotion(
-                of: DatabaseDefinition(dsnVariable: "DSN", address: nil, server: nil),
-                named: "spare",
+                of: ConfiguredDatabase(
+                    DatabaseDefinition(dsnVariable: "DSN", address: nil, server: nil),
+                    named: "spare",
+                    environment: environment(allowing: allowed)
+                ),
                 after: nil,
-                environment: environment(allowing: allowed),
                 context: StepContext(
                     directories: AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
                 ) { _ in }
@@ -41,8 +43,8 @@ import Testing
         let refusal = await #expect(throws: PortError.self) { try await promote(allowing: .seconds(60)) }
         #expect(refusal?.message.contains("--accept-loss 1h") == true)
         #expect(try spare.execute("SELECT pg_is_in_recovery()") == "t")
-        let complete = try #require(PromotionGate(environment(allowing: .zero, end: LogPosition("0/1"))))
-        try complete.requireOpen(for: spare.place())
+        let complete = try #require(PromotionLimit(environment(allowing: .zero, end: LogPosition("0/1"))))
+        try complete.requireMet(by: spare.place())
         try await promote(allowing: .seconds(7200))
         #expect(try spare.execute("SELECT pg_is_in_recovery()") == "f")
     }

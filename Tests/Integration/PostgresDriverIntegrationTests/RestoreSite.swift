@@ -168,7 +168,7 @@ extension BackupDefinition {
             self,
             named: "main",
             over: .init(),
-            replacing: database.map { ("main", $0) },
+            replacing: database.map { ConfiguredDatabase($0, named: "main", environment: ["DSN": place]) },
             environment: ["DSN": place]
         )
     }

@@ -23,9 +23,9 @@ import Testing
         try host.control(server, "start").expectSuccess()
         let definition = DatabaseDefinition(dsnVariable: "DSN", server: try host.operation(on: server).definition)
         let environment = ["DSN": server.place()]
-        checks = PostgresChecks(definition, named: "main", environment: environment)
+        checks = PostgresChecks(ConfiguredDatabase(definition, named: "main", environment: environment))
         supervisor = try #require(
-            ServerSupervisor(definition, named: "main", fenced: ["app"], environment: environment)
+            ServerSupervisor(ConfiguredDatabase(definition, named: "main", environment: environment), fenced: ["app"])
         )
     }
 

@@ -17,10 +17,12 @@ import Testing
     private func promote(_ standby: PostgresServer) async throws {
         let server = try host.operation(on: standby).definition
         try await DatabasePromotion(
-            of: DatabaseDefinition(dsnVariable: "DSN", server: server),
-            named: "main",
+            of: ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", server: server),
+                named: "main",
+                environment: ["DSN": standby.place()]
+            ),
             after: nil,
-            environment: ["DSN": standby.place()],
             context: host.context()
         ).run()
     }

@@ -18,9 +18,7 @@ private final class WatchedServer {
         server = try PostgresServer(following: primary?.server, settings: settings)
         let environment = ["DSN": server.place(user: "agent")]
         watch = WorkloadWatch(
-            DatabaseDefinition(dsnVariable: "DSN"),
-            named: "main",
-            environment: environment,
+            ConfiguredDatabase(DatabaseDefinition(dsnVariable: "DSN"), named: "main", environment: environment),
             timeLimit: .seconds(60)
         )
         if primary == nil {

@@ -5,6 +5,7 @@ import Driver
 import Foundation
 import HTTP
 import MockAWS
+import PostgresDriver
 import Synchronization
 import TestSupport
 
@@ -77,7 +78,11 @@ final class TestedInstance: Sendable {
         own.source = .init(instance: name(in: other), region: other, endpoint: aws.endpoint)
         edit(&own)
         let both = SideBySide(own, service(in: region))
-        return RDSPostgres(DatabaseDefinition(rds: both), on: both, named: "main", environment: [:], over: WebClient())
+        return RDSPostgres(
+            ConfiguredDatabase(DatabaseDefinition(rds: both), named: "main", environment: [:]),
+            on: both,
+            over: WebClient()
+        )
     }
 
     /// That of a manual run.

@@ -73,9 +73,11 @@ struct ServerHost {
             sourceVariable: environment["SOURCE"].map { _ in "SOURCE" }
         )
         return try ServerOperation(
-            on: DatabaseDefinition(dsnVariable: "DSN", server: definition),
-            named: "main",
-            environment: environment,
+            on: ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", server: definition),
+                named: "main",
+                environment: environment
+            ),
             context: context(environment)
         )
     }
@@ -91,10 +93,12 @@ struct ServerHost {
         ]) { $1 }
         environment["SOURCE"] = other?.place(user: "rejoin")
         return try DatabasePromotion(
-            of: DatabaseDefinition(dsnVariable: "DSN", server: try operation(on: server, source: other).definition),
-            named: "main",
+            of: ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", server: try operation(on: server, source: other).definition),
+                named: "main",
+                environment: environment
+            ),
             after: nil,
-            environment: environment,
             context: context(environment)
         )
     }

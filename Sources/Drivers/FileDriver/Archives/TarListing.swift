@@ -18,8 +18,6 @@ struct TarListing {
         var omitted: String?
         /// The same, until the empty line shows that it is not part of a name with a line break.
         fileprivate var pending: String?
-
-        fileprivate init(_ path: [Substring]) { self.path = path }
     }
 
     static let options: [String] = [
@@ -47,7 +45,7 @@ struct TarListing {
 
     init(expected: [Substring], isDetected: Bool, ignored: IgnoredPaths) {
         (self.isDetected, self.ignored) = (isDetected, ignored)
-        roots = (0...expected.count).map { Root(Array(expected.suffix($0))) }
+        roots = (0...expected.count).map { Root(path: Array(expected.suffix($0))) }
     }
 
     /// Detects `tar -C /srv/app .`, `tar /srv/app` and `tar -C /srv app`. `nil` if the directory is not in the archive.

@@ -1,5 +1,3 @@
-import Domain
-
 // Each sample has a connection of its own: one that stayed open would block a smart shutdown and DROP DATABASE.
 // No query locks a table of the application or calls one of its functions.
 
@@ -14,7 +12,7 @@ extension WorkloadSample {
         let rows: [String?: [PostgresRow]] = Dictionary(grouping: try connection.simpleQuery(Self.query)) {
             $0.text("kind")
         }
-        guard let server = rows["server"]?.first else { throw PostgresFailure(.unreachable, "the answer is empty") }
+        guard let server = rows["server"]?.first else { throw .emptyAnswer }
         self.init()
         start = server.name("start")
         isStandby = server.flag("standby")

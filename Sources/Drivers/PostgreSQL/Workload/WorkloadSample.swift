@@ -1,5 +1,3 @@
-import Domain
-
 /// What a server and its clients are doing at one moment. Statements and settings in it are not redacted.
 package struct WorkloadSample: Sendable {
     /// A row of `pg_stat_activity`.

@@ -1,6 +1,5 @@
 import Domain
 import Driver
-import FoundationEssentials
 import Host
 
 /// One backup, as its files describe it.

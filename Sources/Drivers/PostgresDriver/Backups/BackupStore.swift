@@ -76,7 +76,7 @@ extension BackupDefinition {
     /// Where the files are kept; other hosts are asked over `web`.
     func makeStore(over web: WebClient) -> any BackupStore {
         let layout = BackupLayout(self)
-        if let s3 { return BucketBackups(layout, in: s3.own, asking: S3Client(s3.own, of: s3.shared, over: web)) }
+        if let s3 { return BucketBackups(layout, in: s3.own, of: s3.shared, over: web) }
         return LocalBackups(BackupDirectory(layout: layout, directory: directory?.path ?? "", log: log?.path))
     }
 }

@@ -23,19 +23,25 @@ package struct PostgresBackups: BackupDriver {
     private let opaque: StoredBackups?
     let definition: RestoreDefinition?
     /// The database that a switch replaces.
-    let replaced: (name: DatabaseName, definition: DatabaseDefinition)?
+    let replaced: ConfiguredDatabase?
     let environment: [String: String]
     private let memory = Memory()
     private let clock = SystemTime()
 
-    /// Backups in a directory or a bucket. `environment` may contain the connection strings of the replaced database.
     package init(
         _ definition: BackupDefinition,
         named name: BackupName,
         over web: WebClient,
-        replacing replaced: (name: DatabaseName, definition: DatabaseDefinition)? = nil,
+        replacing replaced: ConfiguredDatabase? = nil,
         environment: [String: String] = [:]
     ) {
+        self.definition = definition.restore
+        (self.name, self.replaced, self.environment) = (name, replaced, environment)
+        if let repository = definition.pgbackrest {
+            configured = PgBackRestRepository(definition: repository, user: definition.restore?.owner ?? "postgres")
+            opaque = nil
+            return
+        }
         configured = StoredBackups(definition, named: name, over: web)
         var plain: BackupDefinition = definition
         plain.restore = nil
@@ -43,22 +49,6 @@ package struct PostgresBackups: BackupDriver {
             definition.restore.map { $0.scratch != nil && $0.database == nil && $0.replaces == nil } ?? false
         opaque =
             isBare && plain.member == nil && plain.decrypt == nil ? StoredBackups(plain, named: name, over: web) : nil
-        self.definition = definition.restore
-        (self.name, self.replaced, self.environment) = (name, replaced, environment)
-    }
-
-    /// Backups in a pgBackRest repository.
-    package init(
-        _ definition: PgBackRestDefinition,
-        restore: RestoreDefinition?,
-        named name: BackupName,
-        replacing replaced: (name: DatabaseName, definition: DatabaseDefinition)? = nil,
-        environment: [String: String] = [:]
-    ) {
-        opaque = nil
-        configured = PgBackRestRepository(definition: definition, user: restore?.owner ?? "postgres")
-        self.definition = restore
-        (self.name, self.replaced, self.environment) = (name, replaced, environment)
     }
 
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
@@ -133,9 +123,7 @@ package struct PostgresBackups: BackupDriver {
 
     /// The newest timeline in the WAL archive now; 0 if there is none.
     func archivedTimeline() async throws(PortError) -> Int {
-        do throws(PortError) { return try await scan(within: .seconds(120)).wal?.newestTimeline ?? 0 } catch {
-            throw PortError(.rejected, error.message)
-        }
+        try await rejecting { try await scan(within: .seconds(120)).wal?.newestTimeline ?? 0 }
     }
 
     private func scan(within limit: Duration) async throws(PortError) -> BackupInventory {

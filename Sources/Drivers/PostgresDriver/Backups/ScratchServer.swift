@@ -1,5 +1,4 @@
 import CDriverScripts
-import Domain
 import Glibc
 import Host
 import Ports
@@ -67,8 +66,6 @@ struct ScratchPrograms: Sendable {
     let user: String
     /// Whether production waits for them.
     var isUrgent: Bool = false
-    /// For a backup tool that reads from another host.
-    var hasNetwork: Bool = false
     /// If not, only the permissions of the user confine them.
     var isIsolated: Bool = true
 
@@ -82,10 +79,11 @@ struct ScratchPrograms: Sendable {
         ["unshare", "--mount"] + (geteuid() == 0 ? [] : ["--map-current-user", "--keep-caps"])
     }
 
-    /// The command that runs a program in this way, in the directory; it ends with this process.
+    /// The command that runs a program in this way, in the directory; it ends with this process. `hasNetwork` is for a
+    /// backup tool that reads from another host.
     ///
     /// - Throws: ``PortError/Code/rejected`` if there is no such user.
-    func command(_ arguments: [String]) throws(PortError) -> Command {
+    func command(_ arguments: [String], hasNetwork: Bool = false) throws(PortError) -> Command {
         guard let account = Account(name: user) else {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
@@ -101,8 +99,8 @@ struct ScratchPrograms: Sendable {
     /// Runs a program to its end, or until the task is cancelled.
     ///
     /// - Throws: ``PortError/Code/rejected`` with its last output line when it fails.
-    func run(_ arguments: [String]) async throws(PortError) {
-        let (end, lastLine) = await Self.end(of: try command(arguments))
+    func run(_ arguments: [String], hasNetwork: Bool = false) async throws(PortError) {
+        let (end, lastLine) = await Self.end(of: try command(arguments, hasNetwork: hasNetwork))
         guard end != .exited(0) else { return }
         throw PortError(.rejected, lastLine.isEmpty ? "\(arguments[0]): \(end.summary)" : lastLine)
     }

@@ -22,35 +22,22 @@ final class ConfigurationAudit: Sendable {
         var seenAt: Instant
     }
 
-    private let definition: DatabaseDefinition
-    private let name: DatabaseName
-    private let environment: [String: String]
+    private let database: ConfiguredDatabase
     private let findings = Mutex(Findings())
     /// The recent clients of its source. An application without a pool is not in every sample.
     private let clients = Mutex<[ClientLogin: Client]>([:])
     private let tableScan = Mutex<(at: Instant, warning: String?)?>(nil)
 
-    init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
-        self.definition = definition
-        self.name = name
-        self.environment = environment
-    }
+    init(_ database: ConfiguredDatabase) { self.database = database }
 
     /// Repeats the audit, which may take longer than a check. If the server does not answer, the last findings stay.
     func refresh() async {
-        guard definition.server != nil, let place = try? definition.place.connectionString(of: name, in: environment)
-        else { return }
-        let found: Findings = await DedicatedThread.run { self.latestFindings(at: place) }
-        findings.withLock { $0 = found }
-    }
-
-    private func latestFindings(at place: String) -> Findings {
-        do throws(PostgresFailure) {
-            return try audit(at: place)
+        guard database.definition.server != nil, let place = try? database.place() else { return }
+        do {
+            let found: Findings = try await DedicatedThread.run { try self.audit(at: place) }
+            findings.withLock { $0 = found }
         } catch {
-            var last: Findings = findings.withLock { $0 }
-            last.failure = "is not checked for configuration errors: \(error.message)"
-            return last
+            findings.withLock { $0.failure = "is not checked for configuration errors: \(error)" }
         }
     }
 
@@ -60,7 +47,7 @@ final class ConfigurationAudit: Sendable {
         let texts: [String] = found.defects + [found.failure].compactMap(\.self) + found.warnings
         guard !texts.isEmpty, !observation.figures.isEmpty else { return observation }
         var result: Observation = observation
-        result.notes = texts.map { "database \(name) in \(region) \($0)" } + (observation.notes ?? [])
+        result.notes = texts.map { "database \(database.name) in \(region) \($0)" } + (observation.notes ?? [])
         if !found.defects.isEmpty { result.figures[ReplicationFigure.misconfigured.rawValue] = 1 }
         return result
     }
@@ -129,9 +116,7 @@ final class ConfigurationAudit: Sendable {
 
     /// The connection string of the primary, among the servers that it may follow.
     private var source: String? {
-        guard let text = try? definition.server?.source?.connectionString(of: name, in: environment),
-            let servers = try? ConnectionString(text)
-        else { return nil }
+        guard let text = database.source, let servers = try? ConnectionString(text) else { return nil }
         return servers.text + " target_session_attrs=primary"
     }
 

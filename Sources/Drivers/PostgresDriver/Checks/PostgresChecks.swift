@@ -6,19 +6,18 @@ import PostgreSQL
 
 /// The checks `postgres` and `postgres.replication` over SQL, for any PostgreSQL server that the agent can log in to.
 package struct PostgresChecks: Sendable {
-    private let name: DatabaseName
+    fileprivate let database: ConfiguredDatabase
     private let sampler: ReplicationSampler
     private let audit: ConfigurationAudit
-    private let workload: WorkloadWatch
+    fileprivate let workload: WorkloadWatch
     /// A managed service archives WAL by itself, and promotes with its own privileges.
-    private let isManaged: Bool
+    private var isManaged: Bool { database.definition.isManaged }
 
-    package init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
-        self.name = name
-        sampler = ReplicationSampler(definition, named: name, environment: environment)
-        audit = ConfigurationAudit(definition, named: name, environment: environment)
-        workload = WorkloadWatch(definition, named: name, environment: environment)
-        isManaged = definition.isManaged
+    package init(_ database: ConfiguredDatabase) {
+        self.database = database
+        sampler = ReplicationSampler(database)
+        audit = ConfigurationAudit(database)
+        workload = WorkloadWatch(database)
     }
 
     /// Whether a server responds and accepts writes, and how close it is to its limits.
@@ -57,7 +56,7 @@ package struct PostgresChecks: Sendable {
 
     private func synchronousNote(in region: RegionID) -> String {
         """
-        once promoted, database \(name) in \(region) acknowledges no commit until it has a standby: \
+        once promoted, database \(database.name) in \(region) acknowledges no commit until it has a standby: \
         clear synchronous_standby_names there, unless another standby will follow it
         """
     }
@@ -75,7 +74,7 @@ package struct PostgresChecks: Sendable {
         judge: (State, Duration) -> Observation
     ) async -> Observation {
         let start = ContinuousClock.now
-        let seen = await sampler.probe(work)
+        let seen = await database.probe(work)
         let took = ContinuousClock.now - start
         switch seen {
         case .success(let state): return judge(state, took)
@@ -116,23 +115,20 @@ package struct PostgresChecks: Sendable {
     private func judge(_ standby: ReplicationState.Standby, by check: AssignedCheck, _ took: Duration) -> Observation {
         let (lag, timeline) = sampler.lag(of: standby, probeTook: took)
         let stop = sampler.stoppedStream(of: standby)
-        let position = standby.figures(timeline, isStopped: stop != nil)
+        // The lag that was seen counts even if its replay is blocked.
+        let figures: [String: Double] = standby.figures(timeline, lag, isStopped: stop != nil)
         if let blocker = standby.blocker, lag == nil || !sampler.mayPrepare {
             let (outcome, mark): (Observation.Outcome, String) =
                 sampler.mayPrepare ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
-            // The lag that was seen counts all the same.
-            let figures = position.merging(lag?.figures ?? [:]) { position, _ in position }
             return Observation(outcome: outcome, summary: mark + blocker, took: took, figures: figures)
         }
         guard let lag else {
-            let summary = (["the standby cannot determine its replication lag"] + [stop?.cause].compactMap(\.self))
-                .joined(
-                    separator: "; "
-                )
-            return Observation(outcome: .notRun, summary: summary, took: took, figures: position)
+            let summary: String =
+                "the standby cannot determine its replication lag" + (stop?.cause.map { "; \($0)" } ?? "")
+            return Observation(outcome: .notRun, summary: summary, took: took, figures: figures)
         }
-        let isTooOld = check.duration("fail_above").map { lag.behind > $0 } ?? false
-        let isOld = check.duration("warn_above").map { lag.behind > $0 } ?? false
+        let isTooOld: Bool = check.isExceeded("fail_above", by: lag.behind)
+        let isOld: Bool = check.isExceeded("warn_above", by: lag.behind)
         let problems =
             [standby.blocker, stop?.cause ?? standby.sourceProblem].compactMap { $0 }
             + standby.slots.compactMap(\.standbyProblem)
@@ -143,15 +139,15 @@ package struct PostgresChecks: Sendable {
             outcome: isTooOld ? .failed : .passed,
             summary: (isTooOld ? "" : warning) + ([standby.summary(lag)] + problems).joined(separator: "; "),
             took: took,
-            figures: position.merging(lag.figures) { position, _ in position }
+            figures: figures
         )
     }
 
     /// Describes the database by a test write. Controllers wait for a changed description when they move its
     /// application, and each change costs a message, so the same state always has the same text.
     package func describe(for application: ApplicationID?) async -> DatabaseDescription {
-        var description = DatabaseDescription(name: name, application: application)
-        let seen = await sampler.probe { place throws(PostgresFailure) in
+        var description = DatabaseDescription(name: database.name, application: application)
+        let seen = await database.probe { place throws(PostgresFailure) in
             try ServerState(trying: place, writes: true, within: Self.maxWriteTime)
         }
         switch seen {
@@ -173,16 +169,6 @@ package struct PostgresChecks: Sendable {
         await audit.refresh()
     }
 
-    /// Implements `DatabaseDriver.symptoms`. There are none without a connection string.
-    package func symptoms(checkIsFailing: Bool, quotesLogs: Bool, clients: ClientProbe) async -> [Symptom] {
-        await workload.symptoms(
-            checkIsFailing: checkIsFailing,
-            quotesLogs: quotesLogs,
-            clients: clients,
-            at: SystemTime().instant
-        )
-    }
-
     /// Customers do not wait longer either.
     private static let maxWriteTime = Duration.seconds(5)
 }
@@ -193,6 +179,10 @@ package protocol SQLCheckedDriver: DatabaseDriver {
 }
 
 extension SQLCheckedDriver {
+    package var database: ConfiguredDatabase { sql.database }
+    package var definition: DatabaseDefinition { database.definition }
+    package var name: DatabaseName { database.name }
+
     package func observeServer(for check: AssignedCheck) async -> Observation { await sql.observeServer(for: check) }
 
     package func observeReplication(for check: AssignedCheck) async -> Observation {
@@ -202,7 +192,12 @@ extension SQLCheckedDriver {
     package func diagnoseReplication() async { await sql.diagnoseReplication() }
 
     package func symptoms(checkIsFailing: Bool, quotesLogs: Bool, clients: ClientProbe) async -> [Symptom] {
-        await sql.symptoms(checkIsFailing: checkIsFailing, quotesLogs: quotesLogs, clients: clients)
+        await sql.workload.symptoms(
+            checkIsFailing: checkIsFailing,
+            quotesLogs: quotesLogs,
+            clients: clients,
+            at: SystemTime().instant
+        )
     }
 
     package func describe(for application: ApplicationID?) async -> DatabaseDescription {
@@ -212,6 +207,9 @@ extension SQLCheckedDriver {
 
 extension AssignedCheck {
     func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
+
+    /// False if the check has no such limit.
+    package func isExceeded(_ limit: String, by lag: Duration) -> Bool { duration(limit).map { lag > $0 } ?? false }
 }
 
 extension ServerState {
@@ -366,10 +364,12 @@ extension ReplicationState.Fenced {
 
 extension ReplicationState.Standby {
     /// Its position in its source's WAL, so that others can compute what it lacks.
-    fileprivate func figures(_ timeline: Int?, isStopped: Bool) -> [String: Double] {
+    fileprivate func figures(_ timeline: Int?, _ lag: ReplicationLag?, isStopped: Bool) -> [String: Double] {
         var figures = isStopped ? [ReplicationFigure.stopped.rawValue: 1.0] : [:]
         figures[ReplicationFigure.received.rawValue] = received.map { Double($0.bytes) }
         figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        figures[ReplicationFigure.lag.rawValue] = lag.map { $0.behind.inMilliseconds / 1000 }
+        figures[ReplicationFigure.gap.rawValue] = lag?.gapBytes.map { Double($0) }
         return figures
     }
 
@@ -388,13 +388,5 @@ extension ReplicationState.Standby {
             if its source is up, it may lack replication slot \(neededSlot): run \
             SELECT pg_create_physical_replication_slot('\(neededSlot)') there
             """
-    }
-}
-
-extension ReplicationLag {
-    fileprivate var figures: [String: Double] {
-        var figures = [ReplicationFigure.lag.rawValue: behind.inMilliseconds / 1000]
-        figures[ReplicationFigure.gap.rawValue] = gapBytes.map { Double($0) }
-        return figures
     }
 }

@@ -8,37 +8,21 @@ import Synchronization
 
 /// Probes one database, and remembers where the WAL of its source ended.
 final class ReplicationSampler: Sendable {
-    private let definition: DatabaseDefinition
-    private let name: DatabaseName
-    private let environment: [String: String]
+    private let database: ConfiguredDatabase
     private let clock = SystemTime()
     private let samples = Mutex(SourceSamples())
     private let stop = Mutex<StoppedStream?>(nil)
     private let writes = Mutex(0)
 
-    init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
-        self.definition = definition
-        self.name = name
-        self.environment = environment
-    }
-
-    /// Does the work with the connection string on a thread of its own. Returns its result, or why the database cannot
-    /// be asked.
-    func probe<Value: Sendable>(
-        _ work: @escaping @Sendable (String) throws(PostgresFailure) -> Value
-    ) async -> Result<Value, PostgresFailure> {
-        let place: String
-        do throws(PortError) { place = try definition.place.connectionString(of: name, in: environment) } catch {
-            return .failure(PostgresFailure(.unusable, error.message))
-        }
-        return await DedicatedThread.run { Result { () throws(PostgresFailure) in try work(place) } }
-    }
+    init(_ database: ConfiguredDatabase) { self.database = database }
 
     /// Finds out why a standby receives nothing from its source. That may take longer than a check can wait.
     func diagnoseStream() async {
         // From another host, the route to the source and the source's login rules are different.
-        guard definition.server != nil || isLocal == true else { return }
-        let found = await probe { place throws(PostgresFailure) in StoppedStream(at: place, within: .seconds(3)) }
+        guard database.definition.server != nil || isLocal == true else { return }
+        let found = await database.probe { place throws(PostgresFailure) in
+            StoppedStream(at: place, within: .seconds(3))
+        }
         stop.withLock { $0 = try? found.get() }
     }
 
@@ -56,14 +40,11 @@ final class ReplicationSampler: Sendable {
 
     /// Whether a promotion can remove what holds up the replay of a standby: the agent of its own host must know how to restart it.
     /// Agents of other hosts leave that to it.
-    var mayPrepare: Bool {
-        guard definition.server == nil else { return true }
-        return isLocal == false
-    }
+    var mayPrepare: Bool { database.definition.server != nil || isLocal == false }
 
     /// The command that starts a server of this host which does not run; `nil` also while it is rebuilt, and must stay down.
     var commandToStart: String? {
-        guard let server = definition.server else { return nil }
+        guard let server = database.definition.server else { return nil }
         let files = ServerFiles(server)
         let isLeftAlone = [files.mark, "\(files.aside)/lock"].allSatisfy { (try? files.exists($0)) == false }
         guard isLeftAlone, ServerProcesses(data: files.data).isEmpty else { return nil }
@@ -72,18 +53,18 @@ final class ReplicationSampler: Sendable {
 
     /// The data directory of this host's server, if it holds no cluster.
     var missingData: String? {
-        guard let data = definition.server?.data.path else { return nil }
+        guard let data = database.definition.server?.data.path else { return nil }
         return access("\(data)/PG_VERSION", F_OK) != 0 && errno == ENOENT ? data : nil
     }
 
     /// Whether the server archives its WAL. A standby does not run its command, so the agent on its host looks for the program.
     func archiving(by settings: ArchiveSettings) -> WALArchiving {
-        guard settings.state == .on, let program = settings.program, let server = definition.server else {
+        guard settings.state == .on, let program = settings.program, let server = database.definition.server else {
             return settings.state
         }
         let directories =
             ["\(server.programs)"] + Self.defaultPath
-            + (environment["PATH"] ?? "").split(separator: ":").map(String.init)
+            + (database.environment["PATH"] ?? "").split(separator: ":").map(String.init)
         let paths = program.hasPrefix("/") ? [program] : directories.map { "\($0)/\(program)" }
         func isMissing(below root: String) -> Bool {
             paths.allSatisfy { access(root + $0, F_OK) != 0 && errno == ENOENT }
@@ -96,10 +77,7 @@ final class ReplicationSampler: Sendable {
     private static let defaultPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
 
     /// Whether its connection string leads to this host; `nil` if it has none.
-    private var isLocal: Bool? {
-        let text = try? definition.place.connectionString(of: name, in: environment)
-        return text.flatMap { try? ConnectionString($0) }?.isLocal
-    }
+    private var isLocal: Bool? { try? ConnectionString(database.place()).isLocal }
 
     /// How far the standby may be behind its source at worst, `nil` if that is unknown; and its timeline.
     func lag(of standby: ReplicationState.Standby, probeTook: Duration) -> (ReplicationLag?, timeline: Int?) {

@@ -144,10 +144,10 @@ struct CopyDirectory: Sendable {
 
     /// Runs a program that writes about so many bytes of data.
     func write(_ bytes: Int64, by arguments: [String], hasNetwork: Bool) async throws(PortError) {
-        var programs = enclosed
-        programs.hasNetwork = hasNetwork
         async let _ = reportProgress("copying the backup", of: UInt64(clamping: bytes)) { await size }
-        do throws(PortError) { try await programs.run(arguments) } catch { throw error.blamingBackup(inDrill: isTest) }
+        do throws(PortError) { try await enclosed.run(arguments, hasNetwork: hasNetwork) } catch {
+            throw error.blamingBackup(inDrill: isTest)
+        }
     }
 
     /// Of the data, in bytes.
@@ -195,9 +195,8 @@ struct CopyDirectory: Sendable {
         _ database: String,
         _ question: @escaping @Sendable (RestoredServer) throws(PostgresFailure) -> Value
     ) async throws(PortError) -> Value {
-        let server = server(database)
-        let answer = await DedicatedThread.run { Result { () throws(PostgresFailure) in try question(server) } }
-        return try answer.mapError { PortError(.rejected, "the restored server: \($0.message)") }.get()
+        let server: RestoredServer = server(database)
+        return try await rejecting("the restored server") { try await DedicatedThread.run { try question(server) } }
     }
 
     /// Writes the server's configuration, with these settings besides those that isolate it.
@@ -214,10 +213,8 @@ struct CopyDirectory: Sendable {
 
     /// The server while it is restored. It ends with this process, and ``serve()`` makes its files durable.
     func temporaryServer(_ settings: [String: String], hasNetwork: Bool = false) throws(PortError) -> ScratchServer {
-        var programs = enclosed
-        programs.hasNetwork = hasNetwork
         let server: [String] = [program("postgres"), "-D", path, "-c", "fsync=off"]
-        return ScratchServer(command: try programs.command(server + settings.asServerOptions))
+        return ScratchServer(command: try enclosed.command(server + settings.asServerOptions, hasNetwork: hasNetwork))
     }
 
     func removeDownloads() async throws(PortError) {

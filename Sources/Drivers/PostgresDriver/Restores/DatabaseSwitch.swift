@@ -1,4 +1,3 @@
-import Domain
 import Driver
 import FoundationEssentials
 import Host

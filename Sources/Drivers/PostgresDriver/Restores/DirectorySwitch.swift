@@ -1,5 +1,4 @@
 import AgentFile
-import Domain
 import Driver
 import Glibc
 import Host

@@ -1,5 +1,4 @@
 import Driver
-import Host
 import Ports
 import PostgreSQL
 

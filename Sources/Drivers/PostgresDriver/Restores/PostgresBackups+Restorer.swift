@@ -321,7 +321,7 @@ extension PostgresBackups: Restorer {
 
     private func server(_ context: StepContext) throws(PortError) -> ReplacedServer? {
         guard let replaced else { return nil }
-        return try ReplacedServer(replaced.definition, named: replaced.name, environment: environment, context)
+        return try ReplacedServer(replaced, context)
     }
 
     private func directory(beside server: ReplacedServer?, _ context: StepContext) throws(PortError) -> CopyDirectory {

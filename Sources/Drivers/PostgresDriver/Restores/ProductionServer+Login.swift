@@ -1,5 +1,3 @@
-import Domain
-import Host
 import Ports
 import PostgreSQL
 

@@ -14,14 +14,10 @@ struct ReplacedServer: Sendable {
     let operation: ServerOperation
     let files: ServerFiles
 
-    init(
-        _ database: DatabaseDefinition,
-        named name: DatabaseName,
-        environment: [String: String],
-        _ context: StepContext
-    ) throws(PortError) {
-        let resolved: DatabaseDefinition = Self.resolvingData(of: database)
-        operation = try ServerOperation(on: resolved, named: name, environment: environment, context: context)
+    init(_ database: ConfiguredDatabase, _ context: StepContext) throws(PortError) {
+        var resolved: ConfiguredDatabase = database
+        resolved.definition = Self.resolvingData(of: database.definition)
+        operation = try ServerOperation(on: resolved, context: context)
         files = operation.files()
     }
 

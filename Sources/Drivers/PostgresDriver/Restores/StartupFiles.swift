@@ -1,6 +1,5 @@
 import AgentFile
 import ConfigurationFile
-import Domain
 import FoundationEssentials
 import Glibc
 import Host

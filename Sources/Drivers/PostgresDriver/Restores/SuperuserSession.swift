@@ -1,6 +1,5 @@
 import Cryptography
 import Domain
-import Host
 import Ports
 import PostgreSQL
 

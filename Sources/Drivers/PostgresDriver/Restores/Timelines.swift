@@ -1,5 +1,4 @@
 import CDriverScripts
-import Domain
 import Ports
 
 /// The timelines of a stopped server.

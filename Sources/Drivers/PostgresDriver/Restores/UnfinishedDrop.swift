@@ -1,8 +1,6 @@
 import CDriverScripts
-import Domain
 import Host
 import Ports
-import PostgreSQL
 
 /// `DROP DATABASE` and `DROP TABLESPACE` remove files before they commit. Replay to a time stops only before the next
 /// commit, so it removes them even if the statement came hours after the target.
@@ -23,11 +21,8 @@ enum UnfinishedDrop {
     static func stop(before end: String, in copy: CopyDirectory, hasNetwork: Bool) async throws(PortError)
         -> [String: String]?
     {
-        var programs: ScratchPrograms = copy.enclosed
-        programs.hasNetwork = hasNetwork
-        try await programs.run([
-            "bash", "-euc", String(cString: script_find_unfinished_drop), "bash", copy.program("pg_waldump"), end,
-        ])
+        let script: [String] = ["bash", "-euc", String(cString: script_find_unfinished_drop), "bash"]
+        try await copy.enclosed.run(script + [copy.program("pg_waldump"), end], hasNetwork: hasNetwork)
         guard FileTree(at: "\(copy.path)/dropped") != nil else { return nil }
         guard let commit = TextFile.value("\(copy.path)/last-commit") else { return WALReplay.earliestStop }
         // One byte into the record, which is aligned: PostgreSQL does not note the time of a commit that is the target.

@@ -7,6 +7,7 @@ import PostgreSQL
 
 /// Rolls a base backup forward to a target, and promotes it on a timeline that the archive does not have yet.
 struct WALReplay: Sendable {
+    private let backup: Backup
     private let start: Backup.Log
     private let target: RecoveryTarget
     private let archive: WALArchive?
@@ -46,23 +47,20 @@ struct WALReplay: Sendable {
                 "the WAL archive lacks \(name): a restore would lose everything from there on; \(remedy)"
             )
         }
-        (self.start, self.target, self.timeline) = (start, target, timeline)
+        (self.backup, self.start, self.target, self.timeline) = (backup, start, target, timeline)
         (archive, last, wal) = (log?.archive, run?.last, log?.wal ?? ArchivedWAL())
     }
 
-    func run(
-        _ backup: Backup,
-        from source: any BackupSource,
-        in copy: CopyDirectory,
-        then verify: CopyDirectory.Verification
-    ) async throws(PortError) -> CopyDirectory.Content {
-        let first: CopyDirectory.Content = try await restore(backup, from: source, in: copy, then: verify)
+    func run(from source: any BackupSource, in copy: CopyDirectory, then verify: CopyDirectory.Verification)
+        async throws(PortError) -> CopyDirectory.Content
+    {
+        let first: CopyDirectory.Content = try await restore(from: source, in: copy, then: verify)
         guard let stop = first.earlierStop else { return first }
         copy.print("the WAL after the last commit drops a database or tablespace: restoring again, up to that commit")
         try await copy.owner.shell(#"cd "$1"; find . -mindepth 1 -delete"#, copy.path)
         var shortened: WALReplay = self
         shortened.earlierStop = stop
-        var content: CopyDirectory.Content = try await shortened.restore(backup, from: source, in: copy, then: verify)
+        var content: CopyDirectory.Content = try await shortened.restore(from: source, in: copy, then: verify)
         if let wanted = first.lastCommit, content.lastCommit != wanted {
             throw PortError(.rejected, "replay has missed the commit at \(wanted): choose an earlier time")
         }
@@ -70,12 +68,9 @@ struct WALReplay: Sendable {
         return content
     }
 
-    private func restore(
-        _ backup: Backup,
-        from source: any BackupSource,
-        in copy: CopyDirectory,
-        then verify: CopyDirectory.Verification
-    ) async throws(PortError) -> CopyDirectory.Content {
+    private func restore(from source: any BackupSource, in copy: CopyDirectory, then verify: CopyDirectory.Verification)
+        async throws(PortError) -> CopyDirectory.Content
+    {
         let fetch = try await source.unpack(backup, wal: wal.files(from: start, through: last), into: copy)
         try await copy.owner.shell(
             String(cString: script_prepare_replay),

@@ -5,37 +5,33 @@ import Host
 import Ports
 import PostgreSQL
 
-extension DatabaseDefinition {
+extension ConfiguredDatabase {
     /// What agent.yaml names but this host lacks, by key. Without this check, steps would fail only when needed.
-    package func defects(of name: DatabaseName, in environment: [String: String]) -> [String] {
-        [hasPlace ? place : nil, server?.source].compactMap { $0?.defect(of: name, in: environment) }
-            + (server?.defects(at: "databases.\(name).server", in: environment) ?? [])
-    }
+    package var defects: [String] { allDefects(withSource: true) }
 
     /// For each action, the first of those defects that would make it fail.
-    package func configurationDefects(of name: DatabaseName, in environment: [String: String]) -> [DatabaseAction:
-        String]
-    {
-        actions.reduce(into: [:]) { $0[$1] = defect(of: name, for: $1, in: environment) }
-    }
-
-    private func defect(of name: DatabaseName, for action: DatabaseAction, in environment: [String: String]) -> String?
-    {
-        let isAboutOthers =
+    package var configurationDefects: [DatabaseAction: String] {
+        definition.actions.reduce(into: [:]) { defects, action in
             switch action {
-            case .promote, .fence: false
-            case .unfence, .rejoin, .follow: true
+            case .promote, .fence: defects[action] = allDefects(withSource: false).first
+            case .unfence, .rejoin, .follow: defects[action] = allDefects(withSource: true).first
             }
-        let places = [hasPlace ? place : nil, isAboutOthers ? server?.source : nil]
-        return places.firstNonNil { $0?.defect(of: name, in: environment) }
-            ?? server?.defects(at: "databases.\(name).server", in: environment).first
+        }
     }
-}
 
-extension DatabaseDefinition.Place {
-    fileprivate func defect(of name: DatabaseName, in environment: [String: String]) -> String? {
-        do throws(PortError) { _ = try connectionString(of: name, in: environment) } catch { return error.message }
-        return nil
+    /// The same defect for each of its actions.
+    package func failingAllActions(_ defect: String) -> [DatabaseAction: String] {
+        Dictionary(uniqueKeysWithValues: definition.actions.map { ($0, defect) })
+    }
+
+    private func allDefects(withSource: Bool) -> [String] {
+        var defects: [String] = []
+        for place in [definition.hasPlace ? definition.place : nil, withSource ? definition.server?.source : nil] {
+            do throws(PortError) { _ = try place?.connectionString(of: name, in: environment) } catch {
+                defects.append(error.message)
+            }
+        }
+        return defects + (definition.server?.defects(at: "databases.\(name).server", in: environment) ?? [])
     }
 }
 
@@ -54,10 +50,7 @@ extension ServerDefinition {
         }
         return defects
     }
-}
 
-// What can be found out about a server before a step needs it.
-extension ServerDefinition {
     /// The error if the server's data is not in the directory that agent.yaml names. A server that does not respond
     /// quickly, or does not permit the query, passes.
     package func mistakenData(of place: String, named name: DatabaseName) -> String? {
@@ -68,21 +61,14 @@ extension ServerDefinition {
         let key = "databases.\(name).server.data"
         return "the server's data are in \(own), and the agent's file says \(data): correct \(key)"
     }
+}
 
-    /// What keeps this server from following the other one, now or after a move.
-    ///
-    /// - Parameters:
-    ///   - name: the database.
-    ///   - place: the connection string of this server.
-    ///   - environment: the agent's.
-    /// - Returns: that; `nil` if nothing is known to.
-    package func sourceFault(
-        of name: DatabaseName,
-        at place: String,
-        in environment: [String: String]
-    ) async -> SourceFault? {
-        guard let source, let text = try? source.connectionString(of: name, in: environment) else { return nil }
-        let key = "databases.\(name).server.\(sourceKey)"
+// What can be found out about a server before a step needs it.
+extension ConfiguredDatabase {
+    /// What keeps this server, at `place`, from following the other one, now or after a move; `nil` if nothing is known to.
+    func sourceFault(at place: String) async -> SourceFault? {
+        guard let server = definition.server, let text = source else { return nil }
+        let key = "databases.\(name).server.\(server.sourceKey)"
         let others: ConnectionString
         do throws(PostgresFailure) { others = try ConnectionString(text) } catch {
             return .mistake("\(key): \(error.message)")
@@ -97,7 +83,7 @@ extension ServerDefinition {
             return own == (try? ServerState.start(of: text, within: .seconds(2)))
         }
         guard !isSame else { return .mistake("\(key) leads to this server itself, and must lead to the other one") }
-        let files = ServerFiles(self, within: .seconds(30))
+        let files = ServerFiles(server, within: .seconds(30))
         guard let refusal = await files.refusal(by: others) else { return await Self.missingRights(at: others, key) }
         func shutOut(_ message: some StringProtocol) -> SourceFault {
             .mistake("\(key): the other server does not let this one in: \(message)\(others.noteOnAddress)")
@@ -150,7 +136,7 @@ extension ServerDefinition {
 }
 
 /// What keeps a server from following another one.
-package enum SourceFault: Sendable {
+enum SourceFault: Sendable {
     /// It persists until an operator corrects something.
     case mistake(String)
     /// It can follow, and cannot rejoin.
@@ -159,7 +145,7 @@ package enum SourceFault: Sendable {
     case silence(String)
 
     /// Why these actions would fail; `nil` if that is not known.
-    package var defect: (text: String, actions: [DatabaseAction])? {
+    var defect: (text: String, actions: [DatabaseAction])? {
         switch self {
         case .mistake(let text): (text, [.rejoin, .follow])
         case .missingRights(let text): (text, [.rejoin])

@@ -73,14 +73,7 @@ package struct DatabaseFence: DatabaseWork {
         }
     }
 
-    private var isReadOnly: Bool? {
-        get async {
-            do throws(PortError) { return try await files.isReadOnly } catch {
-                context.print(error.message)
-                return nil
-            }
-        }
-    }
+    private var isReadOnly: Bool? { get async { await context.inspect { try await files.isReadOnly } } }
 
     /// The files may belong to another server than the one that answers.
     private func requireNoWrites() throws(PortError) {
@@ -101,7 +94,7 @@ package struct DatabaseFence: DatabaseWork {
         } while try !files.isFenced
         // It may have taken writes until it stopped.
         if wasStandby, let control = try? await files.control(), (try? files.hasEndedAsStandby(control)) == true {
-            try? await files.noteStandby()
+            try? await files.change { $0.noteStandby() }
         }
     }
 

@@ -28,7 +28,7 @@ package struct DatabaseFollow: DatabaseWork {
             guard control.system == primary.system else {
                 throw PortError(.rejected, "the source belongs to another cluster")
             }
-            let seen = try probe()
+            let seen: ReplicationState = try await rejecting { try operation.probe() }
             // While nothing is received, a server reports the timeline of its last checkpoint, but its WAL may be on a
             // newer one.
             let own = max(try place(of: seen).timeline, control.timeline)
@@ -57,10 +57,6 @@ package struct DatabaseFollow: DatabaseWork {
 
     /// Whether it is done; `nil` if that is unknown.
     package func isDone() async -> Bool? { await operation.inspectFollowing() }
-
-    private func probe() throws(PortError) -> ReplicationState {
-        do throws(PostgresFailure) { return try operation.probe() } catch { throw PortError(.rejected, error.message) }
-    }
 
     /// How far a standby has received which timeline.
     private func place(of seen: ReplicationState) throws(PortError) -> (timeline: Int, received: LogPosition) {

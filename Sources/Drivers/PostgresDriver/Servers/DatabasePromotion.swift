@@ -2,8 +2,6 @@ import Driver
 import AgentFile
 import AgentState
 import Domain
-import Glibc
-import Host
 import Ports
 import PostgreSQL
 
@@ -24,40 +22,32 @@ package struct DatabasePromotion: DatabaseWork {
     /// `end` is the end of its source's WAL, where that is known: the standby first waits until it has everything.
     ///
     /// - Throws: ``PortError/Code/rejected`` when its connection string cannot be read.
-    package init(
-        of database: DatabaseDefinition,
-        named name: DatabaseName,
-        after end: LogPosition?,
-        environment: [String: String],
-        context: StepContext
-    ) throws(PortError) {
-        let place = try database.place.connectionString(of: name, in: environment)
-        let request = PromotionRequest(name, context)
+    package init(of database: ConfiguredDatabase, after end: LogPosition?, context: StepContext) throws(PortError) {
+        let place: String = try database.place()
+        let request = PromotionRequest(database.name, context)
         // When a region is lost, its writes end with its lease, regardless of what the server reports. A spare's source
         // is under the same lease.
         let isPlanned = end != nil || context.origin?.isInPlace == true
-        let source = isPlanned ? try? database.server?.source?.connectionString(of: name, in: environment) : nil
-        let files = database.server.map { ServerFiles($0, context: context) }
-        let gate: PromotionGate? = PromotionGate(environment)
+        let source: String? = isPlanned ? database.source : nil
+        let files = database.definition.server.map { ServerFiles($0, context: context) }
+        let limit: PromotionLimit? = PromotionLimit(database.environment)
         let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
             if let source { try Self.requireFenced(source, of: place) }
-            if !request.wasMade { try gate?.requireOpen(for: place) }
+            if !request.wasMade { try limit?.requireMet(by: place) }
             do throws(PortError) {
                 try files?.requireDiskSpaceForTimeline()
                 try request.note()
             } catch { throw PostgresFailure(.unfit, error.message) }
             // After the note, so that a retry accepts a promotion by hand.
-            if let source, end == nil { try Self.requireMostAdvanced(among: source, at: place, named: name) }
+            if let source, end == nil { try Self.requireMostAdvanced(among: source, at: place, named: database.name) }
         }
         let preparation = files.map { StandbyPreparation($0, at: place) }
         promotion = Promotion(at: place, after: end, note: note, help: preparation?.help, report: context.print)
         self.preparation = preparation
-        oldPrimary =
-            request.isRollback && database.server != nil
-            ? try ServerOperation(on: database, named: name, environment: environment, context: context) : nil
+        oldPrimary = request.isRollback && files != nil ? try ServerOperation(on: database, context: context) : nil
         self.request = request
         self.place = place
-        address = database.address
+        address = database.definition.address
         self.end = end
         self.source = source
         self.context = context
@@ -66,19 +56,17 @@ package struct DatabasePromotion: DatabaseWork {
     /// - Throws: ``PortError/Code/rejected``, with the reason why the server does not accept writes, and will not.
     package func run() async throws(PortError) {
         if let oldPrimary { try await DatabaseUnfence(oldPrimary, isAlone: true).restoreOldPrimary() }
-        do throws(PostgresFailure) {
+        try await rejecting {
             let wasRequested = request.wasMade || request.isRollback ? true : try await waitForCurrentPrimary()
             report(try await promotion.run(wasRequested: wasRequested))
-        } catch {
-            throw PortError(.rejected, error.message)
         }
         context.output("summary", await preparation?.summary)
     }
 
     /// Whether it is done; `nil` if that is unknown. Without a recorded request it counts as not done, unless an
     /// operator asks manually.
-    package func isDone() -> Bool? {
-        do throws(PostgresFailure) {
+    package func isDone() async -> Bool? {
+        await context.inspect {
             let isFenced = (try? oldPrimary?.files().fence) != nil
             guard request.acceptsPrimary || isCurrentPrimary == true, !isFenced, let outcome = try promotion.outcome()
             else {
@@ -88,9 +76,6 @@ package struct DatabasePromotion: DatabaseWork {
             }
             report(outcome)
             return true
-        } catch {
-            context.print(error.message)
-            return nil
         }
     }
 

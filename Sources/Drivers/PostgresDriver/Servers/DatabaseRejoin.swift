@@ -88,7 +88,7 @@ package struct DatabaseRejoin {
         defer { lock.release() }
         for kept in try files.unfinished() {
             context.output("kept", kept.place)
-            do throws(PortError) { try await KeptRows(of: kept, beside: files).write() } catch {
+            do throws(PortError) { try await KeptRows(kept: kept, files: files).write() } catch {
                 throw PortError(
                     error.code,
                     "it follows the source, and the old data are intact in \(kept.place), but their rows could not be written: "
@@ -248,10 +248,16 @@ package struct DatabaseRejoin {
     private func divergedTransactions(beside primary: ReplicationSource) async throws(PortError) -> DivergedTransactions
     {
         guard case .whole(let control) = try await files.condition else { return .none }
-        try require(control, toFollow: primary)
+        guard control.system == primary.system else {
+            let systems: String = "\(primary.system), this server to \(control.system)"
+            throw PortError(.rejected, "the source belongs to another cluster (\(systems))")
+        }
         let hasPast = try files.hasPast(of: primary, on: control.timeline, control)
         if hasPast, control.timeline < primary.timeline {
-            return try await divergedTransactions(of: control, beside: primary)
+            // What was committed here since the other server left this one's timeline.
+            let fork: LogPosition = try await operation.fork(of: primary, from: control.timeline)
+            let commits: DivergedCommits? = try await files.divergedCommits(after: fork, control)
+            return commits.map { .known($0, after: fork) } ?? .unknown("this server's WAL after \(fork) is gone")
         }
         let isSameHistory = hasPast && control.timeline == primary.timeline
         switch (try files.isStandby(control), isSameHistory) {
@@ -285,24 +291,12 @@ package struct DatabaseRejoin {
         _ control: ControlData,
         beside primary: ReplicationSource
     ) async throws(PortError) -> DivergedTransactions {
-        guard let theirs = try? primary.history(within: ServerOperation.timeLimit),
+        guard let theirs = try? primary.history(),
             let fork = files.history(of: control.timeline)?
                 .fork(from: theirs, on: primary.timeline, endingAt: primary.end),
             let commits = try await files.divergedCommits(after: fork, control)
         else { return .unknown("\(Self.otherPast); \(DivergedTransactions.precaution)") }
         return .promoted(commits, after: fork)
-    }
-
-    /// What was committed here since the other server left this one's timeline.
-    private func divergedTransactions(
-        of control: ControlData,
-        beside primary: ReplicationSource
-    ) async throws(PortError) -> DivergedTransactions {
-        let fork = try await operation.fork(of: primary, from: control.timeline)
-        guard let commits = try await files.divergedCommits(after: fork, control) else {
-            return .unknown("this server's WAL after \(fork) is gone")
-        }
-        return .known(commits, after: fork)
     }
 
     private func report(_ diverged: DivergedTransactions) {
@@ -333,14 +327,14 @@ package struct DatabaseRejoin {
     /// A standby does not start with programs of another version, or with lower settings than its source that an
     /// operator has to raise.
     private func requireStart(after primary: ReplicationSource) async throws(PortError) {
-        if let own = await files.version, own != primary.version {
+        if let own = await files.programs.version(in: files.definition.programs.path), own != primary.version {
             let remedy = "correct programs, data, stop and start in databases.\(operation.name).server"
             throw PortError(
                 .rejected,
                 "the source runs PostgreSQL \(primary.version), and \(files.definition.programs) has the programs of \(own): \(remedy)"
             )
         }
-        guard let settings = try? primary.minSettings(within: ServerOperation.timeLimit) else { return }
+        guard let settings = try? primary.minSettings() else { return }
         try await files.requireRaisable(settings)
     }
 
@@ -351,15 +345,6 @@ package struct DatabaseRejoin {
             let application = operation.definition.application
             let message = "this host holds the write lease of \(application): other servers follow this one"
             throw PortError(.rejected, message)
-        }
-    }
-
-    private func require(_ control: ControlData, toFollow primary: ReplicationSource) throws(PortError) {
-        guard control.system == primary.system else {
-            throw PortError(
-                .rejected,
-                "the source belongs to another cluster (\(primary.system), this server to \(control.system))"
-            )
         }
     }
 

@@ -29,7 +29,7 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         let lock = try await files.lock()
         defer { lock.release() }
         guard let reason = try files.fence else {
-            guard isDone() == true else { throw PortError(.rejected, "the server is not fenced") }
+            guard await isDone() == true else { throw PortError(.rejected, "the server is not fenced") }
             return
         }
         let control: ControlData = try await files.control()
@@ -39,10 +39,7 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         if try await !files.isRunning() { try await files.raiseSettings(to: control.minSettings) }
         try await files.start()
         if !isAlone { try await waitForFollowers(on: timeline) }
-        let outcome = try await promote { () throws(PortError) in
-            try requirePlace(on: timeline)
-            try requireFence(reason)
-        }
+        let outcome: Promotion.Outcome = try await promote(from: timeline, fencedFor: reason)
         try requireFence(reason)
         try await files.unfence()
         report(outcome.position, outcome.timeline)
@@ -63,17 +60,12 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
     }
 
     /// Whether it is done; `nil` if that is unknown.
-    package func isDone() -> Bool? {
-        do throws(PortError) {
+    package func isDone() async -> Bool? {
+        await context.inspect {
             if let reason = try files.fence {
                 context.print("not done: it is fenced (\(reason))")
                 return false
             }
-        } catch {
-            context.print(error.message)
-            return nil
-        }
-        do throws(PostgresFailure) {
             let state = try operation.probe()
             guard case .primary(let own) = state else {
                 context.print("not done: \(state.role)")
@@ -81,9 +73,6 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
             }
             report(own.end, own.timeline)
             return true
-        } catch {
-            context.print(error.message)
-            return nil
         }
     }
 
@@ -93,19 +82,16 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         context.print("is unfenced and takes writes, WAL at \(end)")
     }
 
-    /// The condition throws where this is no longer allowed. It is checked again before each command to the server.
-    private func promote(
-        confirm: @escaping @Sendable () throws(PortError) -> Void
-    ) async throws(PortError) -> Promotion.Outcome {
+    /// Whether this is still allowed is checked again before each command to the server.
+    private func promote(from timeline: Int, fencedFor reason: String) async throws(PortError) -> Promotion.Outcome {
         let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
-            do throws(PortError) { try confirm() } catch { throw PostgresFailure(.unfit, error.message) }
+            do throws(PortError) {
+                try requirePlace(on: timeline)
+                try requireFence(reason)
+            } catch { throw PostgresFailure(.unfit, error.message) }
         }
-        do throws(PostgresFailure) {
-            let promotion = Promotion(of: .fenced, at: operation.place, note: note, report: context.print)
-            return try await promotion.run(wasRequested: true)
-        } catch {
-            throw PortError(.rejected, error.message)
-        }
+        let promotion = Promotion(of: .fenced, at: operation.place, note: note, report: context.print)
+        return try await rejecting { try await promotion.run(wasRequested: true) }
     }
 
     // MARK: Conditions
@@ -173,16 +159,13 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
     }
 
     private func require(_ other: ReplicationState, notBeyond timeline: Int) throws(PortError) {
-        let reached: Int?
-        switch other {
-        case .primary:
+        if case .primary = other {
             throw PortError(
                 .rejected,
                 "the other server takes writes: rejoin this one to it, or stop it to give up its writes"
             )
-        case .standby(let standby): reached = standby.timeline
-        case .fenced(let fenced): reached = fenced.timeline
         }
+        let reached: Int? = other.timeline
         guard reached.map({ $0 <= timeline }) ?? isAlone else {
             let place = reached.map { "on timeline \($0), and this one on \(timeline)" } ?? "on an unknown timeline"
             throw PortError(.rejected, "the other server is \(place): another server was promoted in this one's place")

@@ -1,5 +1,4 @@
 import Domain
-import FoundationEssentials
 import Host
 import Ports
 import PostgreSQL
@@ -7,18 +6,12 @@ import PostgreSQL
 /// Writes the rows that only the old data has into a file beside it, which operators can review and apply. Only the
 /// owner of the data can read it.
 struct KeptRows {
-    private let files: ServerFiles
-    private let kept: ServerFiles.Kept
-    private let old: ServerFiles
-
-    init(of kept: ServerFiles.Kept, beside files: ServerFiles) {
-        self.files = files
-        self.kept = kept
-        old = files.files(of: kept)
-    }
+    let kept: ServerFiles.Kept
+    let files: ServerFiles
 
     /// - Throws: why they cannot be read. The old data are there all the same.
     func write() async throws(PortError) {
+        let old: ServerFiles = files.files(of: kept)
         try await files.makeReadable(kept)
         let words = (TextFile.read(kept.note) ?? "").split(separator: " ")
         let control = try await old.control()

@@ -1,5 +1,4 @@
 import AWS
-import Domain
 import Host
 import Ports
 import Synchronization

@@ -2,7 +2,6 @@ import CDriverScripts
 import Domain
 import Driver
 import FoundationEssentials
-import Glibc
 import Ports
 import PostgreSQL
 

@@ -90,9 +90,6 @@ extension ServerFiles {
         )
     }
 
-    /// Stores that a fenced server was a standby before.
-    func noteStandby() async throws(PortError) { try await change { $0.noteStandby() } }
-
     /// Removes the fence from the settings of a server that accepts writes now.
     func unfence() async throws(PortError) {
         try await context.mutate { () async throws(PortError) in
@@ -101,11 +98,6 @@ extension ServerFiles {
             try await apply { $0.unfence() }
         }
     }
-
-    /// Makes a running primary read-only, as far as its clients do not override that.
-    func blockWrites(since time: Timestamp) async throws(PortError) { try await apply { $0.blockWrites(since: time) } }
-
-    func unblockWrites() async throws(PortError) { try await apply { $0.unblockWrites() } }
 
     /// Makes a standby follow that server, now and after restarts.
     func follow(_ source: ConnectionString) async throws(PortError) { try await apply { $0.follow(source) } }
@@ -135,9 +127,6 @@ extension ServerFiles {
         try await change { $0.keepHost(of: SystemSettings(earlier)) }
         try await programs.run(["rm", file])
     }
-
-    /// Makes a standby use no replication slot, even if other files name one.
-    func leaveSlot() async throws(PortError) { try await apply { $0.set("primary_slot_name", to: "") } }
 
     /// Raises the settings from the next start on that are lower than a standby's may be: it would not start, or apply
     /// nothing.
@@ -173,7 +162,7 @@ extension ServerFiles {
     }
 
     /// Changes the settings, and makes a running server read them.
-    private func apply(_ work: (inout SystemSettings) -> Void) async throws(PortError) {
+    func apply(_ work: @Sendable (inout SystemSettings) -> Void) async throws(PortError) {
         try await context.mutate { () async throws(PortError) in
             try await change(work)
             if try await isRunning() { try await programs.run([program("pg_ctl"), "-D", data, "reload"]) }
@@ -289,7 +278,8 @@ extension ServerFiles {
             report(
                 "the source has no replication slot \(name) for this server, which goes on without one: \(error.message)"
             )
-            try await leaveSlot()
+            // This overrides a slot that other files name.
+            try await apply { $0.set("primary_slot_name", to: "") }
         }
     }
 
@@ -318,18 +308,18 @@ extension ServerFiles {
         // The first segment may have come by any timeline. The one in which the source has left that must be of a later one.
         var needed = [(place: start, minTimeline: 0)]
         if let timeline = Int(words[5].prefix(8), radix: 16),
-            let fork = try? primary.history(within: ServerOperation.timeLimit).end(of: timeline)
+            let fork = try? primary.history().end(of: timeline)
         {
             needed.append((fork, timeline + 1))
         }
-        let size = try await control().segmentBytes
-        let own = try walFileNames().compactMap { WALArchive.Segment($0, segmentBytes: size) }
+        let control: ControlData = try await control()
+        let (own, size): ([WALArchive.Segment], UInt64) = (try walSegments(control), control.segmentBytes)
         needed.removeAll { need in
             own.contains { $0.number == need.place.bytes / size && $0.timeline >= need.minTimeline }
         }
         // An archive may have the WAL.
         guard !needed.isEmpty, await setting("restore_command") == "" else { return true }
-        return needed.allSatisfy { (try? primary.hasWAL(from: $0.place, within: ServerOperation.timeLimit)) != false }
+        return needed.allSatisfy { (try? primary.hasWAL(from: $0.place)) != false }
     }
 
     /// The reason that the server last gave for the end of one of its processes, such as the one that receives the WAL.

@@ -21,9 +21,13 @@ extension ServerFiles {
 
     /// The newest timeline of which a standby has received WAL, and where it begins.
     func receivedWAL(_ control: ControlData) throws(PortError) -> Backup.Log? {
-        let segments = try walFileNames().compactMap { WALArchive.Segment($0, segmentBytes: control.segmentBytes) }
+        let segments: [WALArchive.Segment] = try walSegments(control)
         guard let timeline = segments.map(\.timeline).max(), let start = history(of: timeline)?.last else { return nil }
         return Backup.Log(timeline: timeline, start: start)
+    }
+
+    func walSegments(_ control: ControlData) throws(PortError) -> [WALArchive.Segment] {
+        try walFileNames().compactMap { WALArchive.Segment($0, segmentBytes: control.segmentBytes) }
     }
 
     func walFileNames() throws(PortError) -> [String] {
@@ -57,7 +61,7 @@ extension ServerFiles {
         _ arguments: [String],
         report: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws(PortError) -> Found {
-        let log = WALArchive(try walFileNames(), segmentBytes: control.segmentBytes) { _ in nil }
+        let log = WALArchive(Set(try walSegments(control)), [:], segmentBytes: control.segmentBytes)
         let run = log.run(from: Backup.Log(timeline: timeline, start: start))
         guard let last = run.last else { return run.missing == nil ? .nothing : .gone }
         // Without these segments the program guesses the segment size from any file, and one that is not written yet
@@ -77,7 +81,7 @@ extension ServerFiles {
     func hasPast(of primary: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
         guard let own = history(of: timeline), let fork = own.last else { return true }
         do throws(PostgresFailure) {
-            guard try primary.history(within: ServerOperation.timeLimit).begins(as: own) else { return false }
+            guard try primary.history().begins(as: own) else { return false }
             // Two servers that were promoted at the same position differ in their first record, which contains the
             // time.
             let segment = fork.segment(of: control.segmentBytes, on: timeline)
@@ -86,7 +90,7 @@ extension ServerFiles {
             // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
             let head = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
             guard let first = read(head, of: segment, at: offset),
-                let others = try primary.log(in: segment, at: offset, bytes: head, within: ServerOperation.timeLimit)
+                let others = try primary.log(in: segment, at: offset, bytes: head)
             else { return true }
             return Hex.encode(first) == others
         } catch {
@@ -104,11 +108,6 @@ extension ServerFiles {
     /// What only this server committed after the fork; `nil` if its WAL from then is gone.
     func divergedCommits(after fork: LogPosition, _ control: ControlData) async throws(PortError) -> DivergedCommits? {
         try await fold(DivergedCommits(), from: fork, control)
-    }
-
-    /// The same count, continued to the end of the WAL; `nil` if the WAL from its position is gone.
-    func reading(_ known: ClientCommits) async throws(PortError) -> ClientCommits? {
-        try await fold(known, from: known.position, try await control())
     }
 
     /// Adds the records from that position on to a summary; `nil` if the WAL from then is gone.

@@ -5,7 +5,6 @@ import FoundationEssentials
 import Glibc
 import Host
 import Ports
-import PostgreSQL
 
 /// The files of a server of this host, with a directory beside them for files that must not be lost.
 struct ServerFiles: Sendable {
@@ -95,9 +94,6 @@ struct ServerFiles: Sendable {
         return control
     }
 
-    /// The version of PostgreSQL whose programs are used, such as 15; `nil` if that is unknown.
-    var version: Int? { get async { await programs.version(in: definition.programs.path) } }
-
     // MARK: The server
 
     /// Stops the server, if it runs.
@@ -120,9 +116,15 @@ struct ServerFiles: Sendable {
             // The command may give up while the server only waits for its archive.
             guard try await control().isClean, (try? await ending) != nil else { throw error }
         }
-        guard try await !isRunning() else {
-            throw PortError(.rejected, "stop: the server still runs after this command")
-        }
+        try await requireStopped()
+    }
+
+    private func requireStopped(lastLine: String = "") async throws(PortError) {
+        guard try await isRunning() else { return }
+        throw PortError(
+            .rejected,
+            "stop: the server still runs after this command\(lastLine.isEmpty ? "" : ": \(lastLine)")"
+        )
     }
 
     /// A server that has saved everything still waits until its WAL is archived. Where the archive hangs, that never happens.
@@ -152,12 +154,7 @@ struct ServerFiles: Sendable {
     func leaveStopped() async throws(PortError) {
         try await removeStalePIDFile()
         let (_, lastLine) = await Command(definition.stop.words).run(within: Self.timeLimit, onOutput: { _ in })
-        guard try await !isRunning() else {
-            throw PortError(
-                .rejected,
-                "stop: the server still runs after this command\(lastLine.isEmpty ? "" : ": \(lastLine)")"
-            )
-        }
+        try await requireStopped(lastLine: lastLine)
     }
 
     func start(within limit: Duration = Self.timeLimit) async throws(PortError) {

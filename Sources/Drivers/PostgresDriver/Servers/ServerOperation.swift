@@ -16,24 +16,19 @@ package struct ServerOperation: Sendable {
     let name: DatabaseName
     private let environment: [String: String]
     /// Why it is given, where no execution gives it.
-    private var cause = "by hand"
+    var cause = "by hand"
 
     /// - Throws: ``PortError/Code/rejected`` when agent.yaml does not say how, or a connection string cannot be read.
-    package init(
-        on database: DatabaseDefinition,
-        named name: DatabaseName,
-        environment: [String: String],
-        context: StepContext
-    ) throws(PortError) {
-        guard let definition = database.server else {
+    package init(on database: ConfiguredDatabase, context: StepContext) throws(PortError) {
+        guard let definition = database.definition.server else {
             let message =
-                "databases.\(name).server is missing: add it, with the commands that stop and start the server"
+                "databases.\(database.name).server is missing: add it, with the commands that stop and start the server"
             throw PortError(.rejected, message)
         }
-        place = try database.place.connectionString(of: name, in: environment)
+        place = try database.place()
         self.definition = definition
-        self.name = name
-        self.environment = environment
+        name = database.name
+        environment = database.environment
         self.context = context
     }
 
@@ -41,13 +36,6 @@ package struct ServerOperation: Sendable {
     var isLosslessRollback: Bool { context.origin?.isLossless == true }
     /// When it was requested, and by whom, for display.
     var reason: String { "\(SystemTime().wall) \(context.origin.map { "by \($0.execution)" } ?? cause)" }
-
-    /// The same operation, requested by the agent itself.
-    func because(_ cause: String) -> ServerOperation {
-        var operation = self
-        operation.cause = cause
-        return operation
-    }
 
     func files(within limit: Duration? = nil) -> ServerFiles {
         ServerFiles(definition, within: limit, context: context)
@@ -163,7 +151,7 @@ package struct ServerOperation: Sendable {
             let (now, place) = (SystemTime().instant, self.place(of: files, segmentBytes))
             if place != halt?.place { halt = place.map { ($0, now) } }
             if let halt, now - halt.since >= Self.maxReplicationPause {
-                guard (try? primary.hasWAL(from: halt.place, within: Self.timeLimit)) != false else {
+                guard (try? primary.hasWAL(from: halt.place)) != false else {
                     return .done(false)
                 }
                 try await requireNothingLost(by: primary)
@@ -215,21 +203,19 @@ package struct ServerOperation: Sendable {
     ///
     /// - Throws: ``PortError/Code/rejected`` where it was never on it.
     func fork(of source: ReplicationSource, from timeline: Int) async throws(PortError) -> LogPosition {
-        do throws(PostgresFailure) {
-            let history: TimelineHistory = try await context.retrying(pace: .server, within: Self.maxSilence) {
-                () async throws(PostgresFailure) in try source.history(within: Self.timeLimit)
+        let history: TimelineHistory = try await rejecting("the source") {
+            try await context.retrying(pace: .server, within: Self.maxSilence) { () async throws(PostgresFailure) in
+                try source.history()
             }
-            if let fork = history.end(of: timeline) { return fork }
-        } catch {
-            throw PortError(.rejected, "the source: \(error.message)")
         }
+        if let fork = history.end(of: timeline) { return fork }
         let message = "the source was never on this server's timeline \(timeline): copy the source's data by hand"
         throw PortError(.rejected, message)
     }
 
     /// Whether it follows the server that accepts writes now; `nil` if that is unknown. It prints the result.
     func inspectFollowing(otherwise explain: (ReplicationSource) async -> Void = { _ in }) async -> Bool? {
-        do throws(PostgresFailure) {
+        await context.inspect("the source") {
             let primary = try newestSource()
             guard await isFollowing(primary) else {
                 reportNotDone()
@@ -238,9 +224,6 @@ package struct ServerOperation: Sendable {
             }
             reportFollowing(primary)
             return true
-        } catch {
-            context.print("the source: \(error.message)")
-            return nil
         }
     }
 
@@ -275,13 +258,8 @@ package struct ServerOperation: Sendable {
         guard let control = try? await files().control(), control.timeline == source.timeline,
             case .standby(let standby)? = try? probe(), let replayed = standby.replayed
         else { return false }
-        let contradicts = try? source.contradicts(
-            replayed: replayed,
-            after: control.redo,
-            segmentBytes: control.segmentBytes,
-            within: Self.timeLimit
-        )
-        return contradicts == true
+        let size: UInt64 = control.segmentBytes
+        return (try? source.contradicts(replayed: replayed, after: control.redo, segmentBytes: size)) == true
     }
 
     private func requireNothingLost(by primary: ReplicationSource) async throws(PortError) {

@@ -31,14 +31,13 @@ struct ServerProcesses: Sendable {
     /// - Throws: ``PortError/Code/unavailable`` when one of them does not vanish because the kernel holds it.
     func end() async throws(PortError) {
         if let refusal = EpochGuard.refusal { throw PortError(.rejected, refusal) }
-        let failure: PortError? = await DedicatedThread.run {
+        try await DedicatedThread.run { () throws(PortError) in
             let victims = living
             // Sessions end at once, and everything committed reaches the disk and the standbys.
-            if end(victims, by: SIGINT, within: Self.gracefulStopTimeout) { return nil }
-            if end(victims, by: SIGQUIT, within: Self.immediateStopTimeout) { return nil }
-            return killAndWait(victims)
+            if end(victims, by: SIGINT, within: Self.gracefulStopTimeout) { return }
+            if end(victims, by: SIGQUIT, within: Self.immediateStopTimeout) { return }
+            try killAndWait(victims)
         }
-        if let failure { throw failure }
     }
 
     /// Ends these processes at once, as a crash would.
@@ -48,7 +47,7 @@ struct ServerProcesses: Sendable {
         for process in victims where ProcessEntry(pid: process.pid)?.isSame(as: process) == true {
             Glibc.kill(process.pid, SIGKILL)
         }
-        if let failure = await DedicatedThread.run({ killAndWait(victims) }) { throw failure }
+        try await DedicatedThread.run { () throws(PortError) in try killAndWait(victims) }
     }
 
     /// Ends sessions as `pg_terminate_backend` does, which the agent's role may not call for all of them (PostgreSQL 15, 19.5).
@@ -58,11 +57,8 @@ struct ServerProcesses: Sendable {
     func end(sessions: [pid_t]) -> Int {
         let victims = living.filter { $0.servesSession && $0.innerID.map(sessions.contains) ?? false }
         for process in victims { Glibc.kill(process.pid, SIGTERM) }
-        let deadline = SystemTime().instant + Self.gracefulStopTimeout
-        while victims.contains(where: { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }),
-            SystemTime().instant < deadline
-        {
-            usleep(Self.pollMicroseconds)
+        _ = poll(within: Self.gracefulStopTimeout) {
+            victims.contains { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }
         }
         return victims.count
     }
@@ -70,22 +66,25 @@ struct ServerProcesses: Sendable {
     /// Sends a signal to the first process of the server (PostgreSQL 15, 19.5). Returns whether all have ended.
     private func end(_ victims: [ProcessEntry], by signal: Int32, within limit: Duration) -> Bool {
         for process in victims.heads { Glibc.kill(process.pid, signal) }
+        return poll(within: limit) { !left(of: victims).isEmpty }
+    }
+
+    private func poll(within limit: Duration, while isRunning: () -> Bool) -> Bool {
         let deadline = SystemTime().instant + limit
-        while !left(of: victims).isEmpty {
+        while isRunning() {
             guard SystemTime().instant < deadline else { return false }
             usleep(Self.pollMicroseconds)
         }
         return true
     }
 
-    private func killAndWait(_ victims: [ProcessEntry]) -> PortError? {
+    private func killAndWait(_ victims: [ProcessEntry]) throws(PortError) {
         let deadline = SystemTime().instant + Self.killTimeout
         // The first process goes together with its children, because it would replace them.
         while let process = left(of: victims).heads.first {
             guard case .failure(let failure) = ProcessTree.kill(process.pid, until: deadline) else { continue }
-            return PortError(.unavailable, "the server: \(failure)")
+            throw PortError(.unavailable, "the server: \(failure)")
         }
-        return nil
     }
 
     /// The live ones, including processes whose server has died: they would continue their work.

@@ -38,7 +38,9 @@ package actor SplitBrainGuard {
     ///   - operation: the server.
     ///   - standing: the current state of its lease holder.
     package init(_ operation: ServerOperation, standing: @escaping @Sendable () -> Standing) {
-        self.operation = operation.because("after a split brain")
+        var own: ServerOperation = operation
+        own.cause = "after a split brain"
+        self.operation = own
         self.standing = standing
         files = operation.files(within: Self.programTimeout)
     }
@@ -53,7 +55,7 @@ package actor SplitBrainGuard {
     }
 
     private func review(_ activity: ServerActivity, _ before: Standing) async throws(PortError) {
-        if before == .holdsLease, activity.blockedSince != nil { try await files.unblockWrites() }
+        if before == .holdsLease, activity.blockedSince != nil { try await files.apply { $0.unblockWrites() } }
         guard case .fenced(let since, let isDeposed) = before, let flushed = activity.flushed else {
             return watch = nil
         }
@@ -82,7 +84,7 @@ package actor SplitBrainGuard {
             watch?.flushed = flushed
             return 0
         }
-        let commits = try await files.reading(known)
+        let commits: ClientCommits? = try await files.fold(known, from: known.position, try await files.control())
         watch?.commits = commits
         watch?.flushed = flushed
         return (commits ?? known).count - known.count
@@ -90,7 +92,7 @@ package actor SplitBrainGuard {
 
     private func block(because found: String) async {
         let now = clock.wall
-        do throws(PortError) { try await files.blockWrites(since: now) } catch {
+        do throws(PortError) { try await files.apply { $0.blockWrites(since: now) } } catch {
             return await fence(because: found, at: now)
         }
         // Transactions that had begun before may still commit.

@@ -42,10 +42,10 @@ package final class ServerSupervisor: Sendable {
         }
     }
 
-    package let name: DatabaseName
+    package var name: DatabaseName { database.name }
     package var application: ApplicationID { server.application }
     private let server: ServerDefinition
-    private let sampler: ReplicationSampler
+    private let database: ConfiguredDatabase
     private let canRestart: Bool
     private let clock = SystemTime()
     private let state = Mutex(State())
@@ -54,19 +54,11 @@ package final class ServerSupervisor: Sendable {
     ///
     /// - Parameters:
     ///   - database: the database.
-    ///   - name: its name in agent.yaml.
     ///   - fenced: the applications whose fences on this host hold whether or not the server runs.
-    ///   - environment: the variables that may contain connection strings.
-    package init?(
-        _ database: DatabaseDefinition,
-        named name: DatabaseName,
-        fenced: Set<ApplicationID>,
-        environment: [String: String]
-    ) {
-        guard let server = database.server else { return nil }
-        self.name = name
+    package init?(_ database: ConfiguredDatabase, fenced: Set<ApplicationID>) {
+        guard let server = database.definition.server else { return nil }
+        self.database = database
         self.server = server
-        sampler = ReplicationSampler(database, named: name, environment: environment)
         canRestart = fenced.contains(server.application)
     }
 
@@ -243,7 +235,7 @@ package final class ServerSupervisor: Sendable {
             if state.hangs.hasStalls { state.policy.noteStall() }
         }
         let writes: Bool = state.withLock { $0.check?.with["writes"] != .flag(false) }
-        let result: Result<ServerState, PostgresFailure> = await sampler.probe { place throws(PostgresFailure) in
+        let result: Result<ServerState, PostgresFailure> = await database.probe { place throws(PostgresFailure) in
             try ServerState(of: place, writes: writes, within: timeout + Self.signalDelay)
         }
         guard case .failure(let failure) = result, !failure.isOurs else {

@@ -22,13 +22,8 @@ struct ClientFailureDetector: Sendable {
 
     var stoppedAt: Instant? { stop?.at }
 
-    /// `local` is the host's evidence. A cause that the server can see gets time to page first, since it is more specific.
-    mutating func problems(
-        in interval: SampleInterval,
-        local: [String],
-        writes: FailedWriteDetector,
-        hasOtherCause: Bool
-    )
+    /// A cause that the server can see gets time to page first, since it is more specific.
+    mutating func problems(in interval: SampleInterval, writes: FailedWriteDetector, hasOtherCause: Bool)
         -> [WorkloadProblem]
     {
         let now: Instant = interval.end
@@ -41,10 +36,10 @@ struct ClientFailureDetector: Sendable {
         guard var current = stop else { return [] }
         defer { stop = current }
         let entry: LogEntry? = newFailure(among: failed, around: current, in: interval.sample, writes)
-        let isFailing: Bool = entry != nil || !local.isEmpty
+        let isFailing: Bool = entry != nil || !interval.failingClients.isEmpty
         if isFailing {
             let fact: [String] = entry == nil ? [] : ["the server keeps logging failed connections"]
-            (current.facts, current.entry) = (Array(local.prefix(3)) + fact, entry)
+            (current.facts, current.entry) = (Array(interval.failingClients.prefix(3)) + fact, entry)
             current.failures = Streak(current.failures, at: now)
         }
         guard let failures = current.failures else { return [] }

@@ -66,6 +66,7 @@ struct WorkloadDetector: Sendable {
             sample: sample,
             log: previous == nil ? [] : reading.log,
             hasLog: reading.hasLog,
+            failingClients: reading.failingClients,
             length: now - (previous?.at ?? now),
             end: now
         )
@@ -80,13 +81,7 @@ struct WorkloadDetector: Sendable {
         found += stalls.problems(in: sample, writes: writes, at: now)
         found += logins.problems(in: interval, refusals: refusals, writes: writes)
         let hasOtherCause: Bool = found.contains { $0.kind < .failingClients }
-        return found
-            + clients.problems(
-                in: interval,
-                local: reading.failingClients,
-                writes: writes,
-                hasOtherCause: hasOtherCause
-            )
+        return found + clients.problems(in: interval, writes: writes, hasOtherCause: hasOtherCause)
     }
 
     /// At most one for each impact, the worst first.

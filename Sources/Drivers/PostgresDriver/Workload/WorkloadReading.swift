@@ -22,6 +22,7 @@ struct SampleInterval {
     let sample: WorkloadSample
     let log: [LogEntry]
     let hasLog: Bool
+    let failingClients: [String]
     let length: Duration
     let end: Instant
 

@@ -8,8 +8,8 @@ import PostgreSQL
 /// Takes the readings of one server: over SQL, and from its files and processes if it runs on this host.
 struct WorkloadSampler: Sendable {
     private struct TableScan: Sendable {
-        let changedRows: Int
-        let rollbacks: Int
+        /// Without its tables.
+        let counters: WorkloadSample.Database
         let notBefore: Instant
     }
 
@@ -68,31 +68,25 @@ struct WorkloadSampler: Sendable {
             if let most = database.connectionLimit, sample.connections(where: { $0.database == name }) + 2 > most {
                 continue
             }
-            let scan: TableScan? = scans[name]
-            let hasRollbacks: Bool = scan?.rollbacks != database.rollbacks
-            guard hasRollbacks || scan?.changedRows != database.changedRows, scan?.notBefore ?? now <= now else {
-                continue
-            }
-            due.append((hasRollbacks ? 0 : 1, scan?.notBefore ?? .boot, name))
+            let last: WorkloadSample.Database? = scans[name]?.counters
+            let notBefore: Instant? = scans[name]?.notBefore
+            let hasRollbacks: Bool = last?.rollbacks != database.rollbacks
+            guard hasRollbacks || last?.changedRows != database.changedRows, notBefore ?? now <= now else { continue }
+            due.append((hasRollbacks ? 0 : 1, notBefore ?? .boot, name))
         }
         let deadline: ContinuousClock.Instant = .now + limit
         for (_, _, name) in due.sorted(by: { $0 < $1 }).prefix(Self.maxScans) where .now < deadline {
-            guard var database = sample.databases[name] else { continue }
+            guard let database = sample.databases[name] else { continue }
             let pause: Duration
             do throws(PostgresFailure) {
                 let counters = try TableCounters(of: name, at: place, within: deadline - .now)
-                database.tables = counters
+                sample.databases[name]?.tables = counters
                 pause = .milliseconds(5) * counters.tables.count
             } catch {
                 // Each refusal is a line in the server's log.
                 pause = error.isTransient ? .seconds(10) : .seconds(600)
             }
-            sample.databases[name] = database
-            scans[name] = TableScan(
-                changedRows: database.changedRows,
-                rollbacks: database.rollbacks,
-                notBefore: now + pause
-            )
+            scans[name] = TableScan(counters: database, notBefore: now + pause)
         }
     }
 

@@ -1,4 +1,3 @@
-import AgentFile
 import Domain
 import Driver
 import Ports
@@ -8,9 +7,7 @@ import PostgreSQL
 ///
 /// ``WorkloadSampler`` takes readings, ``WorkloadDetector`` finds symptoms in them, and ``SymptomThrottle`` limits their changes.
 actor WorkloadWatch {
-    private let definition: DatabaseDefinition
-    private let name: DatabaseName
-    private let environment: [String: String]
+    private let database: ConfiguredDatabase
     private let timeLimit: Duration
     /// `nil` while it takes a reading.
     private var sampler: WorkloadSampler?
@@ -21,18 +18,11 @@ actor WorkloadWatch {
     private var failingSince: Instant?
     private var suspiciousSince: Instant?
 
-    init(
-        _ definition: DatabaseDefinition,
-        named name: DatabaseName,
-        environment: [String: String],
-        timeLimit: Duration = .seconds(3)
-    ) {
-        self.definition = definition
-        self.name = name
-        self.environment = environment
+    init(_ database: ConfiguredDatabase, timeLimit: Duration = .seconds(3)) {
+        self.database = database
         self.timeLimit = timeLimit
-        sampler = WorkloadSampler(definition)
-        detector = WorkloadDetector(of: name)
+        sampler = WorkloadSampler(database.definition)
+        detector = WorkloadDetector(of: database.name)
     }
 
     func symptoms(checkIsFailing: Bool, quotesLogs: Bool, clients: ClientProbe = { _, _ in [] }, at now: Instant) async
@@ -42,7 +32,7 @@ actor WorkloadWatch {
         suspiciousSince = detector.isSuspicious ? suspiciousSince ?? now : nil
         let isUrgent: Bool = [failingSince, suspiciousSince].contains { $0.map { now - $0 < Self.maxUrgency } == true }
         guard isUrgent || sampledAt.map({ now - $0 >= Self.interval }) ?? true,
-            let place = try? definition.place.connectionString(of: name, in: environment), let idle = sampler
+            let place = try? database.place(), let idle = sampler
         else { return throttle.reported }
         (sampler, sampledAt) = (nil, now)
         var (used, reading): (WorkloadSampler, WorkloadReading) = await DedicatedThread.run { [timeLimit] in

@@ -11,30 +11,18 @@ import PostgresDriver
 ///
 /// Aurora's write fencing is best effort, so rule S1 rests on the fence inside the database, as it does on RDS.
 package struct AuroraPostgres: SQLCheckedDriver {
-    private let definition: DatabaseDefinition
-    private let name: DatabaseName
-    private let environment: [String: String]
     private let client: AuroraClient
     package let sql: PostgresChecks
     private let replication: AuroraReplication
 
-    package init(
-        _ definition: DatabaseDefinition,
-        on aurora: DatabaseDefinition.Aurora,
-        named name: DatabaseName,
-        environment: [String: String],
-        over web: WebClient
-    ) {
-        self.definition = definition
-        self.name = name
-        self.environment = environment
+    package init(_ database: ConfiguredDatabase, on aurora: DatabaseDefinition.Aurora, over web: WebClient) {
         client = AuroraClient(definition: aurora, web: web)
-        sql = PostgresChecks(definition, named: name, environment: environment)
+        sql = PostgresChecks(database)
         replication = AuroraReplication(client)
     }
 
     private func endpoint() throws(PortError) -> AuroraEndpoint {
-        AuroraEndpoint(place: try definition.place.connectionString(of: name, in: environment), region: client.region)
+        AuroraEndpoint(place: try database.place(), region: client.region)
     }
 
     // MARK: Checks
@@ -71,21 +59,18 @@ package struct AuroraPostgres: SQLCheckedDriver {
         }
         if let defect = try? await endpoint().defect() { return findings + [.error("\(key): \(defect)")] }
         // No fence of this host closes the port of an Aurora cluster.
-        return await findings + definition.connectionFindings(of: name, in: environment, hostHasFence: false)
+        return await findings + database.connectionFindings(hostHasFence: false)
     }
 
     package func defects() async -> [DatabaseAction: String] {
-        guard let endpoint = try? endpoint() else { return definition.configurationDefects(of: name, in: environment) }
-        func forAll(_ defect: String) -> [DatabaseAction: String] {
-            Dictionary(uniqueKeysWithValues: definition.actions.map { ($0, defect) })
-        }
-        if let defect = await endpoint.defect() { return forAll(defect) }
+        guard let endpoint = try? endpoint() else { return database.configurationDefects }
+        if let defect = await endpoint.defect() { return database.failingAllActions(defect) }
         var defects: [DatabaseAction: String] = [:]
         do throws(AWSFailure) {
             let blockers: [String] = try await AuroraPreflight(of: client.topology(), asking: client).blockers
             if !blockers.isEmpty { defects[.promote] = blockers.joined(separator: "; ") }
         } catch {
-            if !error.isTransient { defects = forAll(error.message) }
+            if !error.isTransient { defects = database.failingAllActions(error.message) }
         }
         defects[.fence] = await RDSFence.defect(at: endpoint.place)
         return defects

@@ -2,6 +2,7 @@ import AWS
 import Driver
 import Ports
 import PostgreSQL
+import PostgresDriver
 
 /// Makes this region's cluster the primary, and waits until it accepts writes.
 ///
@@ -26,7 +27,7 @@ struct AuroraPromotion: DatabaseWork {
     }
 
     func isDone() async -> Bool? {
-        do throws(AWSFailure) {
+        await context.inspect(client.name) {
             let topology: AuroraTopology = try await client.topology()
             guard topology.isPromoted, (try? await endpoint.isWritable(testing: false)) == true else {
                 context.print("not done: \(topology.summary)")
@@ -35,9 +36,6 @@ struct AuroraPromotion: DatabaseWork {
             try await refuseReplacedPrimary(topology)
             await report(topology)
             return true
-        } catch {
-            context.print("\(client.name): \(error.message)")
-            return nil
         }
     }
 

@@ -3,6 +3,7 @@ import Domain
 import Driver
 import Host
 import PostgreSQL
+import PostgresDriver
 
 /// The check `postgres.replication` on Aurora. Positions and lag come from SQL. The RDS API is polled apart from the
 /// check, so that a slow control plane cannot hide them. Only the first check waits for it, briefly: a standalone
@@ -61,16 +62,13 @@ actor AuroraReplication {
             }
             if own != nil { seen.figures[ReplicationFigure.received.rawValue] = Double(received.bytes) }
             seen.figures[ReplicationFigure.lag.rawValue] = lag / .seconds(1)
-            func exceeds(_ key: String) -> Bool {
-                check.with[key]?.scalarText.flatMap { Duration(text: $0) }.map { lag > $0 } ?? false
-            }
-            if exceeds("fail_above") {
+            if check.isExceeded("fail_above", by: lag) {
                 seen.outcome = .failed
             } else if let blockers = preflight?.blockers, !blockers.isEmpty {
                 // Agents look for defects of their steps far less often than this.
                 seen.notes = blockers.map { "postgres.promote would fail: \($0)" } + (seen.notes ?? [])
                 return seen.warning("it cannot be promoted: \(blockers.joined(separator: "; "))")
-            } else if exceeds("warn_above") {
+            } else if check.isExceeded("warn_above", by: lag) {
                 seen.summary = "warning: \(seen.summary)"
             }
             return seen

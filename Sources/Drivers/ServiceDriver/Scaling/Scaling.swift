@@ -1,5 +1,4 @@
 import AWS
-import Domain
 import Driver
 import Ports
 

@@ -1,6 +1,5 @@
 import AWS
 import AgentFile
-import Domain
 import Driver
 import FoundationEssentials
 import Host

@@ -146,7 +146,10 @@ extension FenceAudit.Guarding {
         let context = StepContext(directories: directories) { [log] in
             log.warning("guarding against split brain", metadata: ["database": "\(name)", "news": "\($0)"])
         }
-        let operation = try? ServerOperation(on: database, named: name, environment: environment, context: context)
+        let operation = try? ServerOperation(
+            on: ConfiguredDatabase(database, named: name, environment: environment),
+            context: context
+        )
         guard let operation, let application = database.server?.application else { return nil }
         return SplitBrainGuard(operation) { [status] in
             guard let holder = status.leaseHolder(of: application), holder.epoch > 0 else { return .undecided }

@@ -52,12 +52,7 @@ final class ContentCache: Sendable {
             apply(known, to: &backup)
             if backup.condition != .unread { return backup }
         }
-        let inspection = ContentInspection(
-            reader: reader,
-            member: definition.member,
-            opensArchives: !isOpaque,
-            isThorough: isThorough
-        )
+        let inspection = ContentInspection(reader: reader, definition: definition, isThorough: isThorough)
         do throws(BackupFault) {
             let content: BackupContent = try await inspection.content(of: backup)
             contents.withLock { $0[file] = content }

@@ -1,6 +1,6 @@
+import AgentFile
 import Domain
 import Driver
-import Glibc
 
 /// What reading a file or directory has shown.
 enum BackupContent: Sendable {
@@ -17,9 +17,7 @@ enum BackupContent: Sendable {
 /// Recognises one backup by its content, and finds out whether it is complete.
 struct ContentInspection: Sendable {
     let reader: ContentReader
-    /// The pattern of the dump in an archive.
-    let member: String?
-    let opensArchives: Bool
+    let definition: BackupDefinition
     /// If not, it reads only small files to their end.
     let isThorough: Bool
 
@@ -52,7 +50,7 @@ struct ContentInspection: Sendable {
         if head.bytes.isEmpty { return head.failure == nil ? .empty : Self.truncated(nil, head.failure) }
         if let cause = Dump.mangling(of: head) { return .damaged(cause, nil) }
         guard var dump = Dump(head: head.bytes) else {
-            guard opensArchives, outer.isEmpty, let archive = Archive(of: head.bytes) else {
+            guard definition.restore != nil, outer.isEmpty, let archive = Archive(of: head.bytes) else {
                 return .other(Self.unknown)
             }
             guard isThorough || file.bytes <= Self.maxQuick else { return .partlyRead(nil) }
@@ -116,7 +114,7 @@ struct ContentInspection: Sendable {
     /// Prints the members that may be the dump: by the setting, else by their suffix, else the first few.
     private var candidateFilter: String {
         let limit: String = "sed -n 1,\(Self.maxCandidates + 1)p"
-        if let member {
+        if let member = definition.member {
             let pattern: String = ShellText.word(member.hasSuffix("/") ? String(member.dropLast()) : member)
             return #"""
                 { p=\#(pattern); while IFS= read -r name; do case /$name in */ | *[0-9].dat | *[0-9].dat.*) ;;

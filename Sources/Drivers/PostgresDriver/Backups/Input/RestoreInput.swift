@@ -21,7 +21,7 @@ struct RestoreInput: Sendable {
     {
         try await copy.requirePrograms(for: backup)
         do throws(PortError) {
-            if let replay { return try await replay.run(backup, from: source, in: copy, then: verify) }
+            if let replay { return try await replay.run(from: source, in: copy, then: verify) }
             return try await dumpLoad(into: copy).run(then: verify)
         } catch {
             let signs: [String] = Self.signsOfDamage + (copy.isTest ? Self.signsOfMissingParts : [])

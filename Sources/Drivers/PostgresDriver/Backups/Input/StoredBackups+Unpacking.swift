@@ -172,9 +172,7 @@ extension CopyDirectory {
             ["bash", "-o", "pipefail", "-c", script, "bash"] + arguments,
             environment: ["LC_ALL": "C"]
         )
-        do throws(PortError) { _ = try await BackupTool(command, named: name).output(atMost: 0) } catch {
-            throw PortError(.rejected, error.message)
-        }
+        _ = try await rejecting { try await BackupTool(command, named: name).output(atMost: 0) }
     }
 
     /// The owner of the backups could replace one with a link to a file of root.

@@ -2,6 +2,7 @@ import Driver
 import AWS
 import AgentFile
 import Domain
+import HTTP
 import Host
 import Ports
 import Synchronization
@@ -14,58 +15,55 @@ final class BucketBackups: BackupStore {
     }
 
     private let layout: BackupLayout
-    private let bucket: String
+    private let bucket: S3Bucket
     let prefix: String
     /// The prefix of the archived WAL; `nil` if there is none.
     let log: String?
-    let client: S3Client
+    private let aws: AWSClient
     let clock = SystemTime()
     private let memory = Mutex(Memory())
 
-    init(_ layout: BackupLayout, in place: BucketDefinition, asking client: S3Client) {
-        (self.layout, self.client) = (layout, client)
-        (bucket, prefix, log) = (place.bucket, place.backupFolder, place.logFolder)
+    init(_ layout: BackupLayout, in place: BucketDefinition, of service: AWSServiceDefinition, over web: WebClient) {
+        (self.layout, prefix, log) = (layout, place.backupFolder, place.logFolder)
+        bucket = S3Bucket(place.bucket, region: service.regionCode, endpoint: service.origin)
+        aws = service.makeClient(of: "s3", over: web)
     }
 
-    var description: String { "s3://\(bucket)/\(prefix)" }
+    var description: String { "s3://\(bucket.name)/\(prefix)" }
     var isLocal: Bool { false }
 
     func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: StoredFile] {
-        do throws(AWSFailure) {
-            let folder = try await BucketFolder("\(prefix)\(backup.name)/", in: client, until: deadline)
+        try await asking(until: deadline) { (client: S3Client) async throws(AWSFailure) -> [String: StoredFile] in
+            let folder = try await BucketFolder("\(prefix)\(backup.name)/", in: client)
             return folder.objects.files(below: prefix).reduce(into: [:]) {
                 $0[String($1.key.dropFirst(folder.prefix.count))] = $1
             }
-        } catch {
-            throw fault(error)
         }
     }
 
     func read(_ key: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
-        do throws(AWSFailure) { return try await client.read(key, range, until: deadline) } catch {
-            throw fault(error)
-        }
+        try await asking(until: deadline) { client async throws(AWSFailure) in try await client.read(key, range) }
     }
 
-    private func fault(_ failure: AWSFailure) -> BackupFault {
-        BackupFault(message: "\(description): \(failure.message)", isOurs: failure.isOurs)
+    private func asking<Value>(until deadline: Instant, _ work: (S3Client) async throws(AWSFailure) -> Value)
+        async throws(BackupFault) -> Value
+    {
+        do throws(AWSFailure) { return try await work(S3Client(bucket: bucket, aws: aws, deadline: deadline)) } catch {
+            throw BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs)
+        }
     }
 
     func scan(at now: Timestamp, within limit: Duration) async throws(BackupFault) -> StoreListing {
-        // What was read before the timeout speeds up the next scan.
-        var memory = memory.withLock { $0 }
-        defer { self.memory.withLock { $0 = memory } }
-        do throws(AWSFailure) { return try await listing(at: now, &memory, until: clock.instant + limit) } catch {
-            throw fault(error)
+        try await asking(until: clock.instant + limit) { client async throws(AWSFailure) in
+            try await listing(at: now, client)
         }
     }
 
-    private func listing(
-        at now: Timestamp,
-        _ memory: inout Memory,
-        until deadline: Instant
-    ) async throws(AWSFailure) -> StoreListing {
-        let entries = try await entries(until: deadline)
+    private func listing(at now: Timestamp, _ client: S3Client) async throws(AWSFailure) -> StoreListing {
+        // What was read before the timeout speeds up the next scan.
+        var memory = memory.withLock { $0 }
+        defer { self.memory.withLock { $0 = memory } }
+        let entries = try await entries(client)
         let folders: Set<String> = Set(entries.folders)
         memory.known = memory.known.filter { folders.contains($0.key) }
         // Their objects may have been removed since, or moved to Glacier, so each scan checks another one again.
@@ -76,8 +74,8 @@ final class BucketBackups: BackupStore {
                 listing.backups += known.backups
                 continue
             }
-            let folder = try await BucketFolder("\(prefix)\(name)/", in: client, until: deadline)
-            let found: [Backup] = try await backups(in: folder, at: now, until: deadline)
+            let folder = try await BucketFolder("\(prefix)\(name)/", in: client)
+            let found: [Backup] = try await backups(in: folder, at: now)
             listing.backups += found
             guard let end = found.map(\.end).max(), found.allSatisfy({ $0.condition == .unread }) else { continue }
             // The folder of a day stops growing, unlike that of a year or a database.
@@ -85,29 +83,31 @@ final class BucketBackups: BackupStore {
             if isPast || found[0].name == name && now - end >= Backup.unchanging { memory.known[name] = (found, now) }
         }
         guard let log else { return listing }
-        try await memory.log.refresh(for: listing.backups.compactMap(\.log), below: log, client, until: deadline)
+        try await memory.log.refresh(for: listing.backups.compactMap(\.log), below: log, client)
         listing.wal = memory.log.files
         return listing
     }
 
-    private func backups(in folder: BucketFolder, at now: Timestamp, until deadline: Instant) async throws(AWSFailure)
-        -> [Backup]
-    {
+    private func backups(in folder: BucketFolder, at now: Timestamp) async throws(AWSFailure) -> [Backup] {
         let name = String(folder.prefix.dropFirst(prefix.count).dropLast())
         let entries: [String: [S3Page.Object]] = Dictionary(grouping: folder.objects) {
             String($0.key.dropFirst(folder.prefix.count).prefix { $0 != "/" })
         }
         if layout.isOneBackup(entries.keys) {
             guard layout.matches(name) else { return [] }
-            return [try await folder.backup(name, at: now, client, until: deadline)].compactMap(\.self)
+            return [try await folder.backup(name, at: now)].compactMap(\.self)
         }
         var found: [Backup] = []
         for (entry, objects) in entries {
             let key: String = folder.prefix + entry
             found += backups(among: objects.filter { $0.key == key })
-            let inner = BucketFolder(prefix: "\(key)/", objects: objects.filter { $0.key != key })
+            let inner = BucketFolder(
+                client: folder.client,
+                prefix: "\(key)/",
+                objects: objects.filter { $0.key != key }
+            )
             guard !inner.objects.isEmpty, layout.enters("\(name)/\(entry)") else { continue }
-            found += try await backups(in: inner, at: now, until: deadline)
+            found += try await backups(in: inner, at: now)
         }
         return found
     }
@@ -119,9 +119,9 @@ final class BucketBackups: BackupStore {
     }
 
     /// The top-level objects that match. An object appears all at once, so each is complete.
-    private func entries(until deadline: Instant) async throws(AWSFailure) -> (files: [Backup], folders: [String]) {
+    private func entries(_ client: S3Client) async throws(AWSFailure) -> (files: [Backup], folders: [String]) {
         var (files, folders) = ([Backup](), [String]())
-        try await client.list(prefix, by: "/", until: deadline) { page throws(AWSFailure) in
+        try await client.list(prefix, by: "/") { page throws(AWSFailure) in
             files += backups(among: page.objects)
             folders += page.prefixes.filter { log?.hasPrefix($0) != true }
                 .map { String($0.dropFirst(prefix.count).dropLast()) }
@@ -140,11 +140,11 @@ final class BucketBackups: BackupStore {
         guard let owner = Account(name: user) else {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
-        let deadline = clock.instant + CommandLimits.day
+        let client = S3Client(bucket: bucket, aws: aws, deadline: clock.instant + CommandLimits.day)
         let readable = ReadableBackup(path: "\(scratch)/fetched", log: log.map { _ in "\(scratch)/archive" })
-        do throws(AWSFailure) {
+        do {
             let prefix = "\(self.prefix)\(backup.name)/"
-            let folder = try await BucketFolder(prefix, in: client, until: deadline)
+            let folder = try await BucketFolder(prefix, in: client)
             var files = folder.objects.compactMap { FetchedFile($0, below: prefix, in: readable.path) }
             if !backup.isDirectory {
                 files = [FetchedFile(key: self.prefix + backup.name, bytes: backup.bytes, path: readable.path)]
@@ -152,9 +152,10 @@ final class BucketBackups: BackupStore {
             if let log = readable.log {
                 files += wal.map { FetchedFile(key: $0.key, bytes: $0.bytes, path: "\(log)/\($0.name)") }
             }
-            try await BucketFetch(client: client, owner: owner, deadline: deadline, print: copy.print).run(files)
+            try await BucketFetch(client: client, owner: owner, print: copy.print).run(files)
         } catch {
-            throw PortError(error.isTransient ? .unavailable : .rejected, "\(description): \(error.message)")
+            let failure: AWSFailure = error as? AWSFailure ?? AWSFailure("\(error)")
+            throw PortError(failure.isTransient ? .unavailable : .rejected, "\(description): \(failure.message)")
         }
         return readable
     }
@@ -162,15 +163,16 @@ final class BucketBackups: BackupStore {
 
 /// The objects below one prefix.
 struct BucketFolder {
+    let client: S3Client
     let prefix: String
     let objects: [S3Page.Object]
 }
 
 extension BucketFolder {
     /// - Throws: why they cannot all be listed.
-    init(_ prefix: String, in client: S3Client, until deadline: Instant) async throws(AWSFailure) {
+    init(_ prefix: String, in client: S3Client) async throws(AWSFailure) {
         var objects: [S3Page.Object] = []
-        try await client.list(prefix, until: deadline) { page throws(AWSFailure) in
+        try await client.list(prefix) { page throws(AWSFailure) in
             objects += page.objects
             guard objects.count <= Self.maxObjects else {
                 let remedy = "upload archives, as pg_basebackup --format=tar makes them"
@@ -178,7 +180,7 @@ extension BucketFolder {
             }
             return true
         }
-        (self.prefix, self.objects) = (prefix, objects)
+        (self.client, self.prefix, self.objects) = (client, prefix, objects)
     }
 
     /// Whether the manifest was uploaded before other files, so that it does not prove that all are there.
@@ -191,12 +193,7 @@ extension BucketFolder {
     private var manifest: S3Page.Object? { objects.first { $0.key == prefix + BackupManifest.name } }
 
     /// `nil` if it has no objects.
-    func backup(
-        _ name: String,
-        at now: Timestamp,
-        _ client: S3Client,
-        until deadline: Instant
-    ) async throws(AWSFailure) -> Backup? {
+    func backup(_ name: String, at now: Timestamp) async throws(AWSFailure) -> Backup? {
         let times = objects.map(\.modified)
         guard let begin = times.min(), let end = times.max() else {
             return nil
@@ -225,36 +222,32 @@ extension BucketFolder {
             return backup
         }
         guard isDatabase, !isOutOfOrder else { return unfinished("its \(BackupManifest.name) was not uploaded last") }
-        guard let content = try await read(manifest, client, until: deadline) else {
+        guard let content = try await read(manifest) else {
             return unfinished("its \(BackupManifest.name) cannot be read")
         }
         (backup.begin, backup.log) = (content.begin, content.log)
-        if content.isIncremental { backup.kind = .incremental(since: try await predecessor(client, until: deadline)) }
+        if content.isIncremental { backup.kind = .incremental(since: try await predecessor()) }
         return backup
     }
 
     /// Where the predecessor of this incremental backup began; `nil` if its label is compressed.
-    private func predecessor(_ client: S3Client, until deadline: Instant) async throws(AWSFailure) -> Backup.Log? {
+    private func predecessor() async throws(AWSFailure) -> Backup.Log? {
         let labels = Backup.Log.labels.compactMap { name in objects.first { $0.key == prefix + name } }
         guard let label = labels.first(where: { $0.bytes > 0 }) else { return nil }
-        let text = try await client.read(label.key, 0..<min(label.bytes, Self.maxLabelLength), until: deadline)
+        let text = try await client.read(label.key, 0..<min(label.bytes, Self.maxLabelLength))
         return Backup.Log(before: String(decoding: text, as: UTF8.self))
     }
 
     /// `nil` for a label without that, or one that must first be restored from an archive.
-    private func read(
-        _ manifest: S3Page.Object,
-        _ client: S3Client,
-        until deadline: Instant
-    ) async throws(AWSFailure) -> BackupManifest? {
+    private func read(_ manifest: S3Page.Object) async throws(AWSFailure) -> BackupManifest? {
         let (size, tail) = (manifest.bytes, Int64(BackupManifest.tail))
         guard size > 0 else { return nil }
         do throws(AWSFailure) {
-            let end = try await client.read(manifest.key, max(0, size - tail)..<size, until: deadline)
+            let end = try await client.read(manifest.key, max(0, size - tail)..<size)
             var (lines, offset) = (LineCutter(), Int64(0))
             while offset < size {
                 let next = min(offset + Self.piece, size)
-                let piece = try await client.read(manifest.key, offset..<next, until: deadline)
+                let piece = try await client.read(manifest.key, offset..<next)
                 if let (begin, isIncremental) = BackupManifest.begin(in: lines.cut(piece)) {
                     return BackupManifest(begin: begin, isIncremental: isIncremental, end: end)
                 }

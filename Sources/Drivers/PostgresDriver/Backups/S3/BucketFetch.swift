@@ -14,26 +14,20 @@ struct BucketFetch: Sendable {
 
     let client: S3Client
     let owner: Account
-    let deadline: Instant
     let print: @Sendable (String) -> Void
 
-    /// - Throws: why a file is missing or incomplete.
-    func run(_ files: [FetchedFile]) async throws(AWSFailure) {
+    /// - Throws: an `AWSFailure` that says why a file is missing or incomplete.
+    func run(_ files: [FetchedFile]) async throws {
         let total = files.reduce(0) { $0 + $1.bytes }
         var pieces = files.lazy.flatMap(Self.pieces).makeIterator()
         let start = SystemTime().instant
         var (fetched, tenths) = (Int64(0), Int64(0))
-        let result: Result<Void, AWSFailure> = await withTaskGroup(of: Result<Int64, AWSFailure>.self) { group in
+        try await withThrowingTaskGroup(of: Int64.self) { group in
             for _ in 0..<Self.atOnce {
-                if let piece = pieces.next() { group.addTask { await fetch(piece) } }
+                if let piece = pieces.next() { group.addTask { try await fetch(piece) } }
             }
-            for await done in group {
-                switch done {
-                case .success(let bytes): fetched += bytes
-                case .failure(let failure):
-                    group.cancelAll()
-                    return .failure(failure)
-                }
+            for try await bytes in group {
+                fetched += bytes
                 if total > 0, fetched * 10 / total > tenths {
                     tenths = fetched * 10 / total
                     let (phase, elapsed) = (
@@ -41,23 +35,17 @@ struct BucketFetch: Sendable {
                     )
                     print("\(RestoreProgress(phase, done: UInt64(fetched), of: UInt64(total), after: elapsed))")
                 }
-                if let piece = pieces.next() { group.addTask { await fetch(piece) } }
+                if let piece = pieces.next() { group.addTask { try await fetch(piece) } }
             }
-            return .success(())
         }
-        try result.get()
     }
 
-    private func fetch(_ piece: Piece) async -> Result<Int64, AWSFailure> {
-        do throws(AWSFailure) {
-            let bytes = piece.bytes.isEmpty ? [] : try await client.read(piece.file.key, piece.bytes, until: deadline)
-            let (path, offset) = (piece.file.path, piece.bytes.lowerBound)
-            let error = await owner.run { Self.write(bytes, to: path, at: offset) }
-            guard error == 0 else { throw AWSFailure("\(path) cannot be written: \(errorText(error))", isOurs: true) }
-            return .success(Int64(bytes.count))
-        } catch {
-            return .failure(error)
-        }
+    private func fetch(_ piece: Piece) async throws(AWSFailure) -> Int64 {
+        let bytes = piece.bytes.isEmpty ? [] : try await client.read(piece.file.key, piece.bytes)
+        let (path, offset) = (piece.file.path, piece.bytes.lowerBound)
+        let error = await owner.run { Self.write(bytes, to: path, at: offset) }
+        guard error == 0 else { throw AWSFailure("\(path) cannot be written: \(errorText(error))", isOurs: true) }
+        return Int64(bytes.count)
     }
 
     private static func pieces(of file: FetchedFile) -> [Piece] {

@@ -20,20 +20,14 @@ struct BucketWAL {
     ///   - logs: the WAL that the backups need; anything older is skipped.
     ///   - prefix: the common beginning of the segments' keys.
     ///   - client: asks the bucket.
-    ///   - deadline: when to give up.
     /// - Throws: why it is unknown. What was read is kept.
-    mutating func refresh(
-        for logs: [Backup.Log],
-        below prefix: String,
-        _ client: S3Client,
-        until deadline: Instant
-    ) async throws(AWSFailure) {
+    mutating func refresh(for logs: [Backup.Log], below prefix: String, _ client: S3Client) async throws(AWSFailure) {
         guard let oldest = logs.min(by: { ($0.timeline, $0.start) < ($1.timeline, $1.start) }) else { return }
         // So much of a name does not depend on the size of segments.
         let first = String(oldest.start.segment(of: 1 << 24, on: oldest.timeline).prefix(16))
         if oldest.timeline > 1, first != beginning || firstHistory.isEmpty {
             let key: String = prefix + WALArchive.history(of: oldest.timeline)
-            firstHistory = try await BucketFolder(key, in: client, until: deadline).objects.files(below: prefix)
+            firstHistory = try await BucketFolder(key, in: client).objects.files(below: prefix)
         }
         // An older backup than all before has appeared.
         if let beginning, first < beginning { entries = [] }
@@ -46,7 +40,7 @@ struct BucketWAL {
         let starts: [String] = [[first], gaps, ends, Array(names.suffix(1))].flatMap(\.self)
         for (position, name) in starts.enumerated() {
             var start: String = name
-            try await client.list(prefix, after: prefix + name, until: deadline) { page throws(AWSFailure) in
+            try await client.list(prefix, after: prefix + name) { page throws(AWSFailure) in
                 let last: String = page.objects.last.map { String($0.key.dropFirst(prefix.count)) } ?? start
                 let (begin, end): (Int, Int) = (
                     index(after: start), page.next == nil ? entries.count : index(after: last)

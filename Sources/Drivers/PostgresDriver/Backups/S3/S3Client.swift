@@ -1,20 +1,14 @@
-import Driver
 import AWS
-import AgentFile
 import Domain
 import HTTP
 import Host
 
 /// Reads from a bucket. It caches no answers.
 struct S3Client: Sendable {
-    private let bucket: S3Bucket
-    private let client: AWSClient
-    private let clock = SystemTime()
-
-    init(_ definition: BucketDefinition, of service: AWSServiceDefinition, over web: WebClient) {
-        bucket = S3Bucket(definition.bucket, region: service.regionCode, endpoint: service.origin)
-        client = service.makeClient(of: "s3", over: web)
-    }
+    let bucket: S3Bucket
+    let aws: AWSClient
+    /// When to give up.
+    let deadline: Instant
 
     /// Reads a list page by page.
     ///
@@ -22,23 +16,21 @@ struct S3Client: Sendable {
     ///   - prefix: the beginning of the keys.
     ///   - delimiter: keys that contain it after the prefix are cut there.
     ///   - start: the key after which the list begins.
-    ///   - deadline: when to give up.
     ///   - take: receives each page, and returns whether it wants another.
     /// - Throws: why the list is incomplete, and what `take` throws.
     func list(
         _ prefix: String,
         by delimiter: String? = nil,
         after start: String? = nil,
-        until deadline: Instant,
         _ take: (S3Page) async throws(AWSFailure) -> Bool
     ) async throws(AWSFailure) {
         var position = start.map { S3Bucket.Position.after($0) } ?? .beginning
         while true {
             let request = bucket.list(prefix, by: delimiter, from: position)
-            let answer = try await ask(request, longest: Self.maxPageSize, within: Self.timeLimit, until: deadline)
+            let answer = try await ask(request, longest: Self.maxPageSize, within: Self.timeLimit)
             guard let page = S3Page(answer) else { throw AWSFailure("the answer is not a list") }
             guard try await take(page), let next = page.next else { return }
-            guard clock.instant < deadline else {
+            guard SystemTime().instant < deadline else {
                 throw AWSFailure("there are too many objects below \(prefix) to list them in time", isOurs: true)
             }
             position = .page(next)
@@ -48,11 +40,11 @@ struct S3Client: Sendable {
     /// Reads a range of an object's bytes; the range must not be empty.
     ///
     /// - Throws: why bytes are missing.
-    func read(_ key: String, _ bytes: Range<Int64>, until deadline: Instant) async throws(AWSFailure) -> [UInt8] {
+    func read(_ key: String, _ bytes: Range<Int64>) async throws(AWSFailure) -> [UInt8] {
         let request = bucket.read(key, bytes)
         let answer: [UInt8]
         do throws(AWSFailure) {
-            answer = try await ask(request, longest: bytes.count, within: Self.transferTimeout, until: deadline)
+            answer = try await ask(request, longest: bytes.count, within: Self.transferTimeout)
         } catch {
             guard error.isArchived else { throw error }
             var failure = error
@@ -65,13 +57,8 @@ struct S3Client: Sendable {
         return answer
     }
 
-    private func ask(
-        _ request: AWSRequest,
-        longest: Int,
-        within limit: Duration,
-        until deadline: Instant
-    ) async throws(AWSFailure) -> [UInt8] {
-        try await client.ask(request, longest: longest, within: limit, until: deadline) { answer in
+    private func ask(_ request: AWSRequest, longest: Int, within limit: Duration) async throws(AWSFailure) -> [UInt8] {
+        try await aws.ask(request, longest: longest, within: limit, until: deadline) { answer in
             let region = answer.header("x-amz-bucket-region")
             return AWSFailure(status: answer.status ?? 0, answer.body, region: region, from: bucket)
         }

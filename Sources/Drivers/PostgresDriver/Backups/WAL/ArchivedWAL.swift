@@ -1,4 +1,3 @@
-import Domain
 import PostgreSQL
 
 /// The usable files of a WAL archive.

@@ -3,7 +3,6 @@ import ConfigurationFile
 import Domain
 import Driver
 import Glibc
-import Host
 import Ports
 
 /// A cluster and its timeline, as this host has seen them. The host may have been deposed or reinstalled since.

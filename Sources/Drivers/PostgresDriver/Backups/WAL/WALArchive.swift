@@ -32,21 +32,6 @@ struct WALArchive: Hashable, Sendable {
         (self.segments, self.histories, self.segmentBytes) = (segments, histories, segmentBytes)
     }
 
-    /// - Parameters:
-    ///   - names: the names of the files.
-    ///   - segmentBytes: the size of a segment.
-    ///   - history: the history file of a timeline; `nil` if it cannot be read.
-    init(_ names: [String], segmentBytes: UInt64, history: (Int) -> String?) {
-        let pairs = names.compactMap(Self.timeline(ofHistory:)).compactMap { timeline in
-            history(timeline).map { (timeline, TimelineHistory($0)) }
-        }
-        self.init(
-            Set(names.compactMap { Segment($0, segmentBytes: segmentBytes) }),
-            Dictionary(pairs) { first, _ in first },
-            segmentBytes: segmentBytes
-        )
-    }
-
     /// From there on it uses the WAL of one timeline after the other, up to the newest that descends from this one. The
     /// server does the same when it recovers as far as it can (26.3.5, `recovery_target_timeline = 'latest'`).
     func run(from log: Backup.Log, to timeline: Int? = nil) -> Run {

@@ -6,6 +6,35 @@ import Host
 import Ports
 import PostgreSQL
 
+/// A database of agent.yaml, with its name there and the variables that may contain its connection strings.
+package struct ConfiguredDatabase: Sendable {
+    package var definition: DatabaseDefinition
+    package let name: DatabaseName
+    package let environment: [String: String]
+
+    package init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
+        (self.definition, self.name, self.environment) = (definition, name, environment)
+    }
+
+    /// Its current connection string.
+    package func place() throws(PortError) -> String {
+        try definition.place.connectionString(of: name, in: environment)
+    }
+
+    /// That of the servers which it may follow; `nil` if it is not set, or cannot be read.
+    var source: String? { try? definition.server?.source?.connectionString(of: name, in: environment) }
+
+    /// Does the work with the connection string on a thread of its own. Returns its result, or why the database cannot
+    /// be asked.
+    func probe<Value: Sendable>(
+        _ work: @escaping @Sendable (String) throws(PostgresFailure) -> Value
+    ) async -> Result<Value, PostgresFailure> {
+        let text: String
+        do throws(PortError) { text = try place() } catch { return .failure(PostgresFailure(.unusable, error.message)) }
+        return await DedicatedThread.run { Result { () throws(PostgresFailure) in try work(text) } }
+    }
+}
+
 extension DatabaseDefinition.Place {
     /// The connection string. It is read for each use, so that a changed password needs no restart.
     ///
