@@ -74,20 +74,25 @@ struct LintRunbook: Sendable {
     let scenario: Scenario
     let path: PlanPath
     let graph: StepGraph
+    let ancestry: StepAncestry
     let steps: [(step: Step, path: PlanPath)]
     private let byKind: [StepKind?: [(step: Step, path: PlanPath)]]
     private let byRole: [DatabaseAction?: [(step: Step, path: PlanPath)]]
-    private let byName: [StepID: Step]
+    private let positions: [StepID: Int]
 
     init(_ scenario: Scenario) {
         let path = PlanPath.root["scenarios"][scenario.id]
         self.scenario = scenario
         self.path = path
         graph = StepGraph(scenario.runbook)
+        ancestry = StepAncestry(graph)
         steps = scenario.runbook.enumerated().map { ($1, path["runbook"][$0]) }
         byKind = Dictionary(grouping: steps, by: \.step.action.uses.kind)
         byRole = Dictionary(grouping: steps, by: \.step.action.databaseAction)
-        byName = Dictionary(scenario.runbook.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+        positions = Dictionary(
+            scenario.runbook.enumerated().map { ($1.id, $0) },
+            uniquingKeysWith: { first, _ in first }
+        )
     }
 
     func steps(_ kind: StepKind) -> [(step: Step, path: PlanPath)] { byKind[kind] ?? [] }
@@ -98,7 +103,16 @@ struct LintRunbook: Sendable {
 
     func steps(_ kind: ControllerStep) -> [(step: Step, path: PlanPath)] { steps(.controller(kind)) }
 
-    func step(_ id: StepID) -> Step? { byName[id] }
+    func step(_ id: StepID) -> Step? { positions[id].map { scenario.runbook[$0] } }
+
+    /// What to write instead of an unknown step. Only those near a given one are compared, as every step may have a mistake.
+    func remedy(forUnknown id: StepID, near step: StepID?) -> String {
+        let position: Int = step.flatMap { positions[$0] } ?? 0
+        let end: Int = max(position + Self.maxCandidates / 2, Self.maxCandidates)
+        return id.rawValue.remedy(among: scenario.runbook.prefix(end).suffix(Self.maxCandidates).map(\.id.rawValue))
+    }
+
+    private static let maxCandidates: Int = 60
 
     /// The actions of its steps and their compensations.
     var uses: [LintUse] {

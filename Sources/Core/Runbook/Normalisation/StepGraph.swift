@@ -5,7 +5,7 @@ import Domain
 /// It copes with unknown names and cycles, because plans are read before they are checked. Of
 /// two steps with one name the first counts. Each answer may walk the whole runbook: ask for many steps at once, not for each.
 package struct StepGraph: Sendable {
-    private let needs: [StepID: [StepID]]
+    fileprivate let needs: [StepID: [StepID]]
     private let neededBy: [StepID: [StepID]]
     private let order: [StepID]
 
@@ -68,6 +68,34 @@ package struct StepGraph: Sendable {
             next = needs[step]?.first(where: stuck.contains)
         }
         return nil
+    }
+}
+
+/// Answers whether one step waits for another, without walking the runbook each time.
+struct StepAncestry: Sendable {
+    private let graph: StepGraph
+    /// Each step's position in topological order, and one bit for the position of each step upstream.
+    private var rows: [StepID: (position: Int, upstream: [UInt64])] = [:]
+
+    init(_ graph: StepGraph) {
+        self.graph = graph
+        for (position, step) in graph.sorted.enumerated() {
+            var upstream = [UInt64](repeating: 0, count: position / 64 + 1)
+            for need in graph.needs[step] ?? [] {
+                guard let row = rows[need] else { continue }
+                for word in row.upstream.indices { upstream[word] |= row.upstream[word] }
+                upstream[row.position / 64] |= 1 << UInt64(row.position % 64)
+            }
+            rows[step] = (position, upstream)
+        }
+    }
+
+    func isUpstream(_ earlier: StepID, of step: StepID) -> Bool {
+        // Steps in or after a cycle have no position.
+        guard let row = rows[step], let position = rows[earlier]?.position else {
+            return graph.upstream(of: step).contains(earlier)
+        }
+        return position < row.position && row.upstream[position / 64] & (1 << UInt64(position % 64)) != 0
     }
 }
 

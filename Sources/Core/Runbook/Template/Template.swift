@@ -13,10 +13,10 @@ package struct Template: Hashable, Sendable {
     package init(_ text: String) throws(TemplateError) {
         var parts: [Part] = []
         var rest = Substring(text)
-        while let opening = rest.firstRange(of: "{{") {
+        while let opening = rest.firstPair(of: "{") {
             if opening.lowerBound > rest.startIndex { parts.append(.literal(String(rest[..<opening.lowerBound]))) }
             let inside = rest[opening.upperBound...]
-            guard let closing = inside.firstRange(of: "}}") else {
+            guard let closing = inside.firstPair(of: "}") else {
                 throw TemplateError("{{\(inside) is not closed; write }} after it")
             }
             let content: Substring = inside[..<closing.lowerBound].trimmed
@@ -29,6 +29,16 @@ package struct Template: Hashable, Sendable {
 
     /// The template that renders as exactly this text.
     package static func escaping(_ text: String) -> String { text.replacing("{{", with: "{{\(quotedBraces)}}") }
+
+    /// The text for a reader, with each placeholder described. Other braces stay, such as those of `docker --format`.
+    package static func describing(_ text: String, by description: (TemplatePath) -> String) -> String {
+        text.replacing(/\{\{( *"\{\{" *|[^{}]*)\}\}/) { match -> String in
+            let content: Substring = match.1.trimmed
+            if content == quotedBraces { return "{{" }
+            guard let path = try? TemplatePath(content) else { return String(match.0) }
+            return description(path)
+        }
+    }
 
     /// As in Go's templates, `{{"{{"}}` stands for two opening braces.
     private static let quotedBraces: String = #""{{""#
@@ -97,7 +107,11 @@ extension Substring {
         return start[...end]
     }
 
-    fileprivate func firstRange(of pattern: String) -> Range<Index>? { ranges(of: pattern).first }
+    /// The first place where the character stands twice in a row.
+    fileprivate func firstPair(of character: Character) -> Range<Index>? {
+        indices.first { self[$0] == character && self[index(after: $0)...].first == character }
+            .map { $0..<index($0, offsetBy: 2) }
+    }
 }
 
 /// Why a text with `{{…}}` cannot be read or filled in.

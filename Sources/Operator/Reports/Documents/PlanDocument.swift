@@ -217,7 +217,7 @@ package struct PlanDocument {
     /// Describes a kind and its parameters, omitting the paths of key files.
     private static func meaning(_ name: String, _ entry: CatalogEntry?, _ parameters: Parameters) -> Document.Prose {
         let values = parameters.filter { !$0.key.hasSuffix("_file") }.sorted { $0.key < $1.key }.map { key, value in
-            "\(key): \(value.shown.replacing(/\{\{\s*(?:region\.endpoints\.)?([^}]*?)\s*\}\}/) { "<\($0.1)>" })"
+            "\(key): " + Template.describing(value.shown) { "<\($0.description.trimmingPrefix("region.endpoints."))>" }
         }
         let text = entry.map { $0.meaning + (values.isEmpty ? "" : " ") } ?? "\(name) "
         return [.text(text)] + codes(values)

@@ -77,8 +77,8 @@ struct StepDescriptions {
 
     /// The text with its placeholders substituted.
     func filled(_ text: String) -> String {
-        text.replacing(/\{\{\s*([^}]*?)\s*\}\}/) { match in
-            let parts = match.1.split(separator: ".").map(String.init)
+        Template.describing(text) { path in
+            let parts = path.description.split(separator: ".").map(String.init)
             let region = parts.first == "source" ? source : target
             switch (parts.first, parts.count) {
             case ("source", 1), ("target", 1): return name(of: region)

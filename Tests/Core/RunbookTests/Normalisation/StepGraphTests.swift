@@ -16,6 +16,21 @@ import Testing
         #expect(graph.cycle == nil)
     }
 
+    @Test func ancestryAgreesWithWalkingTheWholeGraph() {
+        let ids = (0..<140).map { StepID("s\($0)") }
+        let steps = ids.indices.map { index -> Step in
+            let needs: [StepID] =
+                index < 3 ? [] : index == 139 ? [ids[139], ids[70]] : [ids[index - 3], ids[index / 9]]
+            return Step(id: ids[index], action: Action(uses: "hook"), needs: needs)
+        }
+        let graph = StepGraph(steps)
+        let ancestry = StepAncestry(graph)
+        for id in ids {
+            let found = Set(ids.filter { ancestry.isUpstream($0, of: id) })
+            #expect(found == graph.upstream(of: id))
+        }
+    }
+
     @Test func downstreamHasAllStepsThatWaitForOneOfThem() {
         let graph = graph(["a": [], "b": ["a"], "c": ["b", "x"], "d": ["a"], "e": []])
         #expect(graph.downstream(of: ["b", "x"]) == ["c"])

@@ -17,8 +17,9 @@ struct HookRule: LintRule {
 
     /// One agent of the region suffices for a step.
     private func steps(_ context: LintContext, _ agents: [LintFacts.Agent]) -> [Finding] {
-        context.runbooks.flatMap { runbook in
-            runbook.uses.flatMap { use -> [Finding] in
+        context.runbooks.flatMap { runbook -> [Finding] in
+            let required: Set<HookName> = Set(runbook.scenario.requiredHooks)
+            return runbook.uses.flatMap { use -> [Finding] in
                 guard case .agent(let step)? = use.kind as? StepKind, let hook = step.hook(use.parameters) else {
                     return []
                 }
@@ -27,7 +28,7 @@ struct HookRule: LintRule {
                 }
                 // Regions in which the application may be active later, when this scenario must repair them.
                 let isRepair: Bool = context.plan.regions(rehearsedBy: runbook.scenario.id).isEmpty
-                let later = isRepair && runbook.scenario.requiredHooks.contains(hook) ? standbys(context) : []
+                let later = isRepair && required.contains(hook) ? standbys(context) : []
                 let regions = regions(of: use, in: runbook, context)
                 let missing = regions.filter(lacks).map { region in
                     let remedy = remedy(for: step.subject, use, agents, in: region, context)

@@ -115,10 +115,11 @@ struct ReferenceRule: LintRule {
     }
 
     private func needs(of runbook: LintRunbook) -> [Finding] {
-        let names = runbook.scenario.runbook.map(\.id.rawValue)
-        return runbook.steps.flatMap { step, path in
-            step.needs.enumerated().compactMap { index, need in
-                finding(.unknownStep, "step", need.rawValue, among: names, at: path["needs"][index])
+        runbook.steps.flatMap { step, path in
+            step.needs.enumerated().compactMap { index, need -> Finding? in
+                guard runbook.step(need) == nil else { return nil }
+                let message: String = "unknown step \"\(need)\"; \(runbook.remedy(forUnknown: need, near: step.id))"
+                return Finding(.error, .unknownStep, at: path["needs"][index], message)
             }
         }
     }

@@ -82,10 +82,10 @@ extension TemplatePath {
 
     private func step(_ id: StepID, _ runbook: LintRunbook, _ earlier: [StepID], at place: PlanPath) -> Finding? {
         guard runbook.step(id) != nil else {
-            let remedy = id.rawValue.remedy(among: runbook.scenario.runbook.map(\.id.rawValue))
+            let remedy = runbook.remedy(forUnknown: id, near: earlier.first)
             return Finding(.error, .unknownStep, at: place, "{{\(self)}}: this runbook has no step \(id); \(remedy)")
         }
-        guard !earlier.contains(id), !runbook.graph.upstream(of: earlier).contains(id) else { return nil }
+        guard !earlier.contains(where: { $0 == id || runbook.ancestry.isUpstream(id, of: $0) }) else { return nil }
         let message = "{{\(self)}}: step \(id) may still be running; add it to this step's needs"
         return Finding(.error, .notUpstream, at: place, message)
     }
