@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from testbed.bench import beside
+from testbed.bench import limits
 from testbed.bench import listing
 from testbed.bench import many
 from testbed.bench import monitoring
@@ -75,6 +76,7 @@ def main():
     objects.add_command(commands)
     restore.add_command(commands)
     listing.add_command(commands)
+    limits.add_command(commands)
     chosen = options.parse_args()
     if "validate" in chosen:
         chosen.validate(chosen)
