@@ -133,7 +133,7 @@ private struct Kubeconfig {
     /// `current-context` is ignored: it changes whenever an operator looks at another cluster.
     init(_ text: String, at path: String, context wanted: String?) throws(PortError) {
         let file: Tree?
-        do throws(YAMLSyntaxError) { file = try Tree(yaml: text, ignoresTags: true) } catch {
+        do throws(YAMLSyntaxError) { file = try Tree(yaml: text, rules: .lenient) } catch {
             // The parser's message may quote a credential.
             throw PortError(.rejected, "line \(error.place.line) is not valid YAML: export the kubeconfig again")
         }

@@ -1,5 +1,6 @@
 import Domain
-import FoundationEssentials
+import Glibc
+import Host
 import Ports
 import YAML
 
@@ -13,23 +14,36 @@ package enum ConfigurationFile {
         case ignored
     }
 
+    /// A file with nothing but comments stands for `ifEmpty`, and is refused without that.
+    ///
     /// - Throws: ``PortError/Code/rejected`` naming the file, the key and what to write instead.
     package static func read<Value: Codable>(
         _ type: Value.Type,
         from path: String,
-        unknownKeys: UnknownKeys = .refused
+        unknownKeys: UnknownKeys = .refused,
+        ifEmpty: Value? = nil
     ) throws(PortError) -> Value {
-        try decode(type, from: try text(of: path), as: path, unknownKeys: unknownKeys)
+        try decode(
+            type,
+            from: try text(of: path),
+            as: path,
+            unknownKeys: unknownKeys,
+            isLenient: unknownKeys == .ignored,
+            ifEmpty: ifEmpty
+        )
     }
 
-    /// Reads a text as if it were the file at the path.
+    /// Reads a text as if it were the file at the path. If `isLenient`, YAML's pitfalls are not refused.
     static func decode<Value: Codable>(
         _ type: Value.Type,
         from text: String,
         as path: String,
-        unknownKeys: UnknownKeys = .refused
+        unknownKeys: UnknownKeys = .refused,
+        isLenient: Bool = false,
+        ifEmpty: Value? = nil
     ) throws(PortError) -> Value {
-        let file = try tree(text, of: path)
+        let file = try tree(text, of: path, isLenient: isLenient)
+        if file.isNothing, let ifEmpty { return ifEmpty }
         do {
             let value = try TreeDecoder(file, userInfo: ConfiguredPath.userInfo(ofFile: path)).decode(type)
             if unknownKeys == .refused, let unknown = try UnknownKey.first(in: file, thatIsNotIn: value) {
@@ -43,6 +57,12 @@ package enum ConfigurationFile {
         } catch {
             throw PortError(.rejected, "\(path): error: \(error)")
         }
+    }
+
+    /// The places in a valid file that may not mean what their author thinks.
+    package static func warnings(in path: String) -> [SetupFinding] {
+        guard let document = try? Tree.document(in: text(of: path), rules: .configuration) else { return [] }
+        return document.warnings.map { .warning("\(path):\($0.place): \($0.message)") }
     }
 
     /// Adds file and line to a message that begins with the key that it is about, such as `fences.shop.ports: …`.
@@ -64,26 +84,32 @@ package enum ConfigurationFile {
     }
 
     /// The parsed contents of a file; empty for an empty file.
-    static func tree(_ text: String, of path: String) throws(PortError) -> Tree {
+    static func tree(_ text: String, of path: String, isLenient: Bool = true) throws(PortError) -> Tree {
         do throws(YAMLSyntaxError) {
-            // Tags are ignored, for compatibility with earlier versions.
-            return try Tree(yaml: text, ignoresTags: true) ?? Tree(content: .scalar("", isQuoted: false), place: .start)
+            return try Tree(yaml: text, rules: isLenient ? .lenient : .configuration)
+                ?? Tree(content: .scalar("", isQuoted: false), place: .start)
         } catch {
             throw PortError(.rejected, "\(path):\(error.place): error: \(error.message)")
         }
     }
 
     static func text(of path: String) throws(PortError) -> String {
-        guard let data = FileManager.default.contents(atPath: path) else {
-            throw PortError(.rejected, "\(path) cannot be read: check the path and the permissions")
-        }
-        guard data.count <= maxFileSize else {
-            throw PortError(.rejected, "\(path) is larger than \(maxFileSize) bytes: is it the right file?")
-        }
-        guard let text = YAMLText.decode(data) else {
+        guard let text = YAMLText.decode(try bytes(of: path, atMost: maxFileSize)) else {
             throw PortError(.rejected, "\(path) is not UTF-8 text: save it as UTF-8")
         }
         return text
+    }
+
+    /// A whole file. A larger one is refused unread; a pipe or a device, as soon as it exceeds the limit.
+    package static func bytes(of path: String, atMost limit: Int) throws(PortError) -> [UInt8] {
+        let tooLarge = PortError(.rejected, "\(path) is larger than \(limit) bytes: is it the right file?")
+        var status = stat()
+        if stat(path, &status) == 0, status.st_size > limit { throw tooLarge }
+        guard let bytes = TextFile.bytes(path, atMost: limit + 1) else {
+            throw PortError(.rejected, "\(path) cannot be read: check the path and the permissions")
+        }
+        guard bytes.count <= limit else { throw tooLarge }
+        return bytes
     }
 
     /// Real configurations are about a page long.

@@ -31,7 +31,7 @@ package struct LastGoodConfiguration<Value: Codable>: Sendable {
     /// The file itself.
     package func current() throws(PortError) -> Choice { try decode(try ConfigurationFile.text(of: path)) }
 
-    /// The copy, in place of a rejected file; `nil` if there is none, or if it is the same as the file.
+    /// The copy, in place of a rejected file; `nil` if there is none, or if it reads the same as the file.
     package func fallback(after rejection: PortError) -> Choice? {
         var copy: Choice? = differingCopy
         copy?.rejection = ConfigurationFile.located(rejection, in: path)
@@ -75,16 +75,16 @@ package struct LastGoodConfiguration<Value: Codable>: Sendable {
         return error.message.hasPrefix("\(path):") && !line.isEmpty ? "\(path):\(line)" : path
     }
 
-    private func decode(_ text: String) throws(PortError) -> Choice {
-        Choice(value: try ConfigurationFile.decode(Value.self, from: text, as: path), text: text)
+    private func decode(_ text: String, isLenient: Bool = false) throws(PortError) -> Choice {
+        Choice(value: try ConfigurationFile.decode(Value.self, from: text, as: path, isLenient: isLenient), text: text)
     }
 
     private var differingCopy: Choice? {
         let text: String? = try? ConfigurationFile.text(of: path)
-        guard let copy = text.flatMap(directory).flatMap(saved) ?? saved(in: defaultDirectory), copy != text else {
-            return nil
-        }
-        return try? decode(copy)
+        guard let copy = text.flatMap(directory).flatMap(saved) ?? saved(in: defaultDirectory) else { return nil }
+        // What an earlier release accepted must still start the program, even if the file is now refused.
+        guard copy != text || (try? decode(copy)) == nil else { return nil }
+        return try? decode(copy, isLenient: true)
     }
 
     /// The state directory that the text names, even if only that line is valid YAML.

@@ -37,6 +37,7 @@ struct UnknownKey: Hashable {
 /// values.
 final class KnownKeys: Encoder {
     private(set) var sections: [(name: String, keys: KnownKeys)] = []
+    private var byName: [String: KnownKeys] = [:]
     let codingPath: [any CodingKey] = []
     let userInfo: [CodingUserInfoKey: Any] = [:]
 
@@ -46,11 +47,12 @@ final class KnownKeys: Encoder {
 
     var names: [String] { sections.map(\.name) }
 
-    subscript(name: String) -> KnownKeys? { sections.first { $0.name == name }?.keys }
+    subscript(name: String) -> KnownKeys? { byName[name] }
 
     fileprivate func add(_ name: String) -> KnownKeys {
         let keys = KnownKeys()
         sections.append((name, keys))
+        byName[name] = byName[name] ?? keys
         return keys
     }
 

@@ -14,17 +14,33 @@ package struct PlanFile: PlanParser {
         read(text: text, fileName: fileName) { $0.tree }
     }
 
+    /// The places in a plan's commands file that may not mean what their author thinks.
+    package static func warnings(inCommands text: String, fileName: String) -> [LocatedFinding] {
+        located((try? Tree.document(in: text, rules: .configuration))?.warnings ?? [], in: fileName)
+    }
+
+    private static func located(_ warnings: [YAMLSyntaxError], in fileName: String) -> [LocatedFinding] {
+        let places = PlanPlaces(fileName: fileName)
+        return warnings.map {
+            LocatedFinding(Finding(.warning, .ambiguousYAML, at: .root, $0.message), at: $0.place, in: places)
+        }
+    }
+
     /// Reads a plan of which some parts may have to be completed before.
     static func read(text: String, fileName: String, complete: (PlanPart) -> Tree) -> PlanReading {
         let reader = PlanReader(fileName: fileName)
         do {
-            guard let tree = try Tree(yaml: text) else {
+            guard let (tree, warnings) = try Tree.document(in: text, rules: .strict) else {
                 reader.refuse(.yamlSyntax, at: .root, .start, "the plan is empty; begin it with version: 1")
                 return PlanReading(plan: nil, findings: reader.findings, places: reader.places)
             }
             let plan = reader.plan(complete(PlanPart(tree: tree, path: .root, reader: reader)))
             let findings = reader.findings.sorted()
-            return PlanReading(plan: findings.isEmpty ? plan : nil, findings: findings, places: reader.places)
+            return PlanReading(
+                plan: findings.isEmpty ? plan : nil,
+                findings: findings + located(warnings, in: fileName),
+                places: reader.places
+            )
         } catch {
             reader.refuse(FindingCode(error.kind), at: .root, error.place, error.message)
             return PlanReading(plan: nil, findings: reader.findings, places: reader.places)

@@ -164,6 +164,7 @@ extension Parameter {
 // Findings about the text itself, before the plan is checked.
 extension FindingCode {
     package static let yamlSyntax: FindingCode = "yaml-syntax"
+    package static let ambiguousYAML: FindingCode = "ambiguous-yaml"
     package static let duplicateKey: FindingCode = "duplicate-key"
     package static let tooLarge: FindingCode = "too-large"
     package static let unknownKey: FindingCode = "unknown-key"

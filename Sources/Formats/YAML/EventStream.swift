@@ -73,14 +73,23 @@ struct YAMLEvent {
         case other
     }
 
+    /// How a scalar is written.
+    enum Style { case plain, singleQuoted, doubleQuoted, literal, folded }
+
     let kind: Kind
+    /// `nil` for anything but a scalar.
+    let style: Style?
     let place: TextPlace
+    /// Just after its last character.
+    let end: TextPlace
     let anchor: String?
     let tag: String?
 
     init(_ event: yaml_event_t) {
         place = TextPlace(event.start_mark)
+        end = TextPlace(event.end_mark)
         let data = event.data
+        style = event.type == YAML_SCALAR_EVENT ? Self.style(data.scalar.style) : nil
         switch event.type {
         case YAML_SCALAR_EVENT:
             let scalar = data.scalar
@@ -101,6 +110,19 @@ struct YAMLEvent {
         default: (kind, anchor, tag) = (.other, nil, nil)
         }
     }
+
+    private static func style(_ style: yaml_scalar_style_t) -> Style {
+        switch style {
+        case YAML_SINGLE_QUOTED_SCALAR_STYLE: .singleQuoted
+        case YAML_DOUBLE_QUOTED_SCALAR_STYLE: .doubleQuoted
+        case YAML_LITERAL_SCALAR_STYLE: .literal
+        case YAML_FOLDED_SCALAR_STYLE: .folded
+        default: .plain
+        }
+    }
+
+    /// The value of a scalar.
+    var text: String? { if case .scalar(let text, _) = kind { text } else { nil } }
 
     private static func text(_ characters: UnsafeMutablePointer<yaml_char_t>?) -> String? {
         characters.map { String(cString: $0) }

@@ -49,7 +49,7 @@ extension TreeDecoder: SingleValueDecodingContainer {
             switch type {
             case is String.Type: tree.text
             case is Bool.Type: tree.flag
-            case is Double.Type: tree.plainText.flatMap(Double.init)
+            case is Double.Type: tree.plainText.flatMap(Double.init).flatMap { $0.isFinite ? $0 : nil }
             case is Float.Type: tree.plainText.flatMap(Float.init)
             case let type as any FixedWidthInteger.Type: tree.plainText.flatMap { type.init(yaml: $0) }
             case is any ItemList.Type where tree.text != nil && !tree.isNothing: try type.init(from: alone)
@@ -67,17 +67,23 @@ extension Array: ItemList {}
 private struct Table<Key: CodingKey>: KeyedDecodingContainerProtocol {
     let decoder: TreeDecoder
     let entries: [Tree.Entry]
+    private let values: [String: Tree]
+
+    init(decoder: TreeDecoder, entries: [Tree.Entry]) {
+        (self.decoder, self.entries) = (decoder, entries)
+        values = Dictionary(entries.map { ($0.key, $0.value) }, uniquingKeysWith: { first, _ in first })
+    }
 
     var codingPath: [any CodingKey] { decoder.codingPath }
     var allKeys: [Key] { entries.compactMap { Key(stringValue: $0.key) } }
 
-    func contains(_ key: Key) -> Bool { entries.contains { $0.key == key.stringValue } }
+    func contains(_ key: Key) -> Bool { values[key.stringValue] != nil }
 
     private func below(_ key: any CodingKey) throws -> TreeDecoder {
-        guard let entry = entries.first(where: { $0.key == key.stringValue }) else {
+        guard let value = values[key.stringValue] else {
             throw DecodingError.keyNotFound(key, .init(codingPath: codingPath, debugDescription: "is missing"))
         }
-        return decoder.below(key, entry.value)
+        return decoder.below(key, value)
     }
 
     func decodeNil(forKey key: Key) throws -> Bool { try below(key).decodeNil() }

@@ -11,21 +11,28 @@ struct TreeParser {
     }
 
     private let events: EventStream
-    private let ignoresTags: Bool
+    private var pitfalls: Pitfalls?
+    /// The keys that lead to the value being read.
+    private var keys: [String] = []
     private var anchored: [String: Anchored] = [:]
     private var parts = 0
     private var bytes = 0
     /// How deep the part that was read last goes.
     private var height = 0
 
-    private init(_ events: EventStream, ignoresTags: Bool) { (self.events, self.ignoresTags) = (events, ignoresTags) }
+    private init(_ text: String, rules: Tree.Rules) {
+        events = EventStream(text)
+        pitfalls = rules == .lenient ? nil : Pitfalls(in: text, isConfiguration: rules == .configuration)
+    }
 
     /// The only document of a text; `nil` if there is none.
-    static func tree(of text: String, ignoresTags: Bool) throws(YAMLSyntaxError) -> Tree? {
+    static func document(in text: String, rules: Tree.Rules) throws(YAMLSyntaxError) -> (
+        tree: Tree, warnings: [YAMLSyntaxError]
+    )? {
         guard text.utf8.count <= TreeBounds.maxBytes else {
             throw YAMLSyntaxError(.tooLarge, at: .start, "the text is larger than 1 MiB; shorten it")
         }
-        var parser = TreeParser(EventStream(SurrogatePairs.joined(in: text)), ignoresTags: ignoresTags)
+        var parser = TreeParser(SurrogatePairs.joined(in: text), rules: rules)
         // The beginning of the text, and of its document.
         _ = try parser.events.next()
         guard case .other = try parser.events.next().kind else { return nil }
@@ -35,12 +42,14 @@ struct TreeParser {
         guard case .end = end.kind else {
             throw YAMLSyntaxError(.syntax, at: end.place, "not YAML: a second document begins here; remove it")
         }
-        return tree
+        if let pitfall = parser.pitfalls?.refusal { throw pitfall }
+        return (tree, parser.pitfalls?.warnings ?? [])
     }
 
     private mutating func tree(of event: YAMLEvent, depth: Int) throws(YAMLSyntaxError) -> Tree {
         try count(1, bytes: 0, height: 1, at: depth, event.place)
         let (partsBefore, bytesBefore) = (parts, bytes)
+        pitfalls?.check(event, under: keys)
         let content: Tree.Content
         switch event.kind {
         case .scalar(let text, let isQuoted):
@@ -52,7 +61,6 @@ struct TreeParser {
         case .alias(let name): return try tree(named: name, depth: depth, at: event.place)
         case .end, .other: throw YAMLSyntaxError(.syntax, at: event.place, "not YAML: a value is missing")
         }
-        try refuseTag(of: event)
         let tree = Tree(content: content, place: event.place)
         if let anchor = event.anchor {
             anchored[anchor] = Anchored(
@@ -67,12 +75,15 @@ struct TreeParser {
 
     private mutating func items(depth: Int) throws(YAMLSyntaxError) -> [Tree] {
         var (items, deepest) = ([Tree](), 0)
+        var written: [YAMLEvent] = []
         while true {
             let event = try events.next()
             if case .end = event.kind { break }
             items.append(try tree(of: event, depth: depth))
+            written.append(event)
             deepest = max(deepest, height)
         }
+        pitfalls?.check(items: written, under: keys)
         height = deepest + 1
         return items
     }
@@ -83,7 +94,11 @@ struct TreeParser {
             let event = try events.next()
             if case .end = event.kind { break }
             let key = try key(of: event, depth: depth)
-            let value = try tree(of: try events.next(), depth: depth)
+            let written: YAMLEvent = try events.next()
+            pitfalls?.check(key: event, value: written)
+            keys.append(key)
+            let value = try tree(of: written, depth: depth)
+            keys.removeLast()
             deepest = max(deepest, height)
             entries.append(Tree.Entry(key: key, keyPlace: event.place, value: value))
         }
@@ -127,18 +142,29 @@ struct TreeParser {
             throw YAMLSyntaxError(.tooLarge, at: place, "too deep or, with its aliases, too large; flatten it")
         }
     }
-
-    private func refuseTag(of event: YAMLEvent) throws(YAMLSyntaxError) {
-        guard !ignoresTags, let tag = event.tag, tag != "!", !tag.hasPrefix("tag:yaml.org,2002:") else { return }
-        throw YAMLSyntaxError(.syntax, at: event.place, "unknown tag \(tag); remove it")
-    }
 }
 
 extension Tree {
-    /// The only document of a text; `nil` if there is none. Tags such as `!x` mean nothing to us, and are refused unless they are ignored.
-    package init?(yaml text: String, ignoresTags: Bool = false) throws(YAMLSyntaxError) {
-        guard let tree = try TreeParser.tree(of: text, ignoresTags: ignoresTags) else { return nil }
-        self = tree
+    /// How ``Pitfalls`` are treated.
+    package enum Rules: Sendable {
+        case strict
+        /// For commands files and the programs' own, which have always taken tags and octal numbers.
+        case configuration
+        /// For the files of other programs, and those already in effect: no pitfall is refused.
+        case lenient
+    }
+
+    /// The only document of a text; `nil` if there is none.
+    package init?(yaml text: String, rules: Rules = .strict) throws(YAMLSyntaxError) {
+        guard let document = try Self.document(in: text, rules: rules) else { return nil }
+        self = document.tree
+    }
+
+    /// The same, with the places that may not mean what their author thinks.
+    package static func document(in text: String, rules: Rules) throws(YAMLSyntaxError) -> (
+        tree: Tree, warnings: [YAMLSyntaxError]
+    )? {
+        try TreeParser.document(in: text, rules: rules)
     }
 }
 

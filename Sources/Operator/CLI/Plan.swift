@@ -183,6 +183,7 @@ private struct PlanCheckCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        if !live { connection.warnIfGiven(in: environment) }
         let findings = try PlanFindings(file: file, isStandalone: live ? false : nil)
         guard live, !findings.hasErrors else {
             return try findings.report(on: file, to: environment, as: output.output)
@@ -391,6 +392,7 @@ private struct PlanRenderCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        if !live { connection.warnIfGiven(in: environment) }
         let findings = try PlanFindings(file: file)
         guard let plan = findings.plan, !findings.hasErrors else {
             throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
@@ -433,4 +435,10 @@ private struct PlanReviewCommand: MutatingCommand {
     @OptionGroup var output: OutputOptions
 
     var request: OperatorCommand { .reviewPlan(application, reason: reason.reason) }
+}
+
+extension ConnectionOptions {
+    fileprivate func warnIfGiven(in environment: CommandEnvironment) {
+        if !controllers.isEmpty { environment.warn("--controller has no effect without --live") }
+    }
 }

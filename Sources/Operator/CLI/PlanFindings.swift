@@ -43,8 +43,14 @@ struct PlanFindings: Encodable {
             written.reading.findings
             + (written.reading.plan.map {
                 written.locate(Self.lint($0, isStandalone: standalone))
+                    + (standalone ? Self.commandWarnings($0, file) : [])
             } ?? [])
         self.written = written
+    }
+
+    private static func commandWarnings(_ plan: Plan, _ file: String) -> [LocatedFinding] {
+        let path: String = StandalonePaths(plan: file, application: plan.application, stateDirectory: nil).commands
+        return PlanFile.warnings(inCommands: (try? TextFile.read(path)) ?? "", fileName: path)
     }
 
     private static func hasStandaloneFiles(_ plan: Plan, _ file: String) -> Bool {
@@ -70,7 +76,18 @@ struct PlanFindings: Encodable {
         }.joined(separator: ", ")
     }
 
-    var warnings: [Finding] { findings.map(\.finding).filter { $0.severity == .warning } }
+    var warnings: [Finding] {
+        findings.filter { $0.finding.severity == .warning }.map { located in
+            guard located.finding.code == .ambiguousYAML else { return located.finding }
+            // It has no path that would say where it is.
+            return Finding(
+                .warning,
+                .ambiguousYAML,
+                at: .root,
+                "\(located.fileName):\(located.place): \(located.message)"
+            )
+        }
+    }
 
     var lines: [StyledText] { findings.map(Self.line) }
 

@@ -36,6 +36,7 @@ struct AgentCheck {
             return false
         }
         report.add(.configuration(path))
+        report.add(ConfigurationFile.warnings(in: path))
         // A user who can write the state is the agent's own, as in a container.
         if geteuid() != 0,
             SetupFinding.directory("state_dir", file.fencing.directories.state, heldBy: nil).verdict != .ok

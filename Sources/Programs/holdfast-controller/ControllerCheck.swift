@@ -30,6 +30,7 @@ struct ControllerCheck {
             return false
         }
         report.add(.configuration(path))
+        report.add(ConfigurationFile.warnings(in: path))
         await report.add { () throws(PortError) in [.ok("region \(try keys.ownRegion(in: path))")] }
         await report.add { () throws(PortError) in
             let controller = try file.tls.controller(file.id, in: file.cluster)

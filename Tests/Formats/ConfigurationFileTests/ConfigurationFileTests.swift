@@ -98,8 +98,33 @@ struct ConfigurationFileTests {
         )
     }
 
-    @Test func tagsAreIgnored() throws {
-        #expect(try read("cluster: !secret demo\n\(Self.tls)}\n").cluster == "demo")
+    @Test func tagsAreIgnoredWithAWarning() throws {
+        let path = try file("cluster: !secret demo\n\(Self.tls)}\n")
+        defer { try? FileManager.default.removeItem(atPath: path) }
+        #expect(try ConfigurationFile.read(Example.self, from: path).cluster == "demo")
+        #expect(ConfigurationFile.warnings(in: path).count == 1)
+    }
+
+    /// Fences are closed by such a read.
+    @Test func aPitfallIsRefusedExceptInAPartialRead() throws {
+        let text = "cluster: demo\n\(Self.tls)}\nports: ! 8\n"
+        #expect(throws: PortError.self) { try read(text) }
+        #expect(try read(text, unknownKeys: .ignored).ports == [8])
+    }
+
+    @Test(arguments: ["", "# a: 1\n", "---\n# a: 1\n"])
+    func aFileOfCommentsMayCountAsEmpty(text: String) throws {
+        #expect(try ConfigurationFile.decode([String: Int].self, from: text, as: "a", ifEmpty: [:]).isEmpty)
+    }
+
+    @Test func aLargeFileAndAnEndlessDeviceAreRefused() throws {
+        let path = try file("12345")
+        defer { try? FileManager.default.removeItem(atPath: path) }
+        #expect(try ConfigurationFile.bytes(of: path, atMost: 5).count == 5)
+        for path in [path, "/dev/zero"] {
+            let error = #expect(throws: PortError.self) { try ConfigurationFile.bytes(of: path, atMost: 4) }
+            #expect(error?.message.contains("is larger than 4 bytes") == true)
+        }
     }
 
     @Test func aKeyWithoutAValueIsLeftOut() throws {

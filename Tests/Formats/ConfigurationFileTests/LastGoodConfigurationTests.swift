@@ -50,6 +50,15 @@ final class LastGoodConfigurationTests {
         }
     }
 
+    @Test func whatAnEarlierReleaseAcceptedStartsAndIsReported() async throws {
+        try await start("key: good")
+        let copy = "\(root)/usual/last-good.yaml"
+        try String(contentsOfFile: copy, encoding: .utf8).replacing("key: good", with: "key: ! good")
+            .write(toFile: copy, atomically: false, encoding: .utf8)
+        let started = try await start("key: ! good")
+        #expect(started.key == "\(root)/good" && started.defect == "\(root)/a.yaml:1")
+    }
+
     @Test func aFirstStartFailsAndSoDoesAnotherPath() async throws {
         await #expect(throws: PortError.self) { try await self.start("key: ]") }
         try await start("key: good")

@@ -86,6 +86,12 @@ import Testing
         #expect(reported.contains { $0.contains(advice) }, "\(reported)")
     }
 
+    @Test func ambiguousYAMLIsAWarningAndThePlanLoads() {
+        let text = "version: 1\napplication: &a shop\nobjectives: {rto: 1h}\nregions: {home: {role: active}}\n"
+        let reading = PlanFile.read(text: text, fileName: "x")
+        #expect(reading.plan != nil && reading.findings.first?.description.hasPrefix("x:2:14: warning: ") == true)
+    }
+
     @Test(arguments: ["", "# nothing", "just text", "[1, 2]", "\u{0}", "{", "&a [*a]"])
     func valueInsteadOfATableIsRefused(text: String) {
         let reading = PlanFile.read(text: text, fileName: "x")
@@ -116,7 +122,7 @@ import Testing
         ("a: 1\nb:\n  a: 2\n# a\na: 3\n", "1:1: error: a is here more than once, also in line 5; keep one"),
         ("a: 1\nb: é\u{7}\n", "2:5: error: not YAML: control characters are not allowed"),
         ("a: 1\n---\nb: 1\n", "2:1: error: not YAML: a second document begins here; remove it"),
-        ("a: !x 1\n", "1:4: error: unknown tag !x; remove it"),
+        ("a: !x 1\n", "1:4: error: YAML drops a leading ! as a tag; put quotes around"),
         ("x:\n  a: 1\n  a: 3\ny:\n  a: 2\n", "2:3: error: a is here more than once, also in line 3; keep one"),
     ])
     func yamlMistakeComesWithAdvice(text: String, advice: String) {

@@ -80,7 +80,7 @@ extension EtcdSection {
             switch (user, passwordFile) {
             case (nil, nil): return nil
             case (let user?, let path?):
-                guard let data = FileManager.default.contents(atPath: path.path), data.count <= 4096 else {
+                guard let data = try? ConfigurationFile.bytes(of: path.path, atMost: 4096) else {
                     throw PortError(
                         .rejected,
                         "\(path) cannot be read, or contains no password: check etcd.password_file"

@@ -135,7 +135,10 @@ struct KeyTable<Model: Sendable>: Sendable {
     func read(_ section: PlanPart, from start: Model? = nil) -> Model? {
         guard let entries = section.table() else { return nil }
         let unknown = entries.filter { entry in !keys.contains { $0.name == entry.key } }
-        let misspelt = Set(unknown.compactMap { likelyKey(for: $0, in: section) })
+        // A section with more unknown keys is from another kind of file, and advice on each would only take time.
+        let maxAdvised: Int = 100
+        let absent: [String] = unknown.isEmpty ? [] : keys.map(\.name).filter { section[$0] == nil }
+        let misspelt: [String?] = unknown.prefix(maxAdvised).map { $0.key.likelyName(among: absent) }
         var model = start ?? self.start
         for key in keys {
             if let part = section[key.name] {
@@ -145,30 +148,25 @@ struct KeyTable<Model: Sendable>: Sendable {
             }
             key.then(&model, section)
         }
-        for entry in unknown { refuse(entry, in: section) }
+        for (entry, meant) in zip(unknown, misspelt) { refuse(entry, meant: meant, in: section) }
+        for entry in unknown.dropFirst(maxAdvised) {
+            section.refuse(.unknownKey, "unknown key \"\(entry.key)\"; is this the right file?", at: entry.keyPlace)
+        }
         return model
-    }
-
-    /// The key that is missing there and was probably meant.
-    private func likelyKey(for entry: Tree.Entry, in section: PlanPart) -> String? {
-        entry.key.likelyName(among: keys.map(\.name).filter { section[$0] == nil })
     }
 
     func outline(of model: Model) -> Outline {
         .table(keys.compactMap { key in key.write(model).map { (key.name, $0) } })
     }
 
-    private func refuse(_ entry: Tree.Entry, in section: PlanPart) {
+    private func refuse(_ entry: Tree.Entry, meant: String?, in section: PlanPart) {
         if later.contains(entry.key) {
             let message = "\(entry.key) is not supported yet; remove it"
             section.refuse(.notSupported, message, at: entry.keyPlace)
         } else {
             let others = keys.map(\.name).filter { !namedFirst.contains($0) }
-            let remedy = entry.key.remedy(among: likelyKey(for: entry, in: section).map { [$0] } ?? namedFirst + others)
-            // In `{verdict: failed, unreachable}`, the key was meant as a second value.
-            let isBareKey = entry.value.kind == "nothing" && entry.keyPlace.line == section.tree.place.line
-            let list = isBareKey ? "; for several values write [ONE, OTHER]" : ""
-            section.refuse(.unknownKey, "unknown key \"\(entry.key)\"; \(remedy)\(list)", at: entry.keyPlace)
+            let remedy = entry.key.remedy(among: meant.map { [$0] } ?? namedFirst + others)
+            section.refuse(.unknownKey, "unknown key \"\(entry.key)\"; \(remedy)", at: entry.keyPlace)
         }
     }
 }

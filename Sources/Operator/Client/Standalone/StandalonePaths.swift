@@ -4,8 +4,10 @@ import FoundationEssentials
 /// The files of a plan that runs standalone. All paths are absolute.
 package struct StandalonePaths: Hashable, Sendable {
     package let plan: String
-    /// `shop.commands.yaml` for `shop.yaml`. It may not exist.
+    /// `shop.commands.yaml` for `shop.yaml`, or `shop.commands.yml` if only that exists. It may not exist.
     package let commands: String
+    /// The error to report if both exist.
+    package let commandsConflict: String?
     /// The plan's directory, in which hooks start.
     package let directory: String
     /// Holds everything below.
@@ -23,7 +25,11 @@ package struct StandalonePaths: Hashable, Sendable {
     package init(plan: String, application: ApplicationID, stateDirectory: String?) {
         let file = URL(fileURLWithPath: plan)
         self.plan = file.path
-        commands = file.deletingPathExtension().path + ".commands.yaml"
+        let names: [String] = ["yaml", "yml"].map { "\(file.deletingPathExtension().path).commands.\($0)" }
+        let present: [String] = names.filter(TextFile.exists)
+        commands = present.first ?? names[0]
+        let targets: Set<String> = Set(present.map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path })
+        commandsConflict = targets.count > 1 ? "both \(names[0]) and \(names[1]) exist; merge them into one" : nil
         directory = file.deletingLastPathComponent().path
         let root: String =
             stateDirectory.map { URL(fileURLWithPath: $0).path } ?? "\(directory)/\(Self.defaultStateDirectory)"

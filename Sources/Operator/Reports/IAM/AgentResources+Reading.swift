@@ -19,13 +19,20 @@ extension AgentResources {
     /// - Throws: what is wrong with the file; `holdfast-agent --check` says more.
     package static func read(_ path: String) throws(CommandFailure) -> AgentResources {
         let text = try TextFile.read(path)
-        let file = try? Tree(yaml: text)
-        for entry in file?.entries ?? [] {
+        let file: Tree?
+        do { file = try Tree(yaml: text) } catch {
+            throw CommandFailure(.failed, "\(path):\(error.place): \(error.message)")
+        }
+        guard let file, !file.isNothing else { return AgentResources() }
+        for entry in file.entries ?? [] {
             guard let problem = complaint(about: entry.key) else { continue }
             throw CommandFailure(.failed, "\(path):\(entry.keyPlace.line): \(problem)")
         }
-        if let file, let resources = try? AgentResources(from: TreeDecoder(file)) { return resources }
-        throw CommandFailure(.failed, "\(path) is no agent.yaml: holdfast-agent --check --config \(path) says why")
+        if let resources = try? AgentResources(from: TreeDecoder(file)) { return resources }
+        throw CommandFailure(
+            .failed,
+            "\(path) is no agent.yaml: holdfast-agent --check --config \(ShellText.word(path)) says why"
+        )
     }
 
     /// Reads an agent.yaml, or one region of a commands file, and validates its databases and services.

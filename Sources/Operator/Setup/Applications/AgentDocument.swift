@@ -110,7 +110,7 @@ struct AgentDocument {
     private static func parse(_ lines: [String], _ place: String) throws(CommandFailure) -> Tree {
         // A bundle's placeholders begin with a character that YAML reserves.
         let text: String = lines.map { $0 + "\n" }.joined().replacing(/@([\w.-]*POSTGRES_[A-Z]+@)/) { "_\($0.1)" }
-        do { return try Tree(yaml: text, ignoresTags: true) ?? .table } catch {
+        do { return try Tree(yaml: text, rules: .configuration) ?? .table } catch {
             throw CommandFailure(.failed, "\(place):\(error.place): \(error.message)")
         }
     }

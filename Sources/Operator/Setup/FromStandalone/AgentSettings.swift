@@ -35,10 +35,11 @@ struct AgentSettings {
         source = URL(fileURLWithPath: paths.directory).absoluteURL.standardized.path
         self.regions = regions
         checkHooks = Set(plan.checks.compactMap { $0.with["hook"]?.scalarText })
+        if let conflict = paths.commandsConflict { throw CommandFailure(.failed, conflict) }
         guard TextFile.exists(file) else { return }
         let text: String = try TextFile.read(file)
         let tree: Tree?
-        do { tree = try Tree(yaml: text, ignoresTags: true) } catch {
+        do { tree = try Tree(yaml: text, rules: .configuration) } catch {
             throw CommandFailure(.failed, "\(file):\(error.place): \(error.message)")
         }
         for region in regions {

@@ -28,10 +28,12 @@ struct CommandsFile {
 
     init(_ paths: StandalonePaths, of plan: Plan) throws(PortError) {
         self.paths = paths
+        if let conflict = paths.commandsConflict { throw PortError(.rejected, conflict) }
+        let empty = SideBySide(Sections(HookSection(), AgentResources()), RegionSection())
         contents =
             Client.TextFile.exists(paths.commands)
-            ? try ConfigurationFile.read(SideBySide<Sections, RegionSection>.self, from: paths.commands)
-            : SideBySide(Sections(HookSection(), AgentResources()), RegionSection())
+            ? try ConfigurationFile.read(SideBySide<Sections, RegionSection>.self, from: paths.commands, ifEmpty: empty)
+            : empty
         if let unknown = contents.shared.regions?.keys.sorted().first(where: { plan.region($0) == nil }) {
             let remedy: String = unknown.rawValue.remedy(among: plan.regions.map(\.id.rawValue))
             throw located("regions.\(unknown): the plan has no such region; \(remedy)")
