@@ -37,7 +37,7 @@ package enum CommandName: Hashable, Sendable {
     /// A one-line error: the name is unknown, and which one was probably meant or how to list them.
     package func complaint(among known: [String]) -> String {
         switch self {
-        case .application where known.isEmpty: "\(text) has no applied plan: holdfast plan apply FILE"
+        case .application where known.isEmpty: "\(text) has no applied plan: holdfast plan apply FILE --reason WHY"
         case .application: "there is no application \(misspelt(among: known))"
         case .version(_, let application):
             "version \(text) of the plan of \(application) is not the applied one: holdfast status shows which is"

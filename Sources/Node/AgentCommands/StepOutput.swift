@@ -9,7 +9,7 @@ import Ports
 package enum StepOutput {
     /// Each line is written at once, because it is waited for. Without a reader it is dropped.
     package static func say(_ line: String) {
-        var text = line + "\n"
+        var text = (line.hasPrefix("::") ? line : StepCommands.completing(line)) + "\n"
         text.withUTF8 { _ = write(STDOUT_FILENO, $0.baseAddress, $0.count) }
     }
 }

@@ -1,12 +1,13 @@
 import ArgumentParser
 import Client
+import CommandSyntax
 import Domain
 import OperatorAPI
 import Ports
 
 /// The program `holdfast`: reads its arguments, runs the command, and reports a failure in one line.
 package struct CommandLineTool: Sendable {
-    private let environment: CommandEnvironment
+    private var environment: CommandEnvironment
 
     private let openEngine: StandaloneEngine.Open
 
@@ -19,28 +20,40 @@ package struct CommandLineTool: Sendable {
     /// - Parameter arguments: without the name of the program.
     /// - Returns: the exit code (handbook, 4.2).
     package func run(_ arguments: [String]) async -> Int32 {
-        let result = await parseAndRun(arguments)
-        guard let reason = environment.terminal.outputFailure else { return result }
-        environment.complain(
-            "error",
-            "the output is incomplete: \(reason)",
-            .bad
-        )
-        return result == code(.done) ? code(.failed) : result
+        do {
+            var parsed: any ParsableCommand = try HoldfastCommand.parseAsRoot(arguments)
+            guard let command = parsed as? any RunnableCommand else {
+                try parsed.run()
+                return checkingOutput(code(.done))
+            }
+            try CommandSyntax(of: arguments, in: HoldfastCommand.self)?.checkOptions(in: arguments).forEach(
+                environment.warn
+            )
+            var tool: CommandLineTool = self
+            if !Self.verbatimCommands.contains(where: { arguments.starts(with: $0) }) {
+                tool.environment.context = CommandContext(root: HoldfastCommand.self, arguments: arguments)
+            }
+            if command.changesState { environment.ignoreOutputSignals() }
+            return checkingOutput(await tool.run(command), isRequired: !command.changesState)
+        } catch {
+            return checkingOutput(explain(error, of: arguments))
+        }
     }
 
-    private func parseAndRun(_ arguments: [String]) async -> Int32 {
-        do {
-            let command = try HoldfastCommand.parseAsRoot(arguments)
-            guard let command = command as? any RunnableCommand else {
-                var command = command
-                try command.run()
-                return 0
-            }
-            return await run(command)
-        } catch {
-            return explain(error, of: arguments)
+    /// They print what users have written.
+    private static let verbatimCommands: [[String]] = [
+        ["plan", "show"], ["plan", "history"], ["plan", "diff"], ["journal"],
+    ]
+
+    private func checkingOutput(_ result: Int32, isRequired: Bool = true) -> Int32 {
+        guard let reason = environment.terminal.outputFailure else { return result }
+        let message: String = "the output is incomplete: \(reason)"
+        guard isRequired || result != code(.done) else {
+            environment.warn("\(message); the command itself has succeeded")
+            return result
         }
+        environment.complain("error", message, .bad)
+        return result == code(.done) ? code(.failed) : result
     }
 
     private func run(_ command: any RunnableCommand) async -> Int32 {

@@ -95,7 +95,7 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
 
     @Argument(help: "The application, or a plan file.") var application: ApplicationID
     @Argument(help: "The drill, as in holdfast drill list.") var drill: DrillID
-    @Option(help: "The reason, for the journal.") var reason = "no reason given"
+    @Option(help: "The reason, for the journal.") var reason: String = StandaloneRun.noReason
 
     @Flag(inversion: .prefixedNo, help: "Show the drill until it ends.")
     var follow = true
@@ -122,7 +122,7 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
             guard follow else { return try output.confirm(answer, in: environment) }
             try await output.follow(
                 move,
-                requestedAs: .switchover,
+                repeatedBy: "holdfast drill run \(application) \(drill)",
                 answer,
                 isVerbose: detail.verbose,
                 from: cluster,
@@ -144,6 +144,9 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     var subject: ApplicationID? { application }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        if let gate = overrides.flatMap(\.gates).first(where: { $0 != .readiness }) {
+            session.environment.warn("--override \(gate.rawValue) has no effect on a drill")
+        }
         try await StandaloneRun(
             session: session,
             job: .drill(drill),

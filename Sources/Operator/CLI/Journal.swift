@@ -143,7 +143,7 @@ private struct JournalVerifyCommand: RunnableCommand {
         }
         if let damage = check.damage {
             let hint =
-                "save the undamaged records with: holdfast journal export --data-dir \(dataDir) FILE, and restore a backup"
+                "save the undamaged records with: holdfast journal export --data-dir \(ShellText.word(dataDir)) FILE, and restore a backup"
             throw CommandFailure(.failed, "\(damage); good up to record \(check.lastGood). To repair, \(hint)")
         }
         var lines = [StyledText("good up to the last record, \(check.lastGood)", .good)]

@@ -12,6 +12,8 @@ struct LiveBlock {
     /// Prints lines above the block and redraws the block.
     mutating func show(_ block: [StyledText], below lines: [StyledText]) {
         guard environment.terminal.isInteractive else { return environment.print(lines) }
+        let block: [StyledText] = block.map { $0.completed(for: environment.context) }
+        let lines: [StyledText] = lines.map { $0.completed(for: environment.context) }
         let size = environment.terminal.size
         // The cursor could not return to the top of a block that is taller than the screen.
         let visible = block.suffix(max(0, size.rows - 1)).map { $0.clipped(to: size.columns) }

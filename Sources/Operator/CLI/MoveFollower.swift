@@ -19,8 +19,8 @@ struct MoveFollower {
 
     /// - Returns: the execution as it ended; `nil` if the epoch has moved and no runbook runs.
     /// - Throws: when the move does not happen, with the reason.
-    func follow(_ move: MoveView, requestedAs kind: MoveRequest.Kind) async throws(CommandFailure) -> ExecutionView? {
-        if let preparation = move.preparation { try await finish(preparation, of: move, kind) }
+    func follow(_ move: MoveView, repeatedBy retry: String) async throws(CommandFailure) -> ExecutionView? {
+        if let preparation = move.preparation { try await finish(preparation, of: move, retry) }
         var tolerance = OutageTolerance(environment)
         var lastPrinted: StyledText?
         var committedAt: Instant?
@@ -50,18 +50,17 @@ struct MoveFollower {
     private func finish(
         _ preparation: ExecutionID,
         of move: MoveView,
-        _ kind: MoveRequest.Kind
+        _ retry: String
     ) async throws(CommandFailure) {
         let execution = try await follow(preparation)
         guard !execution.isGood else { return }
         // Only a denied gate aborts a preparation whose steps have all succeeded.
         let isDenied = execution.outcome == .aborted && execution.steps.allSatisfy(\.state.isGood)
-        let next = "holdfast \(kind.rawValue) \(move.application) --to \(execution.target) --reason …"
         throw CommandFailure(
             isDenied ? .refused : .failed,
             """
             \(move.application) was left active in \(move.source), nothing was fenced: \
-            \(execution.reason ?? "see holdfast status"); to try again: \(next)
+            \(execution.reason ?? "see holdfast status"); to try again: \(retry)
             """,
             view: .execution(execution, output: [], nextOutput: 0)
         )

@@ -152,7 +152,7 @@ struct MoveOptions: ParsableArguments {
         guard follow, !dryRun else { return try output.confirm(answer, in: environment) }
         try await output.follow(
             move,
-            requestedAs: request.kind,
+            repeatedBy: request.commandLine(to: move.target),
             answer,
             isVerbose: detail.verbose,
             from: cluster,
@@ -167,7 +167,10 @@ struct MoveOptions: ParsableArguments {
         in environment: CommandEnvironment
     ) async throws(CommandFailure) -> OperatorAnswer {
         do throws(CommandFailure) {
-            return try await cluster.send(cluster.resolvingTimes(in: .move(request), now: environment.now))
+            return try await cluster.send(
+                cluster.resolvingTimes(in: .move(request), now: environment.now),
+                withSecretsFrom: environment
+            )
         } catch {
             guard output.output == .text, case .move(let move) = error.view, !move.denials.isEmpty else { throw error }
             environment.print(MoveText.lines(move))
@@ -176,11 +179,23 @@ struct MoveOptions: ParsableArguments {
     }
 }
 
+extension MoveRequest {
+    /// Without the values of the inputs, which may be secret.
+    fileprivate func commandLine(to region: RegionID?) -> String {
+        var words: [String] = ["holdfast", kind.rawValue, application.rawValue]
+        if let region { words += ["--to", region.rawValue] }
+        if let acceptedLoss { words += ["--accept-loss", acceptedLoss.text] }
+        words += overrides.map { "--override \($0.rawValue)" }
+        words += (inputs ?? [:]).keys.sorted().map { "--input \($0)=\(ScenarioInput.placeholder)" }
+        return words.joined(separator: " ") + " --reason …"
+    }
+}
+
 extension OutputOptions {
     /// Follows a started move until it ends, and throws if it failed.
     func follow(
         _ move: MoveView,
-        requestedAs kind: MoveRequest.Kind,
+        repeatedBy retry: String,
         _ answer: OperatorAnswer,
         isVerbose: Bool,
         from cluster: Cluster,
@@ -188,7 +203,7 @@ extension OutputOptions {
     ) async throws(CommandFailure) {
         if output == .text { environment.print(StyledText(answer.message)) }
         let follower = MoveFollower(cluster, isSilent: output == .json, isVerbose: isVerbose, in: environment)
-        let execution = try await follower.follow(move, requestedAs: kind)
+        let execution = try await follower.follow(move, repeatedBy: retry)
         if let failure = execution?.failure(isSilent: output == .json, in: environment) { throw failure }
         guard output == .json else { return }
         let view = execution.map { OperatorView.execution($0, output: [], nextOutput: 0) } ?? .move(move)
@@ -218,6 +233,11 @@ struct ApproveCommand: MutatingCommand {
 
     var request: OperatorCommand {
         .answer(question, isApproved: true, reason: reason, inputs: inputs.values.isEmpty ? nil : inputs.values)
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster: Cluster = try connection.cluster(in: environment)
+        try output.confirm(try await cluster.send(request, withSecretsFrom: environment), in: environment)
     }
 }
 

@@ -39,6 +39,7 @@ struct ReportCommand: StandaloneCommand {
 
     func validate() throws {
         if junit, html { throw ValidationError("--junit and --html are different formats; remove one") }
+        if invitation, html { throw ValidationError("--invitation and --html are different formats; remove one") }
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {

@@ -31,6 +31,8 @@ struct RestoreCommand: RunnableCommand {
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var output: OutputOptions
 
+    var changesState: Bool { true }
+
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let request = RestoreRequest(
             file: file,
@@ -86,6 +88,8 @@ struct BreakGlassCommand: RunnableCommand {
             throw ValidationError("this takes two operators: give --cert and --key for each")
         }
     }
+
+    var changesState: Bool { true }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let request = BreakGlassRequest(

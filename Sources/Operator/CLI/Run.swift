@@ -99,7 +99,7 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
             session: session,
             job: .scenario(scenario, restoreOnly: restoreOnly),
             options: answers,
-            reason: reason ?? "no reason given",
+            reason: reason ?? StandaloneRun.noReason,
             inputs: inputs.values,
             acceptedLoss: acceptLoss?.duration,
             overrides: overrides.flatMap(\.gates),
@@ -181,7 +181,10 @@ extension OutputOptions {
     ) async throws(CommandFailure) {
         let answer: OperatorAnswer
         do throws(CommandFailure) {
-            answer = try await cluster.send(cluster.resolvingTimes(in: command, now: environment.now))
+            answer = try await cluster.send(
+                cluster.resolvingTimes(in: command, now: environment.now),
+                withSecretsFrom: environment
+            )
         } catch {
             if case .run(let view) = error.view, view.restores != nil, output == .text {
                 environment.print(RunText.lines(view))

@@ -259,14 +259,16 @@ enum StatusText {
     ) -> [StyledText] {
         guard let freeze else { return [] }
         let until = freeze.until.map { " until \(times.both($0))" } ?? ""
-        return [StyledText("\(indent)\(what)", .warning) + StyledText(" by \(freeze.by)\(until): \(freeze.reason)")]
+        return [
+            StyledText("\(indent)\(what)", .warning) + StyledText(" by \(freeze.by)\(until): \(freeze.reason)").verbatim
+        ]
     }
 
     private static func questions(_ questions: [QuestionView], _ times: TimeText) -> [StyledText] {
         [StyledText("Open questions", .strong)]
             + questions.flatMap { question in
                 [
-                    StyledText("  ? ", .warning) + StyledText("\(question.application): \(question.text)")
+                    StyledText("  ? ", .warning) + StyledText("\(question.application): \(question.text)").verbatim
                         + StyledText(" (asked \(times.relative(question.askedAt)))", .faint),
                     StyledText(
                         "    holdfast approve \(question.id)\(question.inputs?.requiredOptions ?? "")  or  holdfast reject \(question.id)",

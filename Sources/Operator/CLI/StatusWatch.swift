@@ -52,7 +52,7 @@ struct StatusWatch {
                 case .down: screen.scroll(by: 1)
                 }
             }
-            let lines = screen.current.lines(environment.terminal.size)
+            let lines = screen.current.lines(environment.terminal.size, for: environment.context)
             if lines != drawn { show(lines) }
             drawn = lines
             guard (try? await environment.wait(Self.inputPollInterval)) != nil else { return }
@@ -80,13 +80,13 @@ struct StatusScreen: Hashable, Sendable {
     var firstLine = 0
     var isStandalone: Bool = false
 
-    func lines(_ size: ScreenSize) -> [StyledText] {
+    func lines(_ size: ScreenSize, for context: CommandContext? = nil) -> [StyledText] {
         guard size.rows > 1 else { return [heading.clipped(to: size.columns)] }
         let top = [heading] + (size.rows > Self.minRowsForSpacing ? [StyledText()] : [])
         let available = size.rows - top.count - 1
         let body = body
         let first = min(max(0, firstLine), max(0, body.count - available))
-        let visible = body.dropFirst(first).prefix(available)
+        let visible = body.dropFirst(first).prefix(available).map { $0.completed(for: context) }
         let filler = Array(repeating: StyledText(), count: max(0, available - visible.count))
         let hidden = body.count - visible.count
         return (top + visible + filler + [footer(hidden: hidden)]).map { $0.clipped(to: size.columns) }

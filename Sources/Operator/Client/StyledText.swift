@@ -5,6 +5,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
     private struct Piece: Hashable, Sendable {
         var text: String
         var ink: Ink
+        var isVerbatim: Bool = false
     }
 
     private var pieces: [Piece]
@@ -36,6 +37,23 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
 
     package func mapPieces<Result>(_ transform: (String, Ink) -> Result) -> [Result] {
         pieces.map { transform($0.text, $0.ink) }
+    }
+
+    /// The same text, marked as a user's own: commands in it are printed as they were written.
+    package var verbatim: StyledText {
+        var text: StyledText = self
+        for index in pieces.indices { text.pieces[index].isVerbatim = true }
+        return text
+    }
+
+    /// With the commands in it written for the context.
+    package func completed(for context: CommandContext?) -> StyledText {
+        guard let context else { return self }
+        var text: StyledText = self
+        for (index, piece) in pieces.enumerated() where !piece.isVerbatim {
+            text.pieces[index].text = Self.visible(context.completing(piece.text))
+        }
+        return text
     }
 
     /// Padded with trailing spaces to the given width.

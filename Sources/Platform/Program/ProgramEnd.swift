@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSyntax
 import Glibc
 import Logging
 import Ports
@@ -6,10 +7,17 @@ import UnixSignals
 
 extension AsyncParsableCommand {
     /// Runs the program with its arguments, reports a failure in one line, and ends with the exit code for it
-    /// (handbook, 4.2). Code that throws an exit code has printed everything already.
-    package static func runToTheEnd(_ arguments: [String]? = nil) async -> Never {
+    /// (handbook, 4.2). Code that throws an exit code has printed everything already. `completing` edits the
+    /// message of a failure.
+    package static func runToTheEnd(_ arguments: [String]? = nil, completing: @Sendable (String) -> String = { $0 })
+        async -> Never
+    {
         do {
             var command = try parseAsRoot(arguments)
+            let words: [String] = arguments ?? Array(CommandLine.arguments.dropFirst())
+            for warning in try CommandSyntax(of: words, in: self)?.checkOptions(in: words) ?? [] {
+                StandardError.write("warning: \(warning)")
+            }
             if var program = command as? any AsyncParsableCommand {
                 try await program.run()
             } else {
@@ -26,7 +34,7 @@ extension AsyncParsableCommand {
                 Glibc.exit(0)
             }
             let isUsage = code == .validationFailure
-            let text = isUsage ? fullMessage(for: error) : "error: \(message(for: error))"
+            let text = isUsage ? fullMessage(for: error) : "error: \(completing(message(for: error)))"
             StandardError.write(text)
             Glibc.exit(isUsage ? 2 : 1)
         }

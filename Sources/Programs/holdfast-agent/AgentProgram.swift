@@ -16,7 +16,7 @@ struct AgentProgram: AsyncParsableCommand {
         defaultSubcommand: GuardCommand.self
     )
 
-    static func main() async { await runToTheEnd() }
+    static func main() async { await runToTheEnd(completing: StepCommands.completing) }
 }
 
 /// holdfast-agent: runs checks, holds write leases and runs hooks on this host.

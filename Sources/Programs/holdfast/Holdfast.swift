@@ -1,3 +1,4 @@
+import AgentCommands
 import CLI
 import Client
 import FoundationEssentials
@@ -15,7 +16,7 @@ struct Holdfast {
     static func main() async {
         let arguments: [String] = Array(CommandLine.arguments.dropFirst())
         if EmbeddedAgentCommand.isMeant(by: arguments) {
-            await EmbeddedAgentCommand.runToTheEnd(Array(arguments.dropFirst()))
+            await EmbeddedAgentCommand.runToTheEnd(Array(arguments.dropFirst()), completing: StepCommands.completing)
         }
         let environment = ProcessInfo.processInfo.environment
         var commandEnvironment = CommandEnvironment(
@@ -32,10 +33,9 @@ struct Holdfast {
         commandEnvironment.fenceScripts = {
             (TableFenceSetup.installationScript(for: $0, operatedBy: $1), TableFenceSetup.removalScript(for: $0))
         }
+        commandEnvironment.ignoreOutputSignals = { for number in [SIGPIPE, SIGXFSZ] { signal(number, SIG_IGN) } }
         let tool = CommandLineTool(commandEnvironment) { paths, application, access throws(PortError) in
-            // A recovery goes on even if its output is no longer read.
-            signal(SIGPIPE, SIG_IGN)
-            return try EmbeddedCluster(paths, application: application, access: access)
+            try EmbeddedCluster(paths, application: application, access: access)
         }
         let code = await code(of: tool, for: arguments)
         exit(code)

@@ -76,6 +76,11 @@ struct InitTests {
         #expect(try !files(bench.path("acme/hosts")).values.contains { $0.contains(/fences:|jobs:|rsync|psql/) })
     }
 
+    @Test func takeOverThatNeedsAShellIsRefused() async throws {
+        let run = await set(try Bench(), Self.regions + ["--take-over", "cd /srv && ./up 'a b'"])
+        #expect(run.code == 2 && run.error.contains("in a script"), "\(run.error)")
+    }
+
     // MARK: The first plan
 
     static let grid: [[String]] = {
@@ -101,7 +106,7 @@ struct InitTests {
     func lintWarnsOnlyOfWhatWasLeftOut(options: [String]) async throws {
         let bench = try Bench()
         try bench.write("key \"holdfast\" { secret \"c2VjcmV0\"; };\n", to: "dns.key")
-        let takeOver = ["--take-over", "/opt/shop/take over \"now\""]
+        let takeOver = ["--take-over", "/opt/shop/take over \\now: #1"]
         let dns = ["--dns", "shop.example.com", "--dns-server", "ns1.example.net", "--dns-key", bench.path("dns.key")]
         let alerts = ["--alerts", "https://alerts.example.net/holdfast?team=shop&key=1"]
         let environment = bench.commandEnvironment(FakeTime(), FakeTerminal())

@@ -53,10 +53,12 @@ final class Bench: Sendable {
         try text.write(toFile: path(name), atomically: true, encoding: .utf8)
     }
 
-    /// Runs without any file of configuration.
-    func run(_ arguments: [String], time: any TimeSource = FakeTime()) async -> Run {
+    /// By default without any file of configuration.
+    func run(_ arguments: [String], time: any TimeSource = FakeTime(), configuration: String? = nil) async -> Run {
         let terminal = terminal()
-        let tool = CommandLineTool(commandEnvironment(time, terminal)) { _, _, _ throws(PortError) in
+        var environment = commandEnvironment(time, terminal)
+        if let configuration { environment.variables["HOLDFAST_CONFIG"] = configuration }
+        let tool = CommandLineTool(environment) { _, _, _ throws(PortError) in
             throw PortError(.rejected, "no engine")
         }
         let code = await tool.run(arguments)
@@ -84,7 +86,7 @@ final class Bench: Sendable {
     /// Runs as the operator ann, of the cluster `test`.
     func runAsOperator(_ arguments: [String], time: any TimeSource = FakeTime()) async throws -> Run {
         try makeOperator()
-        return await run(arguments + ["--config", path("config.yaml")], time: time)
+        return await run(arguments, time: time, configuration: path("config.yaml"))
     }
 
     private func makeOperator() throws {

@@ -145,7 +145,7 @@ extension Recovery {
         by name: OperatorName
     ) {
         guard let state = cluster.applications[application] else {
-            return answer(request, .usage, "there is no plan for \(application): holdfast plan apply FILE")
+            return answer(request, .usage, "there is no plan for \(application): holdfast plan apply FILE --reason WHY")
         }
         guard let group = state.plan.dnsGroup(group) else {
             return answer(request, .usage, "the plan of \(application) has no DNS group \(group)")

@@ -48,7 +48,7 @@ extension ApplicationState {
                 "the control plane was restored: the active region is declared, but the leases from before have to end first"
         }
         return
-            "the control plane was restored: say where it is active (holdfast declare \(plan.application) --active REGION)"
+            "the control plane was restored: say where it is active (holdfast declare \(plan.application) --active REGION --reason …)"
     }
 }
 

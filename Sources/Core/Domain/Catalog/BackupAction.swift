@@ -100,7 +100,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
         lastingChange: {
             LastingChange(
                 what: "replaces production data with the restored copy of \($0["backup"])",
-                undoing: "to undo that: holdfast executions undo EXECUTION",
+                undoing: "to undo that: holdfast executions undo EXECUTION --reason WHY",
                 staysForCustomers: true
             )
         }

@@ -17,10 +17,23 @@ struct AttendedExecution {
         block = LiveBlock(session.environment)
     }
 
+    /// Continues an earlier run. A step between two attempts gets its decision first, because it would start at once.
+    mutating func resume(_ execution: Execution) async {
+        await session.engine.startAgents()
+        for progress in execution.state.steps where !execution.state.isAborting {
+            guard case .betweenTries = progress.currentStage, let command = givenDecision(about: progress) else {
+                continue
+            }
+            await send(command)
+        }
+        await session.engine.resume(id)
+    }
+
     /// Returns when the execution has ended, or waits for a decision that no one is there to make.
     mutating func follow(isVerbose: Bool = false) async throws(CommandFailure) -> Execution {
         var log = FollowLog(isInProgress: false, showsWaits: false, isVerbose: isVerbose)
         var next: Int = 0
+        var missed: Set<StepID> = []
         defer { block.clear() }
         while true {
             // After a failed commit, the controller starts again from the journal.
@@ -39,20 +52,36 @@ struct AttendedExecution {
                     below: log.take(progress.view, progress.output)
                 )
             }
+            for step in answers.missedSkips(in: execution.state) where missed.insert(step).inserted {
+                block.clear()
+                session.environment.warn(
+                    "--skip: \(step) was interrupted and is safe to repeat, so it has started again"
+                )
+            }
             guard execution.ending == nil else { return execution }
             if let command = try await nextCommand(for: execution) {
-                // The question may have timed out while the operator was typing.
-                do throws(CommandFailure) { _ = try await session.cluster.send(command) } catch {
-                    block.clear()
-                    session.environment.warn(error.message)
-                }
+                await send(command)
             } else if execution.view(at: session.environment.time.now).state == .waitingForPerson {
                 if let question = execution.state.steps.firstNonNil(\.openQuestion) { show(question) }
                 return execution
             } else {
-                try await session.pause()
+                // Each poll costs time for every step, so a long runbook is polled less often.
+                for _ in 0...min(execution.state.steps.count / 100, 9) { try await session.pause() }
             }
         }
+    }
+
+    /// A refusal does not end the run: the question may have timed out while the operator was typing.
+    private mutating func send(_ command: OperatorCommand) async {
+        do throws(CommandFailure) { _ = try await session.cluster.send(command) } catch {
+            block.clear()
+            session.environment.warn(error.message)
+        }
+    }
+
+    private mutating func givenDecision(about progress: StepProgress) -> OperatorCommand? {
+        guard let decision = answers.takeDecision(about: progress) else { return nil }
+        return command(to: decision, progress.step.id, reason: answers.reason(for: "--\(decision.rawValue)"))
     }
 
     private mutating func nextCommand(for execution: Execution) async throws(CommandFailure) -> OperatorCommand? {
@@ -61,11 +90,18 @@ struct AttendedExecution {
         for progress in execution.state.steps {
             let step: StepID = progress.step.id
             if let question = progress.openQuestion, answers.takeApproval(of: step) {
-                return .answer(question.id, isApproved: true, reason: "--approve", inputs: answers.outputs(of: step))
+                return .answer(
+                    question.id,
+                    isApproved: true,
+                    reason: answers.reason(for: "--approve"),
+                    inputs: answers.outputs(of: step)
+                )
             }
-            if progress.isRunning, answers.takeSkip(ofWait: step) { return command(to: .skip, step, reason: "--skip") }
-            if halts.contains(where: { $0.step.id == step }), let decision = answers.takeDecision(about: progress) {
-                return command(to: decision, step, reason: "--\(decision.rawValue)")
+            if progress.isRunning, answers.takeSkip(ofWait: step) {
+                return command(to: .skip, step, reason: answers.reason(for: "--skip"))
+            }
+            if halts.contains(where: { $0.step.id == step }), let given = givenDecision(about: progress) {
+                return given
             }
         }
         guard let prompts = Prompts(session) else { return nil }
@@ -95,8 +131,8 @@ struct AttendedExecution {
             return .answer(question.id, isApproved: false, reason: Self.atTerminal)
         }
         let inputs: [ScenarioInput] = question.inputs ?? []
-        let valid: [String: String] = answers.outputs(of: step.id).filter { name, value in
-            !value.isEmpty && inputs.contains { $0.id.rawValue == name && $0.normalised(value) != nil }
+        let valid: [String: String] = answers.outputs(of: step.id).filter { name, _ in
+            inputs.contains { $0.id.rawValue == name }
         }
         return .answer(
             question.id,
@@ -108,7 +144,7 @@ struct AttendedExecution {
 
     private mutating func show(_ question: Question) {
         block.clear()
-        session.print([StyledText()] + StyledText.lines(of: question.text) + [StyledText()])
+        session.print([StyledText()] + StyledText.lines(of: question.text).map(\.verbatim) + [StyledText()])
     }
 
     private func command(to decision: GivenAnswers.Decision, _ step: StepID, reason: String) -> OperatorCommand {

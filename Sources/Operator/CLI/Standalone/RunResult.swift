@@ -23,6 +23,13 @@ struct RunResult {
             && (try? TextFile.read(session.paths.pending)) == execution.id.rawValue
     }
 
+    /// Whether it has ended so recently that the same command is a retry, and not the response to another outage.
+    func isRecent(_ execution: Execution) -> Bool {
+        execution.state.endedAt.map { session.environment.now - $0 < .seconds(3600) } ?? false
+    }
+
+    func forgetPending() { try? FileManager.default.removeItem(atPath: session.paths.pending) }
+
     /// - Throws: if the execution or its verification has failed, or a drill has missed an objective.
     func report(_ execution: Execution, resumedBy command: String) async throws(CommandFailure) {
         let environment: CommandEnvironment = session.environment
@@ -34,14 +41,19 @@ struct RunResult {
         )
         if let junit = options.junit { write(report.junit, to: junit) }
         if session.output.output == .json { environment.terminal.write(try JSONText.text(of: view) + "\n") }
-        guard view.state == .ended else { throw waiting(execution, resumedBy: command).alreadyShown }
+        guard view.state == .ended else {
+            if let path = options.report { write(report.html, to: path) }
+            throw waiting(execution, resumedBy: command).alreadyShown
+        }
         session.print(
             ExecutionText.result(view) + nextSteps(after: view, execution.state.header)
         )
         let day: Substring = (view.startedAt ?? environment.now).description.prefix { $0 != "T" }
         let path: String = options.report ?? "\(session.paths.reports)/\(day)-\(view.id).html"
         if write(report.html, to: path) { session.print([StyledText("report: ", .faint) + StyledText(path)]) }
-        try? FileManager.default.removeItem(atPath: session.paths.pending)
+        // Whoever has lost the output, with a disk or a connection, will repeat the command to resume the run. A
+        // scheduled drill must run again.
+        if !environment.terminal.hasLostOutput || view.drill != nil { forgetPending() }
         try session.output.requireSuccess(of: view, in: environment)
     }
 
@@ -76,8 +88,13 @@ struct RunResult {
         }
         for progress in execution.state.steps {
             guard let question = progress.openQuestion else { continue }
+            // A scenario's input of the same name would take the value.
+            let outputs: [ScenarioInput] = (question.inputs ?? []).map {
+                execution.state.header.inputs?[$0.id.rawValue] == nil
+                    ? $0 : ScenarioInput(id: InputID("\(progress.step.id).\($0.id)"))
+            }
             lines.append(
-                "  to confirm \(progress.step.id): \(command) --approve \(progress.step.id)\(question.inputs?.requiredOptions ?? "")"
+                "  to confirm \(progress.step.id): \(command) --approve \(progress.step.id)\(outputs.requiredOptions)"
             )
         }
         if execution.state.header.isMove {

@@ -36,6 +36,9 @@ extension StandaloneCommand {
                 "a plan file runs without a cluster; remove --controller, or name the application instead"
             )
         }
+        if let file, let option = connection.givenOption {
+            environment.warn("\(option) has no effect: \(file) runs standalone, without a cluster")
+        }
         return file
     }
 
@@ -91,6 +94,12 @@ struct RunOptions: ParsableArguments {
     var junit: String?
     @Option(help: ArgumentHelp("Write the HTML report here; by default beside the journal.", valueName: "file"))
     var report: String?
+
+    func validate() throws {
+        if junit != nil, junit == report {
+            throw ValidationError("--junit and --report name the same file; change one")
+        }
+    }
 
     var isUsed: Bool { !(approve + retry + skip).isEmpty || junit != nil || report != nil }
 }

@@ -32,6 +32,9 @@ package protocol StandaloneEngine: OperatorLink {
 
     func resume(_ execution: ExecutionID) async
 
+    /// Gives the controller the secret inputs of a scenario that is resumed or undone.
+    func hold(secrets: [String: String], of scenario: ScenarioID, _ application: ApplicationID) async
+
     func ownership(of group: DNSGroup) async -> DNSOwnership
 
     /// Whether a cluster's agent fences the application on this host; `nil` if this user may not know.

@@ -42,7 +42,9 @@ struct StandaloneReadiness: Sendable {
         }
         let isUnmeasured: Bool = view.obstacles.contains { $0.code == .rpoUnmeasured }
         let warnings: [Finding] = session.lintWarnings.filter { $0.code != .lossNotMeasured || !isUnmeasured }
-        view.notes = (view.notes ?? []) + ownership.dnsWarnings + warnings.map { "\($0.path): \($0.message)" }
+        view.notes =
+            (view.notes ?? []) + ownership.dnsWarnings
+            + warnings.map { $0.path == .root ? $0.message : "\($0.path): \($0.message)" }
         return view
     }
 }

@@ -1,6 +1,7 @@
 import Client
 import Domain
 import OperatorAPI
+import PlanFile
 import Reports
 import Runbook
 
@@ -18,30 +19,45 @@ struct StandaloneRun {
     var isDryRun: Bool = false
     var isVerbose: Bool = false
 
+    static let noReason: String = "no reason given"
+
     func run(follow: Bool) async throws(CommandFailure) {
         guard follow else {
             throw CommandFailure(.usage, "a standalone run ends with this process; remove --no-follow")
         }
         let state: StandaloneState = try await session.applyPlan()
+        for finding in session.lintWarnings where finding.code == .ambiguousYAML {
+            session.environment.warn(finding.message)
+        }
         let result = RunResult(session: session, options: options)
         if !isDryRun, let last = state.lastExecution, result.isPending(last), job.matches(last.state.header, state.plan)
         {
-            session.environment.warn(
-                "\(last.id) ended while the last run was interrupted, and this is its result; to start over, run the command again"
-            )
-            try await result.report(last, resumedBy: job.command(in: session))
-            guard !hasSameArguments(as: last.state.header, state.plan) else { return }
-            throw CommandFailure(.refused, "\(last.id) had other inputs or regions, and nothing has run now")
-                .alreadyShown
+            return try await showUnseen(last, state.plan, result)
         }
-        let (id, answers): (ExecutionID, GivenAnswers)
+        let id: ExecutionID
+        var attended: AttendedExecution
         if let open = state.openExecution, !preempts(open) {
-            (id, answers) = (open.id, try await resume(open, state))
+            id = open.id
+            attended = AttendedExecution(
+                id,
+                in: session,
+                answers: try await resume(open, state),
+                acceptedLoss: acceptedLoss
+            )
+            await attended.resume(open)
         } else {
-            (id, answers) = (state.nextExecution, try await start(state, result))
-            guard !isDryRun else { return }
+            id = state.nextExecution
+            attended = AttendedExecution(
+                id,
+                in: session,
+                answers: try await start(state, result),
+                acceptedLoss: acceptedLoss
+            )
         }
-        var attended = AttendedExecution(id, in: session, answers: answers, acceptedLoss: acceptedLoss)
+        guard !isDryRun else {
+            if options.junit ?? options.report != nil { session.environment.warn("a dry run writes no report") }
+            return
+        }
         let execution: Execution
         do throws(CommandFailure) { execution = try await attended.follow(isVerbose: isVerbose) } catch {
             let cause: String = Task.isCancelled ? CommandFailure.stoppedByOperator.message : error.message
@@ -50,18 +66,39 @@ struct StandaloneRun {
         try await result.report(execution, resumedBy: job.command(in: session))
     }
 
+    /// Succeeds only if this command is a retry of the one that has run it.
+    private func showUnseen(_ last: Execution, _ plan: Plan, _ result: RunResult) async throws(CommandFailure) {
+        let header: ExecutionHeader = last.state.header
+        let declared: [String] = (plan.scenario(header.scenario)?.inputs ?? []).map(\.id.rawValue)
+        let outputs = try GivenOutputs(inputs, declared: declared, runbook: header.runbook)
+        let isSame: Bool =
+            changedOptions(since: header, plan).isEmpty
+            && outputs.conflict(with: last.state, approving: Set(options.approve.flatMap(\.names))) == nil
+        let objection: String? =
+            !isSame ? "had other inputs or regions" : result.isRecent(last) ? nil : "ended over an hour ago"
+        // Output that stays broken must not block the next recovery.
+        if objection != nil { result.forgetPending() }
+        session.environment.warn(
+            "\(last.id) has ended unseen, because the last run was interrupted or its output was lost, and this is its result; to start over, run the command again"
+        )
+        try await result.report(last, resumedBy: job.command(in: session))
+        guard let objection else { return }
+        throw CommandFailure(.refused, "\(last.id) \(objection), and nothing has run now").alreadyShown
+    }
+
     /// A real recovery does not wait for an unfinished drill.
     private func preempts(_ open: Execution) -> Bool {
         if case .drill = job { false } else { open.state.header.kind == .drill }
     }
 
-    /// Whether the inputs and the target, as far as they are given, are those that the execution began with.
-    private func hasSameArguments(as header: ExecutionHeader, _ plan: Plan) -> Bool {
-        let hasSameInputs: Bool = (plan.scenario(header.scenario)?.inputs ?? []).allSatisfy { input in
-            inputs[input.id.rawValue].map { TypedInputs(session: session).matches($0, input, in: header) } ?? true
-        }
-        return hasSameInputs && target ?? header.target == header.target
-            && stoppedRegion ?? header.source == header.source
+    /// The given inputs and regions that differ from those that the execution began with.
+    private func changedOptions(since header: ExecutionHeader, _ plan: Plan) -> [String] {
+        var changed: [String] = (plan.scenario(header.scenario)?.inputs ?? []).filter { input in
+            inputs[input.id.rawValue].map { TypedInputs(session: session).matches($0, input, in: header) } == false
+        }.map { "--input \($0.id)" }
+        if target ?? header.target != header.target { changed.append("--to") }
+        if stoppedRegion ?? header.source != header.source { changed.append("--source-stopped") }
+        return changed
     }
 
     /// The missing fence matters only when another region takes over.
@@ -81,19 +118,26 @@ struct StandaloneRun {
         guard job.matches(header, state.plan), !isDryRun else {
             throw CommandFailure(.refused, "\(open.id) is not finished\n\(choices)")
         }
-        let answers = try GivenAnswers(
+        try await giveSecrets(among: header.secretInputs, of: header.scenario, header.application)
+        var answers = try GivenAnswers(
             options,
             inputs: inputs,
             declared: Array((header.inputs ?? [:]).keys),
             runbook: header.runbook,
             resumed: open
         )
-        guard answers.scenarioInputs.keys.allSatisfy({ header.inputs?[$0] != nil }),
-            hasSameArguments(as: header, state.plan)
-        else {
+        let unknown: [String] = answers.scenarioInputs.keys.sorted().filter { header.inputs?[$0] == nil }
+        let changed: [String] = (unknown.map { "--input \($0)" } + changedOptions(since: header, state.plan)).unique
+        guard changed.isEmpty else {
             throw CommandFailure(
                 .refused,
-                "\(open.id) is not finished, and began with other inputs or regions\n\(choices)"
+                "\(open.id) is not finished, and began with other inputs or regions (\(changed.joined(separator: ", ")))\n\(choices)"
+            )
+        }
+        if let conflict = answers.conflict(with: open.state) ?? conflictOverLoss(with: header) {
+            throw CommandFailure(
+                .refused,
+                "\(conflict); to change that, abandon \(open.id) and start again\n\(choices)"
             )
         }
         let isStrict: Bool = header.runbook.contains {
@@ -110,9 +154,34 @@ struct StandaloneRun {
         try await requireAcceptedLoss(of: open.state, state.plan)
         // The old side may have come back since.
         if header.isMove { try await confirmStopped(header.source, before: header.target) }
-        await session.engine.startAgents()
-        await session.engine.resume(open.id)
+        if reason != Self.noReason, reason != header.order?.reason {
+            answers.reason = reason
+            if answers.isEmpty { session.environment.warn("--reason: \(open.id) keeps the reason that it began with") }
+        }
         return answers
+    }
+
+    /// The steps read these options from the journal.
+    private func conflictOverLoss(with header: ExecutionHeader) -> String? {
+        if let acceptedLoss, let first = header.order?.acceptedLoss, acceptedLoss < first {
+            return "--accept-loss: \(header.id) began with \(first.text), which cannot be lowered"
+        }
+        guard overrides.contains(.unknownLoss), header.order?.overrides.contains(.unknownLoss) != true, !header.isMove,
+            header.runbook.contains(where: { $0.action.databaseAction == .promote })
+        else { return nil }
+        return "--override: \(header.id) began without unknown-loss"
+    }
+
+    /// The journal does not have them, so every process reads them again.
+    private func giveSecrets(among declared: [ScenarioInput]?, of scenario: ScenarioID, _ application: ApplicationID)
+        async throws(CommandFailure)
+    {
+        let secrets: [String: String] = try await session.environment.secrets(
+            for: declared ?? [],
+            besides: inputs,
+            isDryRun: isDryRun
+        )
+        if !secrets.isEmpty { await session.engine.hold(secrets: secrets, of: scenario, application) }
     }
 
     // MARK: Starting
@@ -220,6 +289,7 @@ struct StandaloneRun {
             }
             return .drill(drill, application: application, reason: reason)
         case .undo(let execution):
+            try await giveSecrets(among: scenario.inputs, of: scenario.id, application)
             var accepted: Duration?
             _ = try await preview { loss in
                 accepted = loss

@@ -1,5 +1,6 @@
 import Client
 import Domain
+import FoundationEssentials
 import OperatorAPI
 import Ports
 import Runbook
@@ -32,6 +33,7 @@ struct StandaloneSession: Sendable {
         opening open: @escaping StandaloneEngine.Open,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) {
+        environment.ignoreOutputSignals()
         let session = try StandaloneSession(command, file, open, environment)
         try await session.run { () async throws(CommandFailure) in try await command.run(standalone: session) }
     }
@@ -40,7 +42,11 @@ struct StandaloneSession: Sendable {
     func run(_ body: @escaping @Sendable () async throws(CommandFailure) -> Void) async throws(CommandFailure) {
         let failure: CommandFailure? = await withTaskGroup(of: CommandFailure?.self) { group in
             group.addTask {
-                do { try await engine.run() } catch { return CommandFailure(.failed, "\(error)") }
+                do { try await engine.run() } catch {
+                    // The body has the result. A failure to close the journal must not make a script repeat it.
+                    guard Task.isCancelled else { return CommandFailure(.failed, "\(error)") }
+                    environment.warn("\(error)")
+                }
                 return nil
             }
             group.addTask {
@@ -57,7 +63,9 @@ struct StandaloneSession: Sendable {
             }
             return first
         }
-        if let failure { throw failure }
+        guard var failure else { return }
+        failure.message = environment.context?.completing(failure.message) ?? failure.message
+        throw failure
     }
 
     private init(
@@ -90,6 +98,7 @@ struct StandaloneSession: Sendable {
         if access == .exclusive { try Self.requireNotMoved(plan.application, paths) }
         var environment: CommandEnvironment = base
         environment.embedded = engine
+        environment.context = CommandContext(root: HoldfastCommand.self, plan: plan, commands: commands, paths: paths)
         if access == .copy { environment.embedded = CopiedJournal(engine: engine) }
         self.environment = environment
     }
@@ -101,9 +110,22 @@ struct StandaloneSession: Sendable {
         _ open: StandaloneEngine.Open
     ) throws(PortError) -> (any StandaloneEngine, JournalAccess) {
         do throws(PortError) { return (try open(paths, application, command.access), command.access) } catch {
+            if error.code != .conditionFailed, let remedy = remedy(forUnwritable: paths) {
+                throw PortError(error.code, "\(error.message); \(remedy)")
+            }
             guard error.code == .conditionFailed, command.onlyReads else { throw error }
             return (try open(paths, application, .copy), .copy)
         }
+    }
+
+    /// A new journal would know nothing of an unfinished run, or of a move.
+    private static func remedy(forUnwritable paths: StandalonePaths) -> String? {
+        guard !FileManager.default.isWritableFile(atPath: paths.journal) else { return nil }
+        let root: String = URL(fileURLWithPath: paths.state).deletingLastPathComponent().path
+        let isHidden: Bool = TextFile.exists(root) && !FileManager.default.isExecutableFile(atPath: root)
+        return TextFile.exists(paths.state) || isHidden
+            ? "run this as a user who can write to \(root), or copy that directory and name the copy with --state-dir"
+            : "name a writable directory for the journal with --state-dir"
     }
 
     private static func requireNotMoved(_ application: ApplicationID, _ paths: StandalonePaths) throws(CommandFailure) {

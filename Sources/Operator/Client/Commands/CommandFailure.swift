@@ -8,7 +8,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
     /// Its raw value is the exit code (handbook, 4.2).
     package let outcome: OperatorAnswer.Outcome
     /// One line: what is wrong, and what to do.
-    package let message: String
+    package var message: String
     /// What the controller sent along with its refusal.
     package var view: OperatorView?
     /// Whether the output is already complete, so that scripts do not get a second JSON object.
@@ -68,7 +68,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
     )
 
     /// The user interrupted the command.
-    static let interrupted = CommandFailure(.failed, "stopped; commands that were sent continue, see holdfast status")
+    package static let interrupted = CommandFailure(.failed, "stopped; commands that were sent continue, see holdfast status")
 }
 
 extension CommandFailure {

@@ -4,8 +4,15 @@ import OperatorAPI
 /// A command that can be run, as opposed to one that only groups subcommands.
 package protocol RunnableCommand: ParsableCommand {
     var output: OutputOptions { get }
+    /// Whether it is run for its effect, and not for its output. Lost output then neither stops nor fails it, because
+    /// a script would repeat it.
+    var changesState: Bool { get }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure)
+}
+
+extension RunnableCommand {
+    package var changesState: Bool { (self as? any OperatorCommandSource)?.request.isQuestion == false }
 }
 
 /// A command line that stands for a single command to the controllers. The console can offer it as a button.

@@ -31,6 +31,14 @@ package struct ConnectionOptions: ParsableArguments, Sendable {
 
     package init() {}
 
+    /// The first of these options that was given.
+    package var givenOption: String? {
+        let values: KeyValuePairs<String, String?> = [
+            "--controller": controllers.first, "--cert": cert, "--key": key, "--ca": ca, "--config": config,
+        ]
+        return values.first { $0.value != nil }?.key
+    }
+
     /// Creates the client for the cluster.
     package func cluster(in environment: CommandEnvironment) throws(CommandFailure) -> Cluster {
         if let embedded = environment.embedded { return Cluster(embedded: embedded, in: environment) }

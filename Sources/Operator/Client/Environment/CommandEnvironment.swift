@@ -21,6 +21,10 @@ package struct CommandEnvironment: Sendable {
     package var validateCommands: (@Sendable (StandalonePaths, Plan) throws(PortError) -> Void)?
     /// The psql scripts for an application's fence inside PostgreSQL, given the agents' role.
     package var fenceScripts: (@Sendable (ApplicationID, _ role: String) -> (install: String, remove: String))?
+    /// What the commands in printed text need in order to work when pasted; `nil` if they need nothing.
+    package var context: CommandContext?
+    /// Keeps the process alive when its output can no longer be written.
+    package var ignoreOutputSignals: @Sendable () -> Void = {}
 
     /// Runs a shell script as root on a host.
     package typealias OnHost = @Sendable (_ host: String, _ script: String) async -> HostAnswer
@@ -55,7 +59,7 @@ package struct CommandEnvironment: Sendable {
     package var times: TimeText { TimeText(now: now) }
 
     package func print(_ lines: [StyledText]) {
-        let text = lines.map { $0.rendered(inColour: isOutputColoured) + "\n" }.joined()
+        let text = lines.map { $0.completed(for: context).rendered(inColour: isOutputColoured) + "\n" }.joined()
         if !text.isEmpty { terminal.write(text) }
     }
 
@@ -66,7 +70,9 @@ package struct CommandEnvironment: Sendable {
         let line = StyledText(word, ink) + StyledText(": ")
         let isColoured = isColourWanted && terminal.isErrorInteractive
         // A message may have several lines, such as the findings of a plan.
-        let rest = message.split(separator: "\n", omittingEmptySubsequences: false).map { StyledText($0).plain }
+        let rest = message.split(separator: "\n", omittingEmptySubsequences: false).map {
+            StyledText($0).completed(for: context).plain
+        }
         terminal.writeError(line.rendered(inColour: isColoured) + rest.joined(separator: "\n") + "\n")
     }
 

@@ -11,6 +11,8 @@ package protocol CommandTerminal: Sendable {
     var size: ScreenSize { get }
     /// Why a write to standard output failed; `nil` if none did, or if the reader closed the pipe.
     var outputFailure: String? { get }
+    /// Whether a write to standard output has failed for any reason.
+    var hasLostOutput: Bool { get }
 
     /// Writes to standard output at once.
     func write(_ text: String)
@@ -25,6 +27,12 @@ package protocol CommandTerminal: Sendable {
     func pressedKeys() -> [UInt8]
     /// The next input line outside full-screen mode. Never blocks.
     func typedLine() -> TypedLine
+    /// Shows or hides what is typed.
+    func setEcho(_ isOn: Bool)
+}
+
+extension CommandTerminal {
+    package var hasLostOutput: Bool { outputFailure != nil }
 }
 
 /// The result of polling for an input line.
@@ -56,7 +64,8 @@ package final class HostTerminal: CommandTerminal {
     package let isErrorInteractive: Bool
     /// The terminal settings from before full-screen mode.
     private let saved = Mutex<termios?>(nil)
-    private let failure = Mutex<String?>(nil)
+    /// The `errno` of the first failed write to standard output.
+    private let failure: Mutex<Int32?> = Mutex(nil)
 
     /// - Parameter type: the value of `TERM`.
     package init(type: String?) {
@@ -73,12 +82,16 @@ package final class HostTerminal: CommandTerminal {
         return ScreenSize(columns: Int(size.ws_col), rows: Int(size.ws_row))
     }
 
-    package var outputFailure: String? { failure.withLock { $0 } }
+    /// EPIPE is not a failure: a reader such as `head` has read all it needs.
+    package var outputFailure: String? {
+        failure.withLock { $0 }.flatMap { $0 == EPIPE ? nil : String(cString: strerror($0)) }
+    }
+
+    package var hasLostOutput: Bool { failure.withLock { $0 != nil } }
 
     package func write(_ text: String) {
-        // EPIPE is not a failure: a reader such as `head` has read all it needs.
-        guard let error = Self.write(text, to: STDOUT_FILENO), error != EPIPE else { return }
-        failure.withLock { $0 = $0 ?? String(cString: strerror(error)) }
+        guard let error = Self.write(text, to: STDOUT_FILENO) else { return }
+        failure.withLock { $0 = $0 ?? error }
     }
 
     package func writeError(_ text: String) { _ = Self.write(text, to: STDERR_FILENO) }
@@ -118,6 +131,14 @@ package final class HostTerminal: CommandTerminal {
     package func leaveScreen() {
         guard var settings = saved.withLock({ $0.take() }) else { return }
         write("\u{1B}[?25h\u{1B}[?1049l")
+        tcsetattr(STDIN_FILENO, TCSAFLUSH, &settings)
+    }
+
+    package func setEcho(_ isOn: Bool) {
+        var settings = termios()
+        guard tcgetattr(STDIN_FILENO, &settings) == 0 else { return }
+        settings.c_lflag = isOn ? settings.c_lflag | tcflag_t(ECHO) : settings.c_lflag & ~tcflag_t(ECHO)
+        // The rest of a pasted secret must reach neither the next prompt nor the shell.
         tcsetattr(STDIN_FILENO, TCSAFLUSH, &settings)
     }
 

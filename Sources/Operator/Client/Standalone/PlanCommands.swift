@@ -19,8 +19,10 @@ package struct PlanCommands: Sendable {
         } else {
             words += ["--plan", path]
         }
-        return (["holdfast"] + words + (stateDirectory.map { ["--state-dir", $0] } ?? [])).map(ShellText.word)
-            .joined(separator: " ")
+        if let directory = stateDirectory {
+            words += ["--state-dir", directory.hasPrefix("-") ? "./\(directory)" : directory]
+        }
+        return (["holdfast"] + words).map(ShellText.word).joined(separator: " ")
     }
 
     package static func hasExtension(_ name: String) -> Bool {

@@ -98,7 +98,8 @@ package struct FollowLog: Hashable, Sendable {
 
     /// A line that a hook printed.
     package static func line(_ line: OutputLine) -> StyledText {
-        StyledText("  \(line.step) │ ", .faint) + StyledText(line.text, line.warning == nil ? .plain : .warning)
+        StyledText("  \(line.step) │ ", .faint)
+            + StyledText(line.text, line.warning == nil ? .plain : .warning).verbatim
     }
 }
 

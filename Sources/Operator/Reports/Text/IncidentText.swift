@@ -35,7 +35,8 @@ package enum IncidentText {
         var table = Table("WHEN", "WHO", "WHAT")
         for entry in incident.timeline {
             let who = entry.by.map { StyledText($0.rawValue, .accent) } ?? StyledText("holdfast", .faint)
-            table.add(lines: [[StyledText(times.clock(entry.at), .faint)], [who], StyledText.lines(of: entry.text)])
+            let text: [StyledText] = StyledText.lines(of: entry.text).map { entry.by == nil ? $0 : $0.verbatim }
+            table.add(lines: [[StyledText(times.clock(entry.at), .faint)], [who], text])
         }
         let map: [StyledText] =
             incident.map.map { ["", StyledText("when it was opened:", .faint)] + MapText($0).compact } ?? []

@@ -121,8 +121,15 @@ extension ApplicationOptions {
             try WebPage(text, closed: writes)
         }
         let startup = try await startup(interview)
-        let takeOver = try await interview.answer(Questions.takeOver, given: takeOver) { text in
-            text.split(whereSeparator: \.isWhitespace).map(String.init)
+        let takeOver = try await interview.answer(Questions.takeOver, given: takeOver) {
+            (text: String) throws(CommandFailure) -> [String] in
+            guard !text.contains(where: { "'\"`$;|&<>".contains($0) }) else {
+                throw CommandFailure(
+                    .usage,
+                    "no shell runs this command: put quotes, variables and operators in a script, and name that"
+                )
+            }
+            return text.split(whereSeparator: \.isWhitespace).map(String.init)
         }
         return ApplicationOutline(
             application: application,

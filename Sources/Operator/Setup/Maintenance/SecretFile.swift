@@ -20,7 +20,10 @@ struct SecretFile {
             )
         }
         guard !name.contains(/(^|\.)database(-source)?\.dsn$/) else {
-            throw CommandFailure(.usage, "\(name) differs between hosts: use holdfast rotate-secret postgres")
+            throw CommandFailure(
+                .usage,
+                "\(name) differs between hosts: use holdfast rotate-secret postgres --reason WHY"
+            )
         }
         // Bundles are edited line by line.
         let read: String = try TextFile.read(path).replacing("\r\n", with: "\n")

@@ -58,7 +58,7 @@ private struct PKIInitCommand: RunnableCommand {
                 StyledText(message),
                 StyledText("keep \(directory.keyFile) safe and off the hosts: it can issue a certificate for anybody"),
                 StyledText("copy to every host: \(directory.certificateFile) and \(directory.listFile)"),
-                StyledText("next: holdfast pki issue controller ID --dns NAME --dir \(directory.path)"),
+                StyledText("next: holdfast pki issue controller ID --dns NAME --dir \(ShellText.word(directory.path))"),
             ])
         case .json:
             let report = ActionReport(outcome: .done, message: message, view: nil)

@@ -176,6 +176,10 @@ actor EmbeddedCluster: StandaloneEngine {
 
     func resume(_ execution: ExecutionID) async { await controller.resume(execution) }
 
+    func hold(secrets: [String: String], of scenario: ScenarioID, _ application: ApplicationID) async {
+        await controller.hold(secrets: secrets, of: scenario, application)
+    }
+
     /// It counts attempts, not time, which also passes while a laptop is closed.
     private func committedState() async throws(PortError) -> ClusterState {
         for attempt in 0..<6000 {

@@ -45,7 +45,10 @@ import Testing
 
     @Test func withoutAnyPlanTheRefusalSaysSo() {
         let state = ClusterState()
-        #expect(state.unknownName(in: .objectivesHistory("app")) == "app has no applied plan: holdfast plan apply FILE")
+        #expect(
+            state.unknownName(in: .objectivesHistory("app"))
+                == "app has no applied plan: holdfast plan apply FILE --reason WHY"
+        )
         #expect(
             state.unknownName(in: .explain(region: "a")) == "no applied plan has a region a: holdfast status lists them"
         )

@@ -94,7 +94,7 @@ extension RestoreInPlaceTests {
         cluster.introduce("a1") { $0.hooks += ["postgres.fence.main", "postgres.promote.spare"] }
         cluster.agents["a1"]?.hookEnding = .failed(exitCode: 1, summary: "no")
         cluster.run(for: .seconds(2))
-        try Self.run(cluster)
+        try Self.run(cluster) { $0.acceptedLoss = .seconds(10) }
         let began = cluster.wall
         func limit(after command: OperatorCommand) -> PromotionLimit? {
             _ = cluster.ask(command)
@@ -103,6 +103,8 @@ extension RestoreInPlaceTests {
             return PromotionLimit(Dictionary(uniqueKeysWithValues: variables))
         }
         cluster.run(for: .seconds(5))
+        let lowered = cluster.ask(.skip("app-1", step: "fence", reason: "gone", acceptedLoss: .seconds(1)))
+        #expect(lowered?.message.contains("cannot be lowered") == true)
         let first = try #require(limit(after: .skip("app-1", step: "fence", reason: "gone")))
         #expect(first.allowed == .seconds(10) && first.writesEnded <= began)
         #expect(

@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 from testbed.hosts.host import Diary, Host, overlay
+from testbed.suites.standalone.printed import standalone_defects
 from testbed.support.answer import Answer
 from testbed.support.claims import wait_for
 from testbed.support.programs import DEADLINE, Failure, Program, run
@@ -35,6 +36,14 @@ class Laptop(Host):
 
     def add_user(self, name: str) -> None:
         run("useradd", "--no-log-init", "--create-home", "--home-dir", self.directory / name, "--shell", "/bin/sh", name)
+
+    def type(self, command: str, text: str = "", is_noted: bool = True) -> Answer:
+        """Also fails if Holdfast prints a command that would not work when pasted."""
+        answer: Answer = super().type(command, text, is_noted)
+        output: str = answer.error if "--output json" in command else answer.text + answer.error
+        if defects := list(standalone_defects(command, output, self.binaries)):
+            raise Failure(f"`{command}` prints commands that do not work: {'; '.join(defects)}")
+        return answer
 
     def conclude(self) -> None:
         Program.end_all()

@@ -1,0 +1,56 @@
+"""A corrected value, a decision between two attempts, output on a full disk, and a directory that cannot be written."""
+
+import re
+
+from testbed.suites.standalone.laptop import Terminal
+from testbed.support.answer import DONE, FAILED, REFUSED, USAGE, expect
+
+SECONDS = 8
+PLAN = """
+version: 1
+application: shop
+regions: {home: {role: active}}
+scenarios:
+  rebuild:
+    runbook:
+      - {id: rent, uses: manual, with: {instructions: Rent a host.}, outputs: [host]}
+      - {id: spare, uses: manual, with: {instructions: Rent another.}, outputs: [host], needs: rent}
+      - {id: load, uses: hook, with: {hook: load, parameters: {hosts: "{{steps.rent.outputs.host}} {{steps.spare.outputs.host}}"}}, needs: spare}
+  flaky:
+    runbook:
+      - {id: flaky, uses: hook, with: {hook: flaky}, retry: {attempts: 3, backoff: 5m, longest_backoff: 5m}}
+"""
+COMMANDS = """
+hooks:
+  load: {run: 'echo "$HOLDFAST_HOSTS" >>effects'}
+  flaky: {run: 'echo flaky >>effects; exit 1'}
+"""
+RUN = "holdfast run 'the kit/shop.yaml' rebuild --state-dir 'the state'"
+
+
+def run(laptop):
+    laptop.do("mkdir 'the kit'")
+    for name, text in {"shop.yaml": PLAN, "shop.commands.yaml": COMMANDS}.items():
+        laptop.write(f"the kit/{name}", text)
+    laptop.do("touch 'the kit/effects'; chmod -w 'the kit'")
+    laptop.type("holdfast run 'the kit/shop.yaml' rebuild").must_be(FAILED, "--state-dir")
+
+    waiting = laptop.type(f"{RUN} --approve rent --input host=a --accept-loss 1h").must_be(REFUSED)
+    for options, code, words in [
+        ("--approve rent,spare --input host=b", REFUSED, "write spare.host"),
+        ("--retry rent", USAGE, "has succeeded"),
+        ("--skip spare", USAGE, "--approve"),
+        ("--accept-loss 1m", REFUSED, "cannot be lowered"),
+    ]:
+        laptop.type(f"{RUN} {options}").must_be(code, words)
+    confirm = re.search("to confirm spare: (.*)…", waiting.error)[1]
+    laptop.type(f"{confirm}b >/dev/full").must_be(DONE, "output is incomplete")
+    laptop.type(f"{confirm}b >/dev/full").must_be(DONE, "ended unseen")
+    laptop.type(f"{laptop.preload('tomorrow')} {RUN}").must_be(REFUSED, "nothing has run now")
+
+    flaky = RUN.replace("rebuild", "flaky")
+    terminal = Terminal(laptop, flaky)
+    terminal.answer("to be retried", "\x03")
+    terminal.end().must_be(FAILED)
+    laptop.do(f"{flaky} --skip flaky")
+    expect(laptop.lines("the kit/effects") == ["a b", "flaky"], "each step ran once")
