@@ -34,7 +34,7 @@ class Programs:
 
     def __init__(self, binaries: Path, directory: Path) -> None:
         self.binaries, self.directory = binaries, directory
-        for folder in DEPLOY, TESTBED, ROOT / "Tests/prove":
+        for folder in DEPLOY, TESTBED, ROOT / "Tests/prove", ROOT / "Tests/Support/MockAWS/Server":
             shutil.copytree(folder, directory / folder.relative_to(ROOT))
         # The scripts do not cache the bytecode of these files.
         compileall.compile_dir(directory / TESTBED.relative_to(ROOT), quiet=1)
