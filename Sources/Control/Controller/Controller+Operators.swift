@@ -27,7 +27,8 @@ extension Controller {
             case .refused(let answer): reply(answer, to: number)
             case .admitted(let name):
                 requests.note(command.names, of: number)
-                await carryOut(command, key: try call.idempotencyKey(of: name), by: name, for: number)
+                let key: IdempotencyKey? = try call.idempotencyKey(of: name, in: machine?.cluster)
+                await carryOut(command, key: key, by: name, for: number)
             }
         } catch {
             reply(
@@ -264,9 +265,12 @@ extension Controller: LinkHandler {
 }
 
 extension OperatorCall {
-    fileprivate func idempotencyKey(of name: OperatorName) throws -> IdempotencyKey? {
-        guard let key, !command.isQuestion else { return nil }
-        let body = String(decoding: try OperatorJSON.body(of: OperatorCall(command)), as: UTF8.self)
+    fileprivate func idempotencyKey(of name: OperatorName, in cluster: ClusterState?) throws -> IdempotencyKey? {
+        guard let key, let cluster, !command.isQuestion else { return nil }
+        let body = String(
+            decoding: try OperatorJSON.body(of: OperatorCall(cluster.withoutSecrets(command))),
+            as: UTF8.self
+        )
         return IdempotencyKey(by: name, text: key, order: String(body.fingerprint, radix: 16))
     }
 }

@@ -9,6 +9,11 @@ extension Controller {
 
     package func resume(_ execution: ExecutionID) { handle(.resumeRequested(execution)) }
 
+    /// Keeps the values of a scenario's secret inputs in memory.
+    package func hold(secrets: [String: String], of scenario: ScenarioID, _ application: ApplicationID) {
+        handle(.secretsGiven(SecretValues(secrets), scenario, application))
+    }
+
     package nonisolated func ownership(of group: DNSGroup, _ state: ApplicationState) async -> DNSOwnership {
         var task: DNSTask = state.dnsTask(for: group)
         task.token.epoch = DNSToken.standaloneEpoch

@@ -8,16 +8,21 @@ struct TypedInputs {
 
     private var path: String { "\(session.paths.state)/typed-inputs" }
 
-    /// Resolves the times once, for both the preview and the run.
+    /// Resolves the times once, for both the preview and the run, and adds the secret inputs.
     func resolve(_ typed: [String: String], of scenario: Scenario, _ application: ApplicationID, isDryRun: Bool)
         async throws(CommandFailure) -> [String: String]
     {
+        let secrets: [String: String] = try await session.environment.secrets(
+            for: scenario.inputs ?? [],
+            besides: typed,
+            isDryRun: isDryRun
+        )
         let values: [String: String] = try await session.cluster.resolvingTimes(
             in: typed,
             of: scenario,
             application,
             now: session.environment.now
-        )
+        ).merging(secrets) { $1 }
         let lines: [String] = typed.sorted(by: <).compactMap { name, text in
             values[name].flatMap { $0 == text ? nil : Self.line(name, text, $0) }
         }

@@ -65,7 +65,8 @@ struct WorkingAgent {
             ledger: hooks.ledger,
             configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place),
             configurationFile: URL(filePath: path).path,
-            acceptsRepeatedAcks: true
+            acceptsRepeatedAcks: true,
+            hidesSecrets: true
         )
         let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
         logger.warn(of: tls)

@@ -31,6 +31,7 @@ final class FakeTerminal: CommandTerminal {
 
     func write(_ text: String) { state.withLock { $0.output += text } }
     func writeError(_ text: String) { state.withLock { $0.error += text } }
+    func setEcho(_ isOn: Bool) { writeError(isOn ? "[echo]" : "[no echo]") }
     func enterScreen() { state.withLock { $0.hasScreen = true } }
     func leaveScreen() { state.withLock { $0.hasScreen = false } }
 

@@ -40,6 +40,11 @@ extension AdminRequests {
         {
             return answer(request, .refused, refusal)
         }
+        if plan.scenarios.contains(where: { $0.inputs?.secrets.isEmpty == false }),
+            let refusal = context.refusal(ofKinds: JournalKinds.secretInputs)
+        {
+            return answer(request, .refused, refusal)
+        }
         if plan.needsRestoreKinds, let refusal = context.refusal(ofKinds: JournalKinds.restores) {
             return answer(request, .refused, refusal)
         }

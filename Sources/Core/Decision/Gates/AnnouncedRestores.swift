@@ -46,7 +46,8 @@ extension ApplicationState {
             source: region(assignment.region),
             target: region(target ?? assignment.region)
         )
-        scope.inputs = (try? scenario.inputs?.values(from: inputs ?? [:])) ?? [:]
+        scope.inputs = (try? scenario.inputs?.publicValues(from: inputs ?? [:])) ?? [:]
+        for input in scenario.inputs?.secrets ?? [] { scope.inputs[input.id.rawValue] = ScenarioInput.secretMark }
         return scope
     }
 }

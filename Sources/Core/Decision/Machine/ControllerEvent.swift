@@ -25,6 +25,8 @@ extension ControllerMachine {
         case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
         /// A standalone controller continues an open execution only on request.
         case resumeRequested(ExecutionID)
+        /// A standalone run has read the secret inputs of the scenario that it resumes or undoes.
+        case secretsGiven(SecretValues, ScenarioID, ApplicationID)
         case stepEnded(HookKey, Execution.TryResult)
         case stepInspected(HookKey, Execution.Inspection)
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
@@ -73,7 +75,7 @@ extension ControllerMachine.Event {
         case .ticked, .storeAnswered, .storeFailed, .agentMessageReceived(_, _, .report): true
         case .snapshotChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
             .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
-            .dnsAdopted, .resumeRequested,
+            .dnsAdopted, .resumeRequested, .secretsGiven,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
             .storeProbed, .storeTidied, .certificateShown, .ownCertificatesChecked,
             .notifiedWithoutQuorum, .notificationEnded, .stopRequested, .left, .forgotten:

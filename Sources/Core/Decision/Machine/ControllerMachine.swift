@@ -88,6 +88,8 @@ package struct ControllerMachine: Sendable {
         case .certificateShown(let peer, let problem): alerting(.certificateShown(peer, problem))
 
         case .resumeRequested(let execution): recovery(.resumeRequested(execution))
+        case .secretsGiven(let values, let scenario, let application):
+            recovery(.secretsGiven(values, scenario, application))
         case .stepEnded(let key, let result): recovery(.stepEnded(key, result))
         case .stepInspected(let key, let inspection): recovery(.stepInspected(key, inspection))
         case .dnsSeen(let task, let observation, let isAfterRepair):

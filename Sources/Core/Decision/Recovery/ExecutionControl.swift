@@ -13,6 +13,10 @@ extension Recovery {
         if case .retryRequested(let step, _, _) = event, before.hasSucceeded(step) {
             return answer(request, .done, "step \(step) has succeeded already")
         }
+        if let loss = command.acceptedLoss, let first = before.header.order?.acceptedLoss, loss < first {
+            let problem: String = "\(id) began with --accept-loss \(first.text), which cannot be lowered"
+            return answer(request, .refused, "\(problem); remove the option, or abort \(id) and start again")
+        }
         notePresent(of: &execution)
         let result = execution.handle(event, at: now)
         if case .skipRequested(let step, _, _) = event, result.refusal == nil,
@@ -52,10 +56,16 @@ extension Recovery {
         }
     }
 
-    /// Whether the given values are valid. If not, it answers the request.
-    mutating func accepts(_ given: [String: String]?, as inputs: [ScenarioInput]?, for request: RequestNumber) -> Bool {
+    /// Whether the given values are valid. If not, it answers the request. A dry run needs no secrets.
+    mutating func accepts(
+        _ given: [String: String]?,
+        as inputs: [ScenarioInput]?,
+        isDryRun: Bool = false,
+        for request: RequestNumber
+    ) -> Bool {
         do throws(InvalidInputs) {
-            _ = try (inputs ?? []).values(from: given ?? [:])
+            let inputs: [ScenarioInput] = inputs ?? []
+            _ = try isDryRun ? inputs.publicValues(from: given ?? [:]) : inputs.values(from: given ?? [:])
             return true
         } catch {
             answer(request, .usage, error.message)
@@ -87,9 +97,13 @@ extension Recovery {
             record(.question(.answered(question: id, isApproved: isApproved, by: name, reason: reason)))
             next = "holdfast drill list"
         case .step(let execution, _):
+            if isApproved, let header = cluster.executions[execution]?.state.header {
+                holdSecrets(among: inputs, as: question.inputs, of: header.scenario, header.application)
+            }
+            let recorded: [String: String]? = inputs.map((question.inputs ?? []).withoutSecrets)
             advance(
                 execution,
-                .answered(id, isApproved: isApproved, by: name, reason: reason, inputs: isApproved ? inputs : nil)
+                .answered(id, isApproved: isApproved, by: name, reason: reason, inputs: isApproved ? recorded : nil)
             )
             next = "holdfast executions follow \(execution)"
         }

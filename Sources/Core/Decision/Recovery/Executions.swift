@@ -46,9 +46,10 @@ extension Recovery {
             prepared: prepared
         )
         // Commands and lint have validated them.
-        header.inputs = try? scenario.inputs?.values(
+        header.inputs = try? scenario.inputs?.publicValues(
             from: inputs ?? (order ?? preparing?.operatorRequest)?.inputs ?? [:]
         )
+        if let secret = scenario.inputs?.secrets, !secret.isEmpty { header.secretInputs = secret }
         let occasion = RestoreOccasion(
             runbook: header.runbook,
             scope: header.scope,
@@ -64,7 +65,12 @@ extension Recovery {
             header.runbook = header.runbook.namingCopies("\(header.id)-\(String(now.wall.milliseconds, radix: 36))")
         }
         if source == target { header.runbook = header.runbook.confirmingRejoins }
-        var (execution, outcome) = Execution.start(header, hookAgents: monitoring.hookAgents(for: application), at: now)
+        var (execution, outcome) = Execution.start(
+            header,
+            hookAgents: monitoring.hookAgents(for: application),
+            hasSecrets: secrets(of: header) != nil,
+            at: now
+        )
         execution.isStandalone = settings.isStandalone
         adopt(execution, outcome)
         return header.id
@@ -84,6 +90,7 @@ extension Recovery {
         let header = execution.state.header
         execution.isStandalone = settings.isStandalone
         execution.hookAgents = monitoring.hookAgents(for: header.application)
+        execution.hasSecrets = secrets(of: header) != nil
         execution.pendingHealth = monitoring.pendingHealth(after: header)
         execution.checksPassedAt = [:]
         for check in execution.awaitedChecks {

@@ -9,7 +9,7 @@ extension Recovery {
         }
         if let denial = gates.lossDenial(of: request) {
             // A failed compensation ends its execution.
-            let command: String = "holdfast executions undo \(request.key.execution)"
+            let command: String = "holdfast executions undo \(request.key.execution) --reason …"
             let remedy: String = request.isCompensation ? "add that to \(command)" : "retry the step with that"
             return refuse(request, "denied: \(denial); \(remedy)")
         }
@@ -20,8 +20,20 @@ extension Recovery {
                 ?? "no agent of \(region) that has the hook \(hook.hook) is connected"
             return end(request.key, .failed(reason: absence))
         }
+        guard !wouldExposeSecrets(request, on: agent) else {
+            return refuse(request, "agent \(agent) is too old to hide secret inputs; upgrade it")
+        }
+        let sent: HookRequest = addingSecrets(to: hook, for: agent)
+        if !settings.isStandalone, let defect = HookValues.defect(inParameters: sent.parameters, secrets: sent.secrets)
+        {
+            return refuse(request, defect)
+        }
         hooks.noteSent(hook, to: agent)
-        emit(.send(.hookOrder(hook), to: agent))
+        send(hook, to: agent)
+    }
+
+    private mutating func send(_ hook: HookRequest, to agent: AgentID) {
+        emit(.send(.hookOrder(addingSecrets(to: hook, for: agent)), to: agent))
     }
 
     /// Only the agent that received the request knows its outcome: the journal names that agent.
@@ -35,7 +47,7 @@ extension Recovery {
             agent: agent,
             deadline: now.instant + Self.inspectionGracePeriod
         )
-        if monitoring.agents[agent]?.isConnected == true { emit(.send(.hookOrder(hook), to: agent)) }
+        if monitoring.agents[agent]?.isConnected == true { send(hook, to: agent) }
     }
 
     /// A disconnected agent is back within this time. Shorter than an execution's own inspection timeout, so that the
@@ -81,12 +93,12 @@ extension Recovery {
     mutating func askAgainAboutHooks(of agent: AgentID) {
         guard isLeader else { return }
         for request in hooks.requests(of: agent) {
-            emit(.send(.hookOrder(request.asInspection), to: agent))
+            send(request.asInspection, to: agent)
         }
         for (key, inspection) in hooks.inspections.sorted(by: { $0.key < $1.key })
         where inspection.agent == agent {
             guard let request = hookRequest(inspection.request, purpose: .inspect) else { continue }
-            emit(.send(.hookOrder(request), to: agent))
+            send(request, to: agent)
             let deadline = now.instant + Self.inspectionGracePeriod
             hooks.inspections[key]?.deadline = deadline
         }

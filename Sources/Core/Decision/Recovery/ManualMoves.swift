@@ -36,12 +36,15 @@ extension Recovery {
             return finish(unfinished, state, moveRequest, for: request, by: name)
         }
         let target = moveRequest.target ?? (moveRequest.kind == .failback ? state.plan.home : nil)
+        let scenario: Scenario? = state.plan.movingScenario(for: moveRequest.cause(by: name, for: drill))
+        var recorded: MoveRequest = moveRequest
+        recorded.inputs = moveRequest.inputs.map((scenario?.inputs ?? []).withoutSecrets)
         let intent = Intent(
             application: moveRequest.application,
-            cause: moveRequest.cause(by: name, for: drill),
+            cause: recorded.cause(by: name, for: drill),
             target: target
         )
-        guard accepts(moveRequest.inputs, as: state.plan.movingScenario(for: intent.cause)?.inputs, for: request) else {
+        guard accepts(moveRequest.inputs, as: scenario?.inputs, isDryRun: moveRequest.dryRun, for: request) else {
             return
         }
         if !moveRequest.dryRun { preempt(for: intent) }
@@ -49,6 +52,7 @@ extension Recovery {
         for index in denials.indices where denials[index].gate == .targetHealth {
             denials[index].reason += remark(onHealing: best ?? target, state)
         }
+        if let scenario, let best { denials += gates.secretDenials(of: scenario, state, to: best) }
         if denials.isEmpty, let best {
             guard let found = probeCatchUp(of: best, for: intent, owner: .request(request)) else {
                 guard deferredMoves.count < Self.maxDeferredMoves else {
@@ -74,6 +78,9 @@ extension Recovery {
                 "would move \(moveRequest.application) to \(chosen)\(needless)",
                 body: .move(view)
             )
+        }
+        if let scenario {
+            holdSecrets(among: moveRequest.inputs, as: scenario.inputs, of: scenario.id, intent.application)
         }
         (view.preparation, view.proposal) = begin(intent, moveTo: chosen)
         if view.preparation != nil {
@@ -172,7 +179,7 @@ extension Recovery {
             scenario.inputs?.contains { $0.id.rawValue == name } == true
         }
         let inputs = earlier.merging(moveRequest.inputs ?? [:]) { $1 }
-        guard accepts(inputs, as: scenario.inputs, for: request) else { return }
+        guard accepts(inputs, as: scenario.inputs, isDryRun: moveRequest.dryRun, for: request) else { return }
         var view = moveView(moveRequest, moveRequest.cause(by: name), state, region, [])
         // Clients follow the execution that comes after this epoch.
         (view.source, view.epoch) = (move.source, Epoch(state.assignment.epoch.rawValue - 1))
@@ -185,6 +192,7 @@ extension Recovery {
             of: move,
             keepsRecoveryPoints: !moveRequest.overrides.contains(.unknownLoss)
         )
+        holdSecrets(among: inputs, as: scenario.inputs, of: scenario.id, application)
         var passedOver: [PreparedStep] = []
         if move.isRollback { (scenario, passedOver) = scenario.rollingBack(from: move.source, at: now.wall) }
         let prepared = passedOver + (cluster.executions[move.id]?.state.promotions(in: scenario.runbook) ?? [])

@@ -17,7 +17,7 @@ extension Recovery {
                 """
             return answer(request, .usage, message)
         }
-        guard accepts(run.inputs, as: scenario.inputs, for: request) else { return }
+        guard accepts(run.inputs, as: scenario.inputs, isDryRun: run.dryRun, for: request) else { return }
         if let refusal = gates.refusal(of: run.overrides) { return answer(request, .refused, refusal) }
         if run.restoreOnly {
             (scenario.runbook, scenario.restores) = (scenario.runbook.untilRestored, [])
@@ -29,12 +29,13 @@ extension Recovery {
                 return answer(request, .refused, "the restore needs \(step.id), which may change production; \(remedy)")
             }
         }
+        let recorded: [String: String] = (scenario.inputs ?? []).withoutSecrets(run.inputs)
         let order = Attribution(
             by: name,
             reason: run.reason,
             acceptedLoss: run.acceptedLoss,
             overrides: run.overrides,
-            inputs: run.inputs.isEmpty ? nil : run.inputs
+            inputs: recorded.isEmpty ? nil : recorded
         )
         let assessment = gates.assessRestores(of: scenario, state, order: order, isRestoreOnly: run.restoreOnly)
         var view = preview(of: scenario, state)
@@ -49,6 +50,9 @@ extension Recovery {
                     override: .readiness
                 )
             }
+        }
+        if view.denials.isEmpty, !run.dryRun {
+            holdSecrets(among: run.inputs, as: scenario.inputs, of: id, application)
         }
         begin(scenario, state, view, order: order, isRestoreOnly: run.restoreOnly, dryRun: run.dryRun, for: request)
     }
@@ -80,6 +84,7 @@ extension Recovery {
             runbook: runbook
         )
         scenario.inputs = header.inputs?.sorted(by: <).map { ScenarioInput(id: InputID($0), defaultValue: $1) }
+        scenario.inputs? += header.secretInputs ?? []
         var view = preview(of: scenario, state)
         view.steps.removeAll { step in done.contains { $0.step == step } }
         view.changes = [

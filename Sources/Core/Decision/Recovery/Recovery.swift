@@ -12,6 +12,7 @@ struct Recovery: Layer {
         indirect case planEnding(Plan)
         case found(Monitoring.Finding)
         case resumeRequested(ExecutionID)
+        case secretsGiven(SecretValues, ScenarioID, ApplicationID)
         case stepEnded(HookKey, Execution.TryResult)
         case stepInspected(HookKey, Execution.Inspection)
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
@@ -36,6 +37,7 @@ struct Recovery: Layer {
     var votedAt: [ApplicationID: Instant] = [:]
     /// The losses accepted with a retry or a skip. A new leader asks again.
     var acceptedLosses: [ExecutionID: Duration] = [:]
+    var heldSecrets: [ApplicationID: [ScenarioID: SecretValues]] = [:]
 
     var monitoring: Monitoring { _read { yield alerting.monitoring } }
     var context: ControllerContext {
@@ -75,7 +77,7 @@ struct Recovery: Layer {
             (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDispatcher())
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             (votedAt, acceptedLosses, fencingHooks) = ([:], [:], FencingHooks())
-            (overdueMoves, catchUps, deferredMoves) = (OverdueMoves(), [:], [])
+            (overdueMoves, catchUps, deferredMoves, heldSecrets) = (OverdueMoves(), [:], [], [:])
         case .planReplaced(let before, let plan):
             notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
@@ -84,6 +86,7 @@ struct Recovery: Layer {
         case .planEnding(let plan): retire(plan)
         case .found(let finding): act(on: finding)
         case .resumeRequested(let execution): advance(execution, .resumed)
+        case .secretsGiven(let values, let scenario, let application): heldSecrets[application] = [scenario: values]
         case .stepEnded(let key, let result): advance(key.execution, .ended(key, result))
         case .stepInspected(let key, let inspection): advance(key.execution, .inspected(key, inspection))
         case .dnsSeen(let task, let observation, let isAfterRepair):
@@ -125,6 +128,7 @@ struct Recovery: Layer {
         if context.olderMember == nil, !settings.isStandalone { watchObstacles() }
         wakeExecutions()
         watchHooks()
+        forgetUnusedSecrets()
         watchDNS()
         expireFreezes()
     }

@@ -35,6 +35,8 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package var prepared: [PreparedStep]?
     /// The values of the scenario's inputs; `nil` if it has none.
     package var inputs: [String: String]?
+    /// The inputs whose values are not recorded; `nil` if there are none.
+    package var secretInputs: [ScenarioInput]?
     /// For a move, the most that it loses, as estimated at its commit; `nil` if that is unknown.
     package var lossBound: Duration?
 

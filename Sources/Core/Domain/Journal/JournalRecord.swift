@@ -196,7 +196,7 @@ extension JournalEvent: Codable {
 package enum JournalKinds {
     /// Increment it with every new kind of event or subject, and define the fallback for older readers in
     /// ``JournalEvent/readable(by:)``.
-    package static let newest = 9
+    package static let newest = 10
     /// The first version that has all pages, follow-ups and approvals.
     package static let people = 3
     /// The first version that has tokens and idempotency keys.
@@ -211,6 +211,8 @@ package enum JournalKinds {
     package static let supervision: Int = 8
     /// The first version that has the overrides `suspect-backup` and `skew`.
     package static let recoveryPoints: Int = 9
+    /// The first version that keeps secret inputs out of the journal.
+    package static let secretInputs: Int = 10
 }
 
 extension JournalEvent {

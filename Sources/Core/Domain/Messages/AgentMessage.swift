@@ -34,6 +34,8 @@ package struct AgentHello: Hashable, Sendable {
     package var configurationFile: String?
     /// Whether it handles a second answer to a report (safety contract, 3.1 rules 1 and 2).
     package var acceptsRepeatedAcks: Bool
+    /// Whether it honours ``HookRequest/secrets``. No other agent is sent one.
+    package var hidesSecrets: Bool
 
     package init(
         process: ProcessNumber,
@@ -48,7 +50,8 @@ package struct AgentHello: Hashable, Sendable {
         shortages: [Shortage] = [],
         configurationDefect: String? = nil,
         configurationFile: String? = nil,
-        acceptsRepeatedAcks: Bool = false
+        acceptsRepeatedAcks: Bool = false,
+        hidesSecrets: Bool = false
     ) {
         self.process = process
         self.version = version
@@ -63,6 +66,7 @@ package struct AgentHello: Hashable, Sendable {
         self.configurationDefect = configurationDefect
         self.configurationFile = configurationFile
         self.acceptsRepeatedAcks = acceptsRepeatedAcks
+        self.hidesSecrets = hidesSecrets
     }
 
     /// The longest interval between an agent's attempts to reconnect to a controller.

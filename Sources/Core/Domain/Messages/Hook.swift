@@ -31,6 +31,10 @@ package struct HookRequest: Hashable, Sendable {
     package var timeout: Duration
     /// The ledger of the agent when the attempt began; `nil` if it did not report one.
     package var ledger: HookLedgerID?
+    /// The values that the agent must hide in all that it stores or sends.
+    package var secrets: [String] = []
+    /// Whether the controller has lost the execution's secrets. The hook's `inspect` command must not run without them.
+    package var lacksSecrets: Bool = false
 
     package init(
         key: HookKey,

@@ -23,6 +23,8 @@ package struct ScenarioInput: Hashable, Codable, Sendable {
     package var defaultValue: String?
     /// The only values allowed; `nil` for any of its type.
     package var choices: [String]?
+    /// Whether its value is kept in memory only, and hidden in what hooks print.
+    package var isSecret: Bool?
 
     package init(id: InputID, type: ValueType = .text, defaultValue: String? = nil, choices: [String]? = nil) {
         self.id = id
@@ -33,14 +35,19 @@ package struct ScenarioInput: Hashable, Codable, Sendable {
 
     /// Stands for a value in a suggested command. It is never accepted as one.
     package static let placeholder: String = "…"
-    /// The agent protocol's limit for a hook parameter is above this.
-    private static let maxBytes: Int = 500
+    /// Stands for the value of a secret input in all that is shown or stored.
+    package static let secretMark: String = "<secret>"
+    /// The agent protocol's limit for a hook parameter is above this. Session tokens are long, and a terminal cuts a line at 4,095.
+    private var maxBytes: Int { isSecret == true ? 4000 : 500 }
+
+    /// The environment variable from which `holdfast` reads it if it is secret.
+    package var variable: String { "HOLDFAST_INPUT_" + id.rawValue.uppercased().escaping(["-": "_"]) }
 
     /// Completes the sentence "it must be".
     package var rule: String {
         if let choices { return "one of \(choices.joined(separator: ", "))" }
         return switch type {
-        case .text: "one line of at most \(Self.maxBytes) bytes"
+        case .text: "one line of at most \(maxBytes) bytes"
         case .number: "a whole number"
         case .boolean: "true or false"
         case .duration: "a duration such as 90s or 1h30m"
@@ -50,7 +57,7 @@ package struct ScenarioInput: Hashable, Codable, Sendable {
 
     /// The value in its canonical form; `nil` if it breaks the ``rule``.
     package func normalised(_ value: String) -> String? {
-        guard value != Self.placeholder, value.utf8.count <= Self.maxBytes, choices?.contains(value) != false,
+        guard value != Self.placeholder, value.utf8.count <= maxBytes, choices?.contains(value) != false,
             !value.unicodeScalars.contains(where: { $0.properties.generalCategory == .control })
         else { return nil }
         return switch type {
@@ -81,7 +88,11 @@ extension [ScenarioInput] {
             // An empty value is usually an unset shell variable, which must not silently select the default.
             guard let value = given[name] ?? input.defaultValue, !value.isEmpty || input.defaultValue == "" else {
                 let meaning = input.summary.map { " (\($0))" } ?? ""
-                problems.append("the input \(name)\(meaning) needs a value: add --input \(name)=VALUE")
+                let remedy: String =
+                    input.isSecret == true
+                    ? "it is secret, so set \(input.variable), or run the command in a terminal"
+                    : "add --input \(name)=VALUE"
+                problems.append("the input \(name)\(meaning) needs a value: \(remedy)")
                 continue
             }
             values[name] = input.normalised(value)
@@ -91,8 +102,22 @@ extension [ScenarioInput] {
         return values
     }
 
+    package var secrets: [ScenarioInput] { filter { $0.isSecret == true } }
+
+    /// The given values that may be stored and shown.
+    package func withoutSecrets(_ given: [String: String]) -> [String: String] {
+        given.filter { name, _ in !contains { $0.isSecret == true && $0.id.rawValue == name } }
+    }
+
+    /// Like ``values(from:)``, but secret inputs are neither required nor returned.
+    package func publicValues(from given: [String: String]) throws(InvalidInputs) -> [String: String] {
+        try filter { $0.isSecret != true }.values(from: withoutSecrets(given))
+    }
+
     /// The options that a command needs for the required inputs, each after a space.
     package var requiredOptions: String {
-        filter { $0.defaultValue == nil }.map { " --input \($0.id)=\(ScenarioInput.placeholder)" }.joined()
+        filter { $0.defaultValue == nil && $0.isSecret != true }.map {
+            " --input \($0.id)=\(ScenarioInput.placeholder)"
+        }.joined()
     }
 }

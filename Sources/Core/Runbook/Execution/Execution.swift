@@ -21,6 +21,8 @@ package struct Execution: Hashable, Sendable {
     package internal(set) var isLive = false
     /// Whether its agents are in this process, and its operator is at this terminal.
     package var isStandalone: Bool = false
+    /// Whether this process holds the values of its secret inputs.
+    package var hasSecrets: Bool = false
     /// The agents that run hooks, in order of preference.
     package var hookAgents: [HookAgent] = []
     /// Why customers' writes fail in the target of a move; `nil` where nothing is known to refuse them.
@@ -39,12 +41,14 @@ package struct Execution: Hashable, Sendable {
     package static func start(
         _ header: ExecutionHeader,
         hookAgents: [HookAgent] = [],
+        hasSecrets: Bool = false,
         at now: Moment
     ) -> (execution: Execution, outcome: Outcome) {
         var header = header
         header.runbook = header.runbook.spread(over: hookAgents, in: header.scope)
         var execution = Execution(header)
         execution.hookAgents = hookAgents
+        execution.hasSecrets = hasSecrets
         var pass = ExecutionPass(execution, at: now)
         pass.record(.execution(.started(header)))
         pass.take(.resumed)

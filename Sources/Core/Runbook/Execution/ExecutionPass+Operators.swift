@@ -118,7 +118,7 @@ extension ExecutionPass {
     mutating func ask(_ request: StepRequest, deadline: Instant) {
         let key = request.key
         var question = Question(
-            id: QuestionID("\(key.execution)-\(key.step)-\(key.attempt)"),
+            id: key.question,
             application: header.application,
             subject: .step(key.execution, key.step),
             text: request.action.with["question"]?.scalarText ?? "May \(header.scenario) go on at \(key.step)?",
@@ -158,12 +158,17 @@ extension ExecutionPass {
     mutating func concludeApprovals() {
         for step in execution.watches.keys.sorted() {
             guard let watch = execution.watches[step], watch.mode == .asking else { continue }
+            if !watch.request.isApproval, execution.hasSecrets {
+                conclude(watch, with: .interrupted(reason: "it waited for its secret inputs"))
+                continue
+            }
             switch state.progress(of: step)?.approval {
             case .answered(let isApproved, let operatorName, let reason, let inputs)?:
                 let message = "\(isApproved ? "approved" : "rejected") by \(operatorName): \(reason)"
                 conclude(
                     watch,
-                    with: isApproved ? .succeeded(outputs: inputs, summary: message) : .refused(reason: message)
+                    with: isApproved && watch.request.isApproval
+                        ? .succeeded(outputs: inputs, summary: message) : .refused(reason: message)
                 )
             case .asked?, nil:
                 guard !state.mayTryAgain(isCompensation: watch.request.isCompensation) else { continue }
@@ -182,6 +187,10 @@ extension ExecutionPass {
             emit(.withdraw(question.id))
         }
     }
+}
+
+extension HookKey {
+    var question: QuestionID { QuestionID("\(execution)-\(step)-\(attempt)") }
 }
 
 extension ExecutionState.Phase {

@@ -94,7 +94,8 @@ extension ExecutionPass {
                     .execution(.stepSkipped(execution: header.id, step: progress.step.id, by: nil, reason: absence))
                 )
             }
-            (request.agent, request.ledger) = (agent?.id, agent?.ledger)
+            let asksForSecrets: Bool = awaitsSecrets(request.action)
+            (request.agent, request.ledger) = asksForSecrets ? (nil, nil) : (agent?.id, agent?.ledger)
             record(
                 .execution(
                     .stepStarted(
@@ -108,6 +109,7 @@ extension ExecutionPass {
                 )
             )
             let deadline = now.instant.advanced(by: request.timeout)
+            if asksForSecrets { return askForSecrets(request) }
             if request.isApproval { return ask(request, deadline: deadline) }
             if request.action.uses.kind == .wait { return beginWait(request, startedAt: now.wall) }
             execution.watches[progress.step.id] = Watch(request: request, mode: .performing, deadline: deadline)
@@ -170,6 +172,7 @@ extension ExecutionHeader {
             target: region(target, as: .standby)
         )
         scope.inputs = inputs ?? [:]
+        for input in secretInputs ?? [] { scope.inputs[input.id.rawValue] = ScenarioInput.secretMark }
         return scope
     }
 
@@ -353,6 +356,7 @@ extension ExecutionPass {
             let request = try makeStepRequest(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
             let deadline = deadline(of: progress.track(isCompensation: isCompensation), request)
             if request.isApproval { return resumeQuestion(request, progress, deadline: deadline) }
+            if progress.openQuestion != nil { return askForSecrets(request) }
             if request.action.uses.kind == .wait {
                 return beginWait(request, startedAt: progress.track(isCompensation: isCompensation).since ?? now.wall)
             }

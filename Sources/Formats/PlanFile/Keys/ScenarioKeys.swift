@@ -74,7 +74,8 @@ extension ScenarioInput {
         .optional("type", \.type, .choice, "what a value must be"),
         .optional("description", \.summary, .text, "shown to the operator"),
         .optional("default", \.defaultValue, .text, "without it, the input is required"),
-        .optional("choices", \.choices, .list(of: .text), "the only values allowed")
+        .optional("choices", \.choices, .list(of: .text), "the only values allowed"),
+        .optional("secret", \.isSecret, .flag, "whether its value is never stored or shown", default: "`false`")
     )
 }
 

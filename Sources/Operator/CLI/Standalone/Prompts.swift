@@ -38,10 +38,10 @@ struct Prompts {
         return try await choice(prompt, of: [Answer.yes, .no]) == .yes
     }
 
-    /// Asks for the values that were not given.
+    /// Asks for the values that were not given, except for secret ones.
     func values(of inputs: [ScenarioInput], given: [String: String]) async throws(CommandFailure) -> [String: String] {
         var values: [String: String] = given
-        for input in inputs {
+        for input in inputs where input.isSecret != true {
             let hints: [String] = [input.summary, input.type == .text && input.choices == nil ? nil : input.rule]
                 .compactMap(\.self)
             let hint: String = hints.isEmpty ? "" : " (\(hints.joined(separator: "; ")))"

@@ -13,6 +13,8 @@ struct ConfirmationPage {
     let inPlace: RunView?
     /// What a drill changes.
     let changes: [String]
+    /// The secret inputs of the scenario that it starts.
+    let secrets: [ScenarioInput]
     /// The return path, and the input of a previous attempt.
     let fields: [String: String]
     let view: RenderContext
@@ -85,7 +87,7 @@ struct ConfirmationPage {
         guard let field = action.field else { return nil }
         let label = field == .reason ? "Your reason, for the journal" : "To whom, by the name in their certificate"
         let own: [HTML] =
-            InputFields.checklist(approved?.checklist ?? []) + InputFields.editable(approved?.inputs ?? [])
+            InputFields.checklist(approved?.checklist ?? []) + InputFields.editable(approved?.inputs ?? secrets)
         return """
             \(each: own)<label>\(text: label)<input name="written" value="\(text: fields["written"] ?? "")" autocomplete="off" required></label>
             """

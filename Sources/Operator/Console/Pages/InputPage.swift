@@ -14,16 +14,15 @@ struct InputPage {
     private let view: RenderContext
 
     /// `nil` if the action needs no inputs, or has valid ones.
-    init?(_ action: ConsoleAction, back: String?, _ cluster: Cluster, _ view: RenderContext)
+    init?(_ action: ConsoleAction, of scenario: Scenario?, back: String?, _ cluster: Cluster, _ view: RenderContext)
         async throws(CommandFailure)
     {
         let run = RunRequest(action.command)
         guard let application = run?.application ?? action.move?.application else { return nil }
-        let plan = try await cluster.ask(.plan(of: application)).plan
-        let scenario =
-            run.flatMap { plan.scenario($0.scenario) }
-            ?? action.move.flatMap { plan.movingScenario(for: $0.cause(by: "")) }
-        guard let scenario, let inputs = scenario.inputs, !inputs.isEmpty else { return nil }
+        // This form puts its values into a URL, so secrets are asked for with the confirmation.
+        guard let scenario, let inputs = scenario.inputs?.filter({ $0.isSecret != true }), !inputs.isEmpty else {
+            return nil
+        }
         var problem: String?
         if !action.inputs.isEmpty {
             do throws(CommandFailure) {

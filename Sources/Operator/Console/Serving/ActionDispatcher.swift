@@ -36,12 +36,13 @@ actor ActionDispatcher {
 
     /// - Parameters:
     ///   - action: the submitted action.
+    ///   - secrets: the values of its secret inputs, which are not kept with it.
     ///   - key: the form's idempotency key. A resubmitted form gets the outcome of the first submission.
     ///   - seen: the cost displayed next to the button, if any.
     /// - Returns: the outcome after a short wait.
-    func take(_ action: ConsoleAction, key: String, seen: ConfirmedCost?) async -> Outcome {
+    func take(_ action: ConsoleAction, secrets: [String: String], key: String, seen: ConfirmedCost?) async -> Outcome {
         if submission(key) == nil {
-            let work = Task { note(await execute(action, seen: seen), of: key) }
+            let work = Task { note(await execute(action, secrets: secrets, seen: seen), of: key) }
             submissions = submissions.suffix(Self.maxKept - 1) + [(key, Submission(action: action), work)]
         }
         let work = submissions.first { $0.key == key }?.work
@@ -57,14 +58,16 @@ actor ActionDispatcher {
         }
     }
 
-    private func execute(_ action: ConsoleAction, seen: ConfirmedCost?) async -> Outcome {
+    private func execute(_ action: ConsoleAction, secrets: [String: String], seen: ConfirmedCost?) async -> Outcome {
         do throws(CommandFailure) {
             if let seen, let objection = try await objection(to: action, seen: seen) { return .withheld(objection) }
         } catch {
             return .withheld("Its dry run has failed: \(error.message)")
         }
         do throws(CommandFailure) {
-            let answer = try await cluster.send(action.command)
+            var command: OperatorCommand = action.command
+            command.inputs.merge(secrets) { $1 }
+            let answer = try await cluster.send(command)
             _ = await poller.latest(isRenewed: true)
             return .done(answer.message, at: environment.now)
         } catch {

@@ -175,7 +175,8 @@ final class Console: Sendable {
         case ("more", 1): page = .more(view)
         case ("confirm", 1):
             let action = try view.action(fields["order"] ?? "", inputs: InputFields.values(in: fields))
-            if let form = try await InputPage(action, back: fields["back"], cluster, view) {
+            let scenario: Scenario? = try await cluster.scenario(of: action.command)
+            if let form = try await InputPage(action, of: scenario, back: fields["back"], cluster, view) {
                 return form.page
             }
             let inPlace = try await cluster.dryRun(inPlace: action.command)
@@ -188,6 +189,7 @@ final class Console: Sendable {
                     dryRun: dryRun,
                     inPlace: inPlace,
                     changes: changes,
+                    secrets: scenario?.inputs?.secrets ?? [],
                     fields: fields,
                     view: view
                 ).page
@@ -227,7 +229,12 @@ final class Console: Sendable {
                 root: root
             )
             if let key = fields["key"], key.count == 64 {
-                let outcome = await dispatcher.take(action, key: key, seen: ConfirmedCost(field: fields["seen"]))
+                let outcome = await dispatcher.take(
+                    action,
+                    secrets: InputFields.secrets(in: fields),
+                    key: key,
+                    seen: ConfirmedCost(field: fields["seen"])
+                )
                 guard case .withheld(let why) = outcome else {
                     return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
                 }

@@ -27,6 +27,9 @@ struct ScenarioChapter {
 
     private var inputs: [Document.Prose] {
         (scenario.inputs ?? []).map { input in
+            guard input.isSecret != true else {
+                return [.code(input.variable), .text(", or the prompt: \(input.summary ?? input.rule) (secret)")]
+            }
             let fallback = input.defaultValue.map { "default: \($0)" } ?? "required"
             return [.code("--input \(input.id)=…"), .text(": \(input.summary ?? input.rule) (\(fallback))")]
         }

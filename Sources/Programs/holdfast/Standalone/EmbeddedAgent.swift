@@ -46,7 +46,8 @@ actor EmbeddedAgent {
             version: ProgramVersion.text,
             hooks: hooks.hooks,
             fences: [],
-            ledger: hooks.ledger
+            ledger: hooks.ledger,
+            hidesSecrets: true
         )
         hello.hookDefects = capabilities.defectsOfCommands
         link.send(.hello(hello), to: nil)

@@ -89,6 +89,9 @@ nonisolated struct WireHello: Sendable {
   /// The problems that it observes now, the worst first. Controllers keep 16, and skip invalid ones without a refusal.
   var symptoms: [WireSymptom] = []
 
+  /// It honours `secrets` and `lacks_secrets` in a HookOrder. Other agents are sent no secret input.
+  var hidesSecrets: Bool = false
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -1002,7 +1005,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Hello"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0\u{3}hook_warnings\0\u{3}accepts_repeated_acks\0\u{1}symptoms\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0\u{3}hook_warnings\0\u{3}accepts_repeated_acks\0\u{1}symptoms\0\u{3}hides_secrets\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1024,6 +1027,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 17: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.hookWarnings) }()
       case 18: try { try decoder.decodeSingularBoolField(value: &self.acceptsRepeatedAcks) }()
       case 19: try { try decoder.decodeRepeatedMessageField(value: &self.symptoms) }()
+      case 20: try { try decoder.decodeSingularBoolField(value: &self.hidesSecrets) }()
       default: break
       }
     }
@@ -1076,6 +1080,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if !self.symptoms.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.symptoms, fieldNumber: 19)
     }
+    if self.hidesSecrets != false {
+      try visitor.visitSingularBoolField(value: self.hidesSecrets, fieldNumber: 20)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1094,6 +1101,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.hookWarnings != rhs.hookWarnings {return false}
     if lhs.acceptsRepeatedAcks != rhs.acceptsRepeatedAcks {return false}
     if lhs.symptoms != rhs.symptoms {return false}
+    if lhs.hidesSecrets != rhs.hidesSecrets {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

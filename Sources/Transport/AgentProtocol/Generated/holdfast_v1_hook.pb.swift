@@ -88,6 +88,12 @@ nonisolated struct WireHookOrder: Sendable {
   /// Clears the value of `ledger`. Subsequent reads from it will return its default value.
   mutating func clearLedger() {self._ledger = nil}
 
+  /// The values of secret inputs. The agent stores none, and replaces them in all that the hook prints.
+  var secrets: [String] = []
+
+  /// The controller has lost those values. The agent answers from its ledger, and does not start the `inspect` command.
+  var lacksSecrets: Bool = false
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum Purpose: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -396,7 +402,7 @@ nonisolated extension WireHookKey: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireHookOrder: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HookOrder"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}purpose\0\u{1}term\0\u{1}application\0\u{1}epoch\0\u{1}hook\0\u{1}parameters\0\u{1}timeout\0\u{1}ledger\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}purpose\0\u{1}term\0\u{1}application\0\u{1}epoch\0\u{1}hook\0\u{1}parameters\0\u{1}timeout\0\u{1}ledger\0\u{1}secrets\0\u{3}lacks_secrets\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -413,6 +419,8 @@ nonisolated extension WireHookOrder: SwiftProtobuf.Message, SwiftProtobuf._Messa
       case 7: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufString>.self, value: &self.parameters) }()
       case 8: try { try decoder.decodeSingularMessageField(value: &self._timeout) }()
       case 9: try { try decoder.decodeSingularStringField(value: &self._ledger) }()
+      case 10: try { try decoder.decodeRepeatedStringField(value: &self.secrets) }()
+      case 11: try { try decoder.decodeSingularBoolField(value: &self.lacksSecrets) }()
       default: break
       }
     }
@@ -450,6 +458,12 @@ nonisolated extension WireHookOrder: SwiftProtobuf.Message, SwiftProtobuf._Messa
     try { if let v = self._ledger {
       try visitor.visitSingularStringField(value: v, fieldNumber: 9)
     } }()
+    if !self.secrets.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.secrets, fieldNumber: 10)
+    }
+    if self.lacksSecrets != false {
+      try visitor.visitSingularBoolField(value: self.lacksSecrets, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -463,6 +477,8 @@ nonisolated extension WireHookOrder: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if lhs.parameters != rhs.parameters {return false}
     if lhs._timeout != rhs._timeout {return false}
     if lhs._ledger != rhs._ledger {return false}
+    if lhs.secrets != rhs.secrets {return false}
+    if lhs.lacksSecrets != rhs.lacksSecrets {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

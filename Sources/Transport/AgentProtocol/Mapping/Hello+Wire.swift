@@ -18,6 +18,7 @@ extension WireHello: WireReadable {
         if let place = hello.configurationDefect { configurationDefect = place.oneLine() }
         if let file = hello.configurationFile, file.oneLine() == file { configurationFile = file }
         acceptsRepeatedAcks = hello.acceptsRepeatedAcks
+        hidesSecrets = hello.hidesSecrets
     }
 
     func read() throws(FieldFault) -> AgentHello {
@@ -41,7 +42,8 @@ extension WireHello: WireReadable {
             configurationDefect: hasConfigurationDefect
                 ? try Field.text(configurationDefect, "configurationDefect") : nil,
             configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil,
-            acceptsRepeatedAcks: acceptsRepeatedAcks
+            acceptsRepeatedAcks: acceptsRepeatedAcks,
+            hidesSecrets: hidesSecrets
         )
         hello.symptoms = Array(symptoms.prefix(ProtocolLimits.maxNames).compactMap(\.symptom).prefix(Symptom.maxCount))
         return hello

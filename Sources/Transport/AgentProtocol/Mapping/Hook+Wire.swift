@@ -28,12 +28,13 @@ extension WireHookOrder: WireReadable {
         epoch = request.epoch.rawValue
         hook = request.hook.rawValue
         parameters = request.parameters
+        (secrets, lacksSecrets) = (request.secrets, request.lacksSecrets)
         timeout = Google_Protobuf_Duration(request.timeout)
         if let name = request.ledger { ledger = name.rawValue }
     }
 
     func read() throws(FieldFault) -> HookRequest {
-        HookRequest(
+        var request = HookRequest(
             key: try Field.message(hasKey ? key : nil, "key"),
             purpose: try purpose.read(),
             term: try Field.counter(term, "term"),
@@ -44,6 +45,8 @@ extension WireHookOrder: WireReadable {
             timeout: try Field.positiveDuration(hasTimeout ? timeout : nil, "timeout"),
             ledger: hasLedger ? try Field.name(ledger, "ledger") : nil
         )
+        (request.secrets, request.lacksSecrets) = (secrets.filter { !$0.isEmpty }, lacksSecrets)
+        return request
     }
 }
 

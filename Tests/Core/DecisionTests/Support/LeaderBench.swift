@@ -107,6 +107,11 @@ struct LeaderBench {
         return answers.last
     }
 
+    mutating func offer(_ plan: Plan) -> OperatorAnswer? {
+        handle(.planOffered(2, by: "ada", PlanOffer(plan: plan, findings: [], source: "", reason: "", dryRun: true)))
+        return answers.last
+    }
+
     /// The store shows this set, and who has recorded that its grants under the outgoing one have ended.
     mutating func change(to set: ControllerSetDescription, ended: Set<ControllerID>) {
         snapshot.controllerSet = set

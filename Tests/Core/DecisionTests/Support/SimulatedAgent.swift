@@ -27,6 +27,8 @@ final class SimulatedAgent {
     var shortages: [Shortage] = []
     var symptoms: [Symptom] = []
     var configurationDefect: String?
+    var hidesSecrets = true
+    private(set) var requests: [HookRequest] = []
     var fenceKind = "test"
     /// What it has found out about its fence.
     var gap: String?
@@ -80,7 +82,8 @@ final class SimulatedAgent {
             databases: databases,
             shortages: shortages,
             configurationDefect: configurationDefect,
-            acceptsRepeatedAcks: true
+            acceptsRepeatedAcks: true,
+            hidesSecrets: hidesSecrets
         )
         hello.symptoms = symptoms
         return hello
@@ -114,6 +117,7 @@ final class SimulatedAgent {
     func loseDisk() { (runs, seen, ledger) = ([:], [:], "second") }
 
     func begin(_ request: HookRequest) {
+        requests.append(request)
         guard request.purpose == .run, request.isRemembered(in: ledger) else { return }
         (lastHook, hookParameters) = (request.key, request.parameters)
         runs[request.key] = runs[request.key] ?? hookEnding

@@ -12,18 +12,28 @@ struct SecretRule: LintRule {
         let prose: Set<PlanPath> = Set(
             context.uses.filter { $0.kind as? StepKind == .manual }.flatMap(\.texts).map(\.path)
         )
+        let ofHooks: Set<PlanPath> = Set(context.uses.flatMap(\.hookParameterPaths))
         return (texts + endpoints(context)).compactMap { text, path in
             let isWebhook = webhooks.contains(path)
             let keys = isWebhook && WebAddress(text)?.hasUserInfo != true ? "url_file" : Self.standardKeys
+            let remedy: String =
+                ofHooks.contains(path)
+                ? "let the hook read it from a file, or pass an input with secret: true"
+                : prose.contains(path)
+                    ? "say where it is kept instead" : "put it into a file, and name that with \(keys)"
             let isProse: Bool = prose.contains(path)
             if let error = certainty(text, at: path) ?? (isProse ? nil : secret(inURL: text)) {
-                return finding(.error, error, at: path, keys)
+                return finding(.error, error, at: path, remedy)
             }
-            if isProse, let warning = secret(inProse: text) { return finding(.warning, warning, at: path, keys) }
             if isWebhook, SecretURL.containsKey(text) {
-                return finding(.warning, "seems to contain a key", at: path, keys)
+                return finding(.warning, "seems to contain a key", at: path, remedy)
             }
-            return SecretText.looksRandom(text) ? finding(.warning, "looks like a key or a token", at: path, keys) : nil
+            if SecretText.looksRandom(text) {
+                return finding(.warning, "looks like a key or a token", at: path, remedy)
+            }
+            // No error: a plan that an earlier release has accepted must still run.
+            return SecretDetector.findsSecret(in: text)
+                ? finding(.warning, "seems to contain a password or a token", at: path, remedy) : nil
         }
     }
 
@@ -34,19 +44,15 @@ struct SecretRule: LintRule {
         return nil
     }
 
-    /// Instructions show example URLs, in which `$TOKEN` or `<password>` stands for the secret.
-    private func secret(inProse text: String) -> String? {
-        text.split(whereSeparator: \.isWhitespace).lazy.filter { !$0.contains(where: "$<".contains) }
-            .firstNonNil { secret(inURL: String($0)) }
-    }
-
     private func secret(inURL text: String) -> String? {
         if SecretText.isInQuery(of: text) { return "has a secret in its query" }
-        return text.contains("://") && WebAddress(text)?.hasUserInfo == true ? "contains a user or a password" : nil
+        guard text.contains("://") else { return nil }
+        let hasUser: Bool = WebAddress(text)?.hasUserInfo == true && !text.contains(/inputs\.[\w-]+ *\}\}@/)
+        return hasUser ? "contains a user or a password" : nil
     }
 
-    private func finding(_ severity: Finding.Severity, _ what: String, at path: PlanPath, _ keys: String) -> Finding {
-        let message = "\(what), which must not be in a plan; put it into a file, and name that with \(keys)"
+    private func finding(_ severity: Finding.Severity, _ what: String, at path: PlanPath, _ remedy: String) -> Finding {
+        let message = "\(what), which must not be in a plan; \(remedy)"
         return Finding(severity, .secret, at: path, message)
     }
 
@@ -59,78 +65,4 @@ struct SecretRule: LintRule {
             }
         }
     }
-}
-
-/// Recognises secrets, and texts that look like one.
-package enum SecretText {
-    package static func isPrivateKey(_ text: String) -> Bool { text.contains("PRIVATE KEY-----") }
-
-    /// AWS: https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_identifiers.html, "Unique identifiers".
-    package static func isCloudKey(_ text: String) -> Bool {
-        words(of: text).contains { ($0.hasPrefix("AKIA") || $0.hasPrefix("ASIA")) && $0.count == 20 }
-    }
-
-    /// Whether the name of the parameter says that its value is a secret. A file, a path or a variable is not one.
-    static func isName(ofSecret path: PlanPath) -> Bool {
-        path.parts.drop { $0 != .name("with") }.contains { part in
-            switch part {
-            case .index, .item: return false
-            case .name(let name):
-                return isName(ofSecret: name)
-            }
-        }
-    }
-
-    /// Whether the query of a URL has a secret in it: `?token=…`.
-    static func isInQuery(of url: String) -> Bool {
-        guard url.contains("://"), let query = url.fields(separatedBy: "?", maxSplits: 1).dropFirst().first else {
-            return false
-        }
-        return query.fields(separatedBy: "&").contains { item in
-            let parts = item.fields(separatedBy: "=", maxSplits: 1)
-            return parts.count == 2 && !parts[1].isEmpty && isName(ofSecret: parts[0]) && !isLookUp(parts[1])
-        }
-    }
-
-    private static func isName(ofSecret name: String) -> Bool {
-        let words = name.lowercased().split { !$0.isLetter }.map(String.init)
-        let isKey = words.last == "key" && !keyOwners.isDisjoint(with: words)
-        return (isKey || !secretWords.isDisjoint(with: words)) && placeWords.isDisjoint(with: words)
-    }
-
-    /// Whether the value is not in the plan but looked up when it runs.
-    static func isLookUp(_ text: String) -> Bool { (try? Template(text))?.onlyPath != nil }
-
-    /// Whether a word of the text is long and as mixed as keys are. Human-written words, even joined ones, change
-    /// between upper case, lower case and digits much more seldom than the 6 in 10 of random base64. Hexadecimal is not
-    /// judged: digests and commits, which plans may well name, look no different.
-    package static func looksRandom(_ text: String) -> Bool {
-        words(of: text).contains { word in
-            let classes = word.utf8.map(Class.init)
-            guard word.count >= minKeyLength, Set(classes).count == 3 else { return false }
-            let changes = zip(classes, classes.dropFirst()).count { $0 != $1 }
-            return changes * 100 >= (word.count - 1) * minChangesPercent
-        }
-    }
-
-    private enum Class {
-        case upper, lower, digit
-
-        init(_ byte: UInt8) { self = byte.isDigit ? .digit : byte.isUppercase ? .upper : .lower }
-    }
-
-    private static func words(of text: String) -> [Substring] {
-        text.split { character in
-            character.asciiValue.map { !$0.isLetter && !$0.isDigit } ?? true
-        }
-    }
-
-    private static let secretWords: Set<String> = [
-        "secret", "password", "passwd", "passphrase", "token", "credential", "credentials", "apikey",
-    ]
-    /// `api_key` is a secret; `key` alone may be the name of an object.
-    private static let keyOwners: Set<String> = ["api", "access", "secret", "private", "signing", "auth"]
-    private static let placeWords: Set<String> = ["file", "path", "dir", "env", "name", "url"]
-    private static let minKeyLength = 20
-    private static let minChangesPercent = 40
 }
