@@ -71,3 +71,6 @@ const char *const script_show_setting = (const char[]){
 const char *const script_ssh_connection = (const char[]){
 #embed "Files/ssh-connection.sh" suffix(, 0)
 };
+const char *const script_stop_remote_hook = (const char[]){
+#embed "Files/stop-remote-hook.sh" suffix(, 0)
+};

@@ -57,7 +57,7 @@ struct CommandResponse: Sendable {
     }
 
     private mutating func readOutput(_ text: String) -> String? {
-        let pair: [String] = text.asShown.fields(separatedBy: "=", maxSplits: 1)
+        let pair: [String] = text.fields(separatedBy: "=", maxSplits: 1)
         guard pair.count == 2, !pair[0].isEmpty else { return "write \(StepContext.outputMark) NAME=VALUE" }
         outputBytes += text.utf8.count
         guard outputBytes <= Self.maxOutputBytes else { return "print at most \(Self.maxOutputBytes) bytes of outputs" }

@@ -17,14 +17,16 @@ extension LocalCheckRunner {
         case .success(let all): variables = all
         case .failure(let refusal): return .notRun(refusal.message)
         }
-        let command = hook.process(of: hook.command, with: variables)
         let start = ContinuousClock.now
         let output = PluginOutput()
         let limits = CommandLimits(
             timeout: min(check.timeout, hook.maxRun),
             starting: CommandLimits.slowStartTimeout
         )
-        let end = await CommandRun(command, limits: limits).run(output: { output.append($0) })
+        let process = HookProcess(hook.command, of: hook, with: variables, limits: limits)
+        guard let end = await process.run(output: { output.append($0) }) else {
+            return .notRun("the SSH connection ended without the command's result")
+        }
         let took = ContinuousClock.now - start
         let (text, figures) = output.parsed
         let detail = text.isEmpty ? "" : ": \(text)"

@@ -113,6 +113,7 @@ package struct BuiltinActions: Sendable {
             )
             let defect: String? = await driver.restoreDefect()
             for action in [BackupAction.test, .restore] { defects[action.hook(for: name)] = defect }
+            if defect == nil { defects[BackupAction.test.hook(for: name)] = await driver.testDefect() }
             guard backup.actions.contains(.switchOver) else { continue }
             defects[BackupAction.switchOver.hook(for: name)] = await driver.switchDefect()
         }

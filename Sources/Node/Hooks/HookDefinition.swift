@@ -1,6 +1,5 @@
 import ConfigurationFile
 import Domain
-import Host
 
 /// A command that agent.yaml allows controllers to run (handbook, 4.3).
 package struct HookDefinition: Hashable, Sendable, Codable {
@@ -42,7 +41,7 @@ extension HookDefinition {
             )
         }
         self.init(
-            command: try script.map { ["bash", "-euo", "pipefail", "-c", $0] }
+            command: try script.map { ["bash", "--norc", "-euo", "pipefail", "-c", $0] }
                 ?? keys.decode(ConfiguredCommand.self, forKey: .command),
             user: try keys.decodeIfPresent(String.self, forKey: .user),
             timeout: try keys.decodeIfPresent(ConfiguredDuration.self, forKey: .timeout),
@@ -53,32 +52,18 @@ extension HookDefinition {
         )
     }
 
-    /// The process that runs its command, or its inspection.
-    package func process(of command: ConfiguredCommand, with variables: [String: String]) -> Command {
-        let location: HookLocation? = directory.map { .local(directory: $0.path) } ?? location
-        return Command(
-            location?.arguments(running: command.words, with: variables) ?? command.words,
-            environment: variables,
-            user: user
-        )
-    }
-
-    package func finding(named name: HookName, in environment: [String: String]) -> SetupFinding {
-        defect(in: environment).map { .error("hooks.\(name): \($0)") }
-            ?? .ok("hooks.\(name): \(command.words.joined(separator: " "))")
-    }
-
-    /// Why it would fail if it ran now, as far as that is known; `nil` if nothing is wrong.
-    package func defect(in environment: [String: String]) -> String? {
-        if case .remote = location { return Command(["ssh"]).defect(in: environment) }
-        return [command, inspect].firstNonNil {
-            $0.flatMap { Command($0.words, user: user).defect(in: environment) }
-        }
+    /// Where it starts on this host; `nil` for the root directory, and for a remote hook.
+    var localDirectory: String? {
+        if case .local(let path) = location { return directory?.path ?? path }
+        return directory?.path
     }
 }
 
 /// The environment of a hook's command: the contents of the request, each name with `HOLDFAST_` before it.
 package enum HookEnvironment {
+    /// Bytes of `NAME=VALUE` with its terminator (`MAX_ARG_STRLEN` in execve(2)).
+    static let maxVariableSize: Int = 128 << 10
+
     /// - Returns: the variables, or why the request's parameters cannot be variables.
     static func variables(for request: HookRequest) -> Result<[String: String], Refusal> {
         let variables = [
@@ -100,6 +85,12 @@ package enum HookEnvironment {
         for (name, value) in parameters.sorted(by: { $0.key < $1.key }) {
             guard let variable = variable(for: name), variables.updateValue(value, forKey: variable) == nil else {
                 let message = "parameter \(name) of hook \(hook) has a name that is invalid or taken: rename it"
+                return .failure(Refusal(.malformed, message))
+            }
+            guard !value.utf8.contains(0), variable.utf8.count + value.utf8.count + 2 <= maxVariableSize else {
+                let defect: String =
+                    value.utf8.contains(0) ? "contains a NUL byte" : "is longer than \(maxVariableSize >> 10) KiB"
+                let message: String = "parameter \(name) of hook \(hook) \(defect); \(HookValues.sizeRemedy)"
                 return .failure(Refusal(.malformed, message))
             }
         }

@@ -11,7 +11,7 @@ import Synchronization
 package actor LocalHookRunner: HookRunner {
     /// A run of this process that has not ended.
     private struct ActiveRun {
-        var command: CommandRun?
+        var command: HookProcess?
         var scanner: HookOutputScanner?
         var isStopped = false
         /// Repeated requests that wait for its end.
@@ -93,9 +93,14 @@ package actor LocalHookRunner: HookRunner {
         case .success(let result): variables = result
         case .failure(let refusal): return .refused(refusal)
         }
+        let secrets = SecretMask(request.secrets)
+        if case .remote(let destination) = definition.location, destination.reveals(secrets, in: variables) {
+            let reason: String = "would show a secret input in the process list; use an input that is not secret"
+            return .refused(Refusal(.malformed, "hooks.\(request.hook).ssh \(reason)"))
+        }
         let timeout = min(request.timeout, definition.maxRun)
         if let entry = entries[request.key] {
-            return await state(of: entry, definition, variables, timeout: timeout)
+            return await state(of: entry, definition, variables, for: request, timeout: timeout)
         }
         guard HookLedger.canHold(request.key) else {
             return .refused(
@@ -104,15 +109,15 @@ package actor LocalHookRunner: HookRunner {
         }
         if isForgotten {
             let entry = HookLedgerEntry(key: request.key, startedAt: Timestamp(milliseconds: 0))
-            return await state(of: entry, definition, variables, timeout: timeout)
+            return await state(of: entry, definition, variables, for: request, timeout: timeout)
         }
         let limits = CommandLimits(
             timeout: timeout,
             grace: definition.grace,
             starting: CommandLimits.slowStartTimeout
         )
-        let command = definition.process(of: definition.command, with: variables)
-        return await run(CommandRun(command, limits: limits), at: definition.location, request.key, output: output)
+        let command = HookProcess(definition.command, of: definition, with: variables, limits: limits)
+        return await run(command, hiding: secrets, request.key, output: output)
     }
 
     private func stateAtEnd(of key: HookKey) async -> HookStatus.State {
@@ -124,14 +129,15 @@ package actor LocalHookRunner: HookRunner {
         of entry: HookLedgerEntry,
         _ definition: HookDefinition,
         _ variables: [String: String],
+        for request: HookRequest,
         timeout: Duration
     ) async -> HookStatus.State {
         if entry.process?.isAlive == true { return .running }
-        guard let inspect = definition.inspect else { return .interrupted }
-        let scanner = HookOutputScanner { _ in }
-        let command = definition.process(of: inspect, with: variables)
+        guard let inspect = definition.inspect, !request.lacksSecrets else { return .interrupted }
+        let scanner = HookOutputScanner(hiding: SecretMask(request.secrets)) { _ in }
         let limits = CommandLimits(timeout: timeout, starting: CommandLimits.slowStartTimeout)
-        let end = await CommandRun(command, limits: limits).run(output: { scanner.scan($0) })
+        let command = HookProcess(inspect, of: definition, with: variables, limits: limits)
+        guard let end = await command.run(output: { scanner.scan($0) }) else { return .interrupted }
         scanner.finish()
         switch end {
         case .exited(0):
@@ -147,20 +153,20 @@ package actor LocalHookRunner: HookRunner {
     }
 
     private func run(
-        _ command: CommandRun,
-        at location: HookLocation?,
+        _ command: HookProcess,
+        hiding secrets: SecretMask,
         _ key: HookKey,
         output: @escaping @Sendable (HookOutput) -> Void
     ) async -> HookStatus.State {
         active[key] = ActiveRun()
-        let state = await stateAfterRunning(command, at: location, key, output: output)
+        let state = await stateAfterRunning(command, hiding: secrets, key, output: output)
         for waiter in active.removeValue(forKey: key)?.waiting ?? [] { waiter.resume(returning: state) }
         return state
     }
 
     private func stateAfterRunning(
-        _ command: CommandRun,
-        at location: HookLocation?,
+        _ command: HookProcess,
+        hiding secrets: SecretMask,
         _ key: HookKey,
         output: @escaping @Sendable (HookOutput) -> Void
     ) async -> HookStatus.State {
@@ -171,7 +177,7 @@ package actor LocalHookRunner: HookRunner {
         entries[key] = entry
         active[key]?.command = command
         if active[key]?.isStopped == true { command.stop() }
-        let scanner = HookOutputScanner { output(HookOutput(key: key, text: $0)) }
+        let scanner = HookOutputScanner(hiding: secrets) { output(HookOutput(key: key, text: $0)) }
         active[key]?.scanner = scanner
         let end = await withTaskCancellationHandler {
             await command.run(admit: { [book] in book.note(pid: $0, in: entry) }, output: { scanner.scan($0) })
@@ -180,7 +186,7 @@ package actor LocalHookRunner: HookRunner {
         }
         scanner.finish()
         let wasRequested = active[key]?.isStopped == true
-        guard location?.hasLostResult(end) != true, let ledgerEnd = ledgerEnd(end, scanner, wasRequested: wasRequested)
+        guard let end, let ledgerEnd = ledgerEnd(end, scanner, wasRequested: wasRequested)
         else { return .interrupted }
         var ended = entry
         ended.end = ledgerEnd

@@ -39,6 +39,7 @@ actor AgentReload {
     private var hookDefects: [HookName: String] = [:]
     private var hookWarnings: [HookName: String] = [:]
     private var commandDefects: [HookName: String] = [:]
+    private var commandWarnings: [HookName: String] = [:]
     private var audits: [ApplicationID: FenceAudit]?
     private var findings: [ApplicationID: FenceAudit.Findings] = [:]
     private var databases: [DatabaseDescription] = []
@@ -138,7 +139,13 @@ actor AgentReload {
     func monitorFences() async throws {
         while true {
             // An operator may just have saved a hook's file with a Windows editor.
-            commandDefects = await DedicatedThread.run { [capabilities] in capabilities.defectsOfCommands }
+            (commandDefects, commandWarnings) = await DedicatedThread.run { [capabilities] in
+                let certain: [HookName: String] = capabilities.hooks.compactMapValues {
+                    $0.startDefect(in: capabilities.environment)
+                }
+                let likely: [HookName: String] = capabilities.defectsOfCommands.filter { certain[$0.key] == nil }
+                return (certain, likely)
+            }
             try await Task.sleep(for: .seconds(5))
             introduce()
         }
@@ -308,8 +315,9 @@ actor AgentReload {
         }
         let optional: Set<HookName> = capabilities.optionalHooks
         func rank(_ hook: HookName) -> (Int, HookName) { (optional.contains(hook) ? 1 : 0, hook) }
-        let warnings: [HookName] = Array(hookWarnings.keys.sorted { rank($0) < rank($1) }.prefix(Self.maxWarnings))
-        changed.hookWarnings = hookWarnings.filter { warnings.contains($0.key) }.mapValues { String($0.prefix(400)) }
+        let all: [HookName: String] = commandWarnings.merging(hookWarnings) { $1 }
+        let warnings: [HookName] = Array(all.keys.sorted { rank($0) < rank($1) }.prefix(Self.maxWarnings))
+        changed.hookWarnings = all.filter { warnings.contains($0.key) }.mapValues { String($0.prefix(400)) }
         let defects = commandDefects.merging(hookDefects) { $1 }.sorted { rank($0.key) < rank($1.key) }.prefix(
             Self.maxDefects
         )

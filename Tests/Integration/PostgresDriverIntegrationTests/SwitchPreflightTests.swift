@@ -31,6 +31,13 @@ import Testing
         }
     }
 
+    @Test func readOnlyScratchDirectoryIsADefectOfDrillsOnly() async throws {
+        #expect(try await site.backups().testDefect() == nil)
+        try site.shell(#"chmod 500 "$PGDATA".scratch"#)
+        #expect(try await site.backups().testDefect()?.contains("restore.scratch") == true)
+        #expect(try await site.backups().restoreDefect() == nil)
+    }
+
     /// The other server is a clone, with the same system identifier.
     @Test func noStatementReachesAnotherServer() async throws {
         let other = try PostgresServer()

@@ -75,6 +75,15 @@ extension ExecutionPass {
 
     /// Outputs that the step does not declare are dropped: the plan decides what is kept, not the command.
     private mutating func succeed(_ watch: Watch, outputs: [String: String], summary: String) {
+        let step: Step? = state.progress(of: watch.request.key.step)?.step
+        let declared: [String] = step?.outputs ?? []
+        if !watch.request.isCompensation, let defect = HookValues.defect(inOutputs: outputs, declared: declared) {
+            // It has taken effect, so it is not retried. A failed step is never undone, so an operator must decide.
+            return conclude(
+                watch,
+                with: step?.compensation == nil ? .refused(reason: defect) : .inDoubt(reason: defect)
+            )
+        }
         let asked = outputs.filter { watch.request.outputs.contains($0.key) }
         conclude(watch, with: .succeeded(outputs: asked, summary: summary))
     }

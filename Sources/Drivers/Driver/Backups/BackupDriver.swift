@@ -23,11 +23,16 @@ package protocol BackupDriver: Restorer, Sendable {
     /// Why a restore, or a test of one, would fail; `nil` if no reason is known. It changes nothing.
     func restoreDefect() async -> String?
 
+    /// Why a test would fail although a restore would not; `nil` if no reason is known.
+    func testDefect() async -> String?
+
     /// Why a restored copy could not replace the original; `nil` if no reason is known. It changes nothing.
     func switchDefect() async -> String?
 }
 
 extension BackupDriver {
+    package func testDefect() async -> String? { nil }
+
     package func profileProduction() async throws(PortError) -> DataProfile? { nil }
     package func switchDefect() async -> String? { nil }
 }

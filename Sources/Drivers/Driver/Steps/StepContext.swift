@@ -75,7 +75,11 @@ package struct StepContext: Sendable {
 
     /// Sets an output of the step, unless the value is `nil`.
     package func output(_ name: String, _ value: (any CustomStringConvertible)?) {
-        if let value { write("\(Self.outputMark) \(name)=\(value)".onOneLine) }
+        guard let value else { return }
+        let line: String = "\(Self.outputMark) \(name)=\(value)"
+        // Data must not change: with a control character for each line break, the agent rejects the value.
+        let isProse: Bool = name == "summary" || name == "comparison"
+        write(isProse ? line.onOneLine : line.trimmed.escaping(["\n": "\u{1F}", "\r": "\u{1F}"]))
     }
 
     package func output(_ outputs: [String: String]) {

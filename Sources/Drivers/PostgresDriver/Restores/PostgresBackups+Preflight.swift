@@ -23,6 +23,16 @@ extension PostgresBackups {
         }
     }
 
+    package func testDefect() async -> String? {
+        guard let definition, definition.scratch != nil else { return nil }
+        return await PortError.defect { () async throws(PortError) in
+            try await requireScratch()
+            // Otherwise a test may only verify checksums, which needs no space.
+            guard definition.database != nil || definition.replaces != nil else { return }
+            try FreeSpace(path: definition.scratchPath).require()
+        }
+    }
+
     package func switchDefect() async -> String? {
         await PortError.defect { () async throws(PortError) in
             guard let preflight = try preflight() else { return }

@@ -89,6 +89,23 @@ final class ChildProcess {
         return info.si_code == Int32(CLD_EXITED) ? .exited(status) : .signalled(status)
     }
 
+    /// If a background process still has the output open, gives it a reader that ends with it, not with this process.
+    func discardLaterOutput() {
+        var state = pollfd(fd: output, events: Int16(POLLIN), revents: 0)
+        poll(&state, 1, 0)
+        guard state.revents & Int16(POLLHUP) == 0 else { return }
+        let null: Int32 = open("/dev/null", O_WRONLY | O_CLOEXEC)
+        defer { close(null) }
+        _ = fcntl(output, F_SETFL, 0)
+        var shell: pid_t = 0
+        let reader: [String] = ["/bin/sh", "-c", "exec 3<&0; cat <&3 &"]
+        let environment: [String] = ["PATH=\(PreparedCommand.defaultPath)"]
+        guard Spawn.start(&shell, reader, environment, in: "/", input: output, output: null, errors: null) == 0 else {
+            return
+        }
+        while waitpid(shell, nil, 0) < 0, errno == EINTR {}
+    }
+
     /// Releases the process id. Blocks until the process has ended.
     func reap() {
         while waitpid(pid, nil, 0) < 0, errno == EINTR {}
@@ -165,7 +182,8 @@ struct PreparedCommand {
         var next = environ
         while let line = next.pointee {
             let parts = String(cString: line).fields(separatedBy: "=", maxSplits: 1)
-            if parts.count == 2, !ownVariables.contains(parts[0]) {
+            // A secret input reaches only the steps that name it.
+            if parts.count == 2, !ownVariables.contains(parts[0]), !parts[0].hasPrefix("HOLDFAST_INPUT_") {
                 variables[parts[0]] = parts[1]
             }
             next += 1

@@ -1,3 +1,4 @@
+import Domain
 import Glibc
 
 /// A program with its arguments, ready to run.
@@ -12,6 +13,8 @@ package struct Command: Hashable, Sendable {
     package var input: String
     /// A socket that it gets as file descriptor 3. The caller keeps it open until the command has ended.
     package var socket: Int32?
+    /// Whether processes that it leaves running may go on printing. Otherwise that ends them with SIGPIPE.
+    package var sparesBackgroundProcesses: Bool = false
 
     package init(
         _ arguments: [String],
@@ -32,12 +35,10 @@ package struct Command: Hashable, Sendable {
     package func defect(in environment: [String: String]) -> String? {
         if let user, Account(name: user) == nil { return "there is no user \(user) on this host" }
         guard let program = arguments.first, !program.isEmpty else { return "the command is empty" }
-        // As a command finds it (execvp(3)).
-        let path = environment["PATH"] ?? PreparedCommand.defaultPath
-        let files = program.contains("/") ? [program] : path.split(separator: ":").map { "\($0)/\(program)" }
-        if let file = files.first(where: { access($0, X_OK) == 0 }) { return Script(path: file)?.defect }
+        if let file = executable(in: environment) { return ScriptFile(path: file)?.interpreterDefect }
+        let files: [String] = candidates(in: environment)
         if let file = files.first(where: { access($0, F_OK) == 0 }) {
-            return "\(file) is not executable: chmod +x \(file)"
+            return "\(file) is not executable: chmod +x \(ShellText.word(file))"
         }
         // A file that the agent cannot access may exist.
         let isMissing = files.allSatisfy { access($0, F_OK) != 0 && errno == ENOENT }
@@ -45,6 +46,17 @@ package struct Command: Hashable, Sendable {
         let words = program.split(separator: " ").map { "\"\($0)\"" }
         let remedy = words.count > 1 ? "; write each argument separately: [\(words.joined(separator: ", "))]" : ""
         return "there is no program \(program)\(remedy)"
+    }
+
+    func executable(in environment: [String: String]) -> String? {
+        candidates(in: environment).first { access($0, X_OK) == 0 }
+    }
+
+    /// Where the program is looked for (execvp(3)).
+    private func candidates(in environment: [String: String]) -> [String] {
+        guard let program = arguments.first else { return [] }
+        let path: String = environment["PATH"] ?? PreparedCommand.defaultPath
+        return program.contains("/") ? [program] : path.split(separator: ":").map { "\($0)/\(program)" }
     }
 }
 
@@ -109,38 +121,5 @@ package enum CommandEnd: Hashable, Sendable {
         case .notStarted(let reason): "could not be started: \(reason)"
         case .leftBehind: "was killed but still exists: the host is very busy, or a device hangs"
         }
-    }
-}
-
-/// A file that its first line gives to another program, `#!/bin/sh`.
-private struct Script {
-    private let path: String
-    private let interpreter: String
-    private let hasLineEndOfWindows: Bool
-
-    /// `nil` for other files, and for one that the agent may not read.
-    init?(path: String) {
-        var start = [UInt8](repeating: 0, count: Self.maxLineLength)
-        let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard file >= 0 else { return nil }
-        defer { close(file) }
-        let length = read(file, &start, start.count)
-        guard length > 2, start[0] == UInt8(ascii: "#"), start[1] == UInt8(ascii: "!") else { return nil }
-        let line = start[2..<length].prefix { $0 != UInt8(ascii: "\n") }
-        let isBlank = { (byte: UInt8) in byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
-        self.path = path
-        hasLineEndOfWindows = line.last == UInt8(ascii: "\r")
-        interpreter = String(decoding: line.drop(while: isBlank).prefix { !isBlank($0) }, as: UTF8.self)
-    }
-
-    /// As much as Linux reads of it (execve(2)).
-    private static let maxLineLength = 255
-
-    var defect: String? {
-        if hasLineEndOfWindows {
-            return "\(path) has line ends of Windows, with which it cannot start: sed -i 's/\\r$//' \(path)"
-        }
-        guard access(interpreter, F_OK) != 0, errno == ENOENT else { return nil }
-        return "\(path) cannot start: its first line names \(interpreter), which is not on this host"
     }
 }

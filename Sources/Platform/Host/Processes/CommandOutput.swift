@@ -5,8 +5,10 @@ import Synchronization
 package struct LineCutter {
     private var line: [UInt8] = []
     private var isTooLong = false
+    private let maxLength: Int
 
-    package init() {}
+    /// - Parameter maxLength: the bytes that are kept of each line.
+    package init(maxLength: Int = Self.usualLength) { self.maxLength = maxLength }
 
     /// The lines that end in this piece. Lines that are too long are cut.
     package mutating func cut(_ piece: some Sequence<UInt8>) -> [String] {
@@ -14,7 +16,7 @@ package struct LineCutter {
         for byte in piece {
             if byte == UInt8(ascii: "\n") {
                 lines.append(endLine())
-            } else if line.count < Self.maxLineLength {
+            } else if line.count < maxLength {
                 line.append(byte)
             } else {
                 isTooLong = true
@@ -34,7 +36,8 @@ package struct LineCutter {
         return String(decoding: line, as: UTF8.self) + (isTooLong ? "…" : "")
     }
 
-    private static let maxLineLength = 4096
+    /// Enough for a line that operators read.
+    package static let usualLength: Int = 4096
 }
 
 /// The end of a command's output.

@@ -74,6 +74,7 @@ package final class CommandRun: Sendable {
             let result = isAdmitted ? watched : .notStarted("it was not admitted")
             if result == .leftBehind { end.fulfil(result) }
             child.reap()
+            if command.sparesBackgroundProcesses { child.discardLaterOutput() }
             gone.store(true, ordering: .releasing)
             end.fulfil(result)
         }

@@ -27,9 +27,9 @@ package enum ProtocolLimits {
     /// Bytes of the name of a figure.
     package static let maxFigureNameLength = 64
     /// Parameters of a hook.
-    package static let maxHookParameters = 128
+    package static let maxHookParameters: Int = HookValues.maxParameters
     /// Values that a hook gives to later steps.
-    package static let maxOutputs = 64
+    package static let maxOutputs: Int = HookValues.maxOutputs
     /// Twice the largest controller set, for a change from one to another, with some margin.
     package static let maxControllers = 15
     /// Results in a row that a check may ask for.

@@ -83,6 +83,18 @@ import Testing
         }
     }
 
+    @Test func parameterTooLongForTheProtocolFailsItsStep() throws {
+        var plan = Plan.example()
+        plan.scenarios[0].runbook[0].action.with["parameters"] = .table([
+            "ids": .text(String(repeating: "\"", count: 33_000))
+        ])
+        let cluster = Cluster.healthy(plan)
+        cluster.kill("a")
+        let isPaged = { cluster.pages.contains { $0.details.joined().contains("parameter ids is too long") } }
+        _ = try #require(cluster.run(atMost: .seconds(30)) { isPaged() })
+        #expect(!cluster.deeds.contains { $0.hasPrefix("run hook") })
+    }
+
     @Test func theJournalNamesTheAgentOfAHook() throws {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.drain(agent: "b1", reason: "test"))

@@ -1,0 +1,78 @@
+import Domain
+import Host
+
+/// Collects the lines `::output NAME=VALUE` of a hook; the last value of a name counts.
+///
+/// A value is kept whole, or is replaced by the reason for its rejection, which fails a step that declares the output.
+struct OutputCollector {
+    private(set) var outputs: [String: String] = [:]
+    private var sizes: [String: Int] = [:]
+    private var newestKey: String = ""
+    private let secrets: SecretMask
+
+    init(secrets: SecretMask) { self.secrets = secrets }
+
+    /// Of a longer line, only the beginning is needed to reject it.
+    static let maxLineLength: Int = HookValues.maxOutputBytes + 1024
+
+    /// Takes a line as it was printed.
+    mutating func read(_ line: String) {
+        guard let parts = Self.assignment(in: line)?.fields(separatedBy: "=", maxSplits: 1), parts.count == 2 else {
+            return
+        }
+        let name: String = parts[0].asShown.trimmed
+        guard (1...Self.maxNameLength).contains(name.utf8.count), !name.utf8.contains(UInt8(ascii: "\t")),
+            !name.hasPrefix(HookValues.rejection()), secrets.hide(in: name) == name
+        else { return }
+        outputs[name] = nil
+        outputs[HookValues.rejection(of: name)] = nil
+        sizes[name] = nil
+        guard outputs.count < HookValues.maxOutputs else { return noteOverflow() }
+        // The summary is for display.
+        let isSummary: Bool = name == "summary"
+        let value: String = (isSummary ? secrets.shown(parts[1]) : parts[1]).trimmed
+        let size: Int = HookValues.size(of: value, named: name)
+        let isCut: Bool = !isSummary && line.utf8.count > Self.maxLineLength
+        let defect: String? = isCut ? Self.tooLong : isSummary ? nil : self.defect(of: parts[1])
+        newestKey = defect == nil ? name : HookValues.rejection(of: name)
+        outputs[newestKey] = defect ?? value
+        if defect == nil { sizes[name] = size }
+        guard sizes.values.reduce(0, +) > HookValues.maxOutputBytes,
+            let largest = sizes.max(by: { ($0.value, $1.key) < ($1.value, $0.key) })?.key
+        else { return }
+        outputs[largest] = nil
+        sizes[largest] = nil
+        newestKey = HookValues.rejection(of: largest)
+        outputs[newestKey] = Self.tooLong
+    }
+
+    private func defect(of value: String) -> String? {
+        if secrets.hide(in: value) != value {
+            return "contains a secret input, and outputs are journalled; give that input to the later step directly"
+        }
+        if value.unicodeScalars.contains("\u{FFFD}") { return "is not valid UTF-8; encode it with base64" }
+        guard value.trimmed.asShown != value.trimmed else { return nil }
+        return "contains a line break, a colour code or another control character; remove it, or encode it with base64"
+    }
+
+    /// The note counts against the limit too.
+    private mutating func noteOverflow() {
+        guard outputs[HookValues.rejection()] == nil else { return }
+        outputs[newestKey] = nil
+        outputs[HookValues.rejection()] = "was dropped: a step may print \(HookValues.maxOutputs) outputs; print fewer"
+    }
+
+    /// What follows the mark, if a terminal shows that at the start of the line, as it does after a progress bar.
+    private static func assignment(in line: String) -> String? {
+        guard line.utf8.contains(UInt8(ascii: ":")) else { return nil }
+        let parts: [String] = line.parts(around: mark, maxSplits: 1)
+        guard parts.count == 2, (parts[0] + mark).asShown == mark else { return nil }
+        let isColouredLine: Bool = parts[0].utf8.contains(0x1B) && !parts[1].trimmed.utf8.contains(UInt8(ascii: "\r"))
+        return isColouredLine ? parts[1].asShown : parts[1]
+    }
+
+    private static let mark: String = "::output "
+    private static let maxNameLength: Int = 64
+    private static let tooLong: String =
+        "is too long: a step's outputs are limited to \(HookValues.maxOutputBytes >> 10) KiB; \(HookValues.sizeRemedy)"
+}

@@ -1,0 +1,51 @@
+import Domain
+import Host
+
+/// Hides the values of secret inputs in what a hook prints.
+struct SecretMask: Sendable {
+    /// The longest come first, because one may contain another.
+    private let values: [String]
+
+    init(_ secrets: [String]) {
+        // A shell drops the blanks around an unquoted value, `set -x` quotes it, and JSON escapes it.
+        let forms: [String] = secrets.map(\.trimmed).flatMap {
+            [$0, $0.escaping(["'": #"'\''"#]), $0.backslashing(#""\"#)]
+        }
+        values = Set(forms).filter { !$0.isEmpty }.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }
+    }
+
+    func hide(in text: String) -> String { values.isEmpty ? text : joined(visibleParts(of: text)) }
+
+    /// The line for operators: without secrets and control sequences, and cut only after that.
+    func shown(_ line: String) -> String {
+        // A colour code may interrupt a secret, as in the output of grep.
+        let text: String =
+            values.isEmpty ? line.asShown : joined(visibleParts(of: line).map { hide(in: $0.asShown) })
+        guard text.utf8.count > LineCutter.usualLength else { return text }
+        return String(decoding: text.utf8.prefix(LineCutter.usualLength), as: UTF8.self) + "…"
+    }
+
+    private func visibleParts(of text: String) -> [String] {
+        values.reduce([text]) { parts, value in parts.flatMap { $0.parts(around: value) } }
+    }
+
+    private func joined(_ parts: [String]) -> String { parts.joined(separator: ScenarioInput.secretMark) }
+}
+
+extension String {
+    /// Splits by bytes, so that a combining character cannot hide the separator, which must not be empty.
+    func parts(around separator: String, maxSplits: Int = .max) -> [String] {
+        let (bytes, wanted): ([UInt8], [UInt8]) = (Array(utf8), Array(separator.utf8))
+        var (parts, start, index): ([String], Int, Int) = ([], 0, 0)
+        while index + wanted.count <= bytes.count, parts.count < maxSplits {
+            guard bytes[index] == wanted[0], bytes[index...].starts(with: wanted) else {
+                index += 1
+                continue
+            }
+            parts.append(String(decoding: bytes[start..<index], as: UTF8.self))
+            index += wanted.count
+            start = index
+        }
+        return parts.isEmpty ? [self] : parts + [String(decoding: bytes[start...], as: UTF8.self)]
+    }
+}

@@ -1,0 +1,74 @@
+import Domain
+import Host
+import Testing
+
+@testable import Hooks
+
+struct HookOutputTests {
+    private func scan(_ bytes: some Sequence<UInt8>) -> HookOutputScanner {
+        let scanner = HookOutputScanner(hiding: SecretMask(["hunter", " hunter's2 "])) { _ in }
+        scanner.scan(bytes)
+        scanner.finish()
+        return scanner
+    }
+
+    private func text(_ count: Int) -> String { String(repeating: "x", count: count) }
+    private func others(_ count: Int) -> String { (1...count).map { "::output n\($0)=1\n" }.joined() }
+
+    @Test func outputsWithinTheLimitsArriveWhole() {
+        let cases: [(String, String)] = [
+            ("::output a=\(text(49_000))", text(49_000)), ("::output a=b=\tü\r\n", "b=\tü"), ("::output a=", ""),
+            ("50%\r::output a=1", "1"), ("\u{1B}[32m::output a=1\u{1B}[0m", "1"), ("::output a=\u{301}", "\u{301}"),
+            ("::output a=1\n+ echo ::output a=2", "1"), ("::output a=\0\n::output a=1\n::output b=\0", "1"),
+            (others(63) + "::output a=0\n::output a=1", "1"), ("::output a=1\n" + others(200), "1"),
+            ("::output b=\(text(49_000))\n::output a=\(text(500))", text(500)),
+        ]
+        for (printed, value) in cases {
+            let outputs = scan(printed.utf8).outputs
+            #expect(outputs["a"] == value && HookValues.defect(inOutputs: outputs, declared: ["a"]) == nil)
+        }
+    }
+
+    @Test func outputThatWouldChangeIsRejectedWithItsReason() {
+        let cases: [(String, String)] = [
+            ("::output a=1\n::output a=\(text(60_000))", "48 KiB"),
+            ("::output b=\(text(30_000))\n::output a=\(text(30_000))", "48 KiB"),
+            ("::output a=1\(String(repeating: " ", count: 60_000))2", "48 KiB"),
+            ("::output a=1\r2", "control"), ("::output a=1\0", "control"), ("::output a=\u{1B}[1m1", "control"),
+            ("::output a=M?nchen", "UTF-8"), (others(64) + "::output a=1", "64 outputs"),
+            ("::output a=me:hunter@db", "secret"),
+        ]
+        for (printed, reason) in cases {
+            let outputs = scan(printed.utf8.map { $0 == UInt8(ascii: "?") ? 0xFC : $0 }).outputs
+            #expect(HookValues.defect(inOutputs: outputs, declared: ["a"])?.contains(reason) == true, "\(reason)")
+            #expect(outputs.count <= HookValues.maxOutputs)
+        }
+    }
+
+    @Test func secretsAreHiddenBeforeALineIsCut() {
+        let lines = ["hunter's2", #"'hunter'\''s2'"#, "hun\u{1B}[0mter", "hunter\u{301}", text(4092) + "hunter"]
+        for line in lines + ["::output summary=hunter"] {
+            let scanner = scan(line.utf8)
+            let kept = "\(scanner.printed) \(scanner.outputs)"
+            #expect(kept.contains("<sec") && !kept.contains("hun") && !kept.contains("s2"))
+        }
+    }
+
+    @Test func parametersBeyondALimitAreRefusedByName() {
+        for value in [text(128 << 10), "\0"] {
+            #expect(HookValues.defect(inParameters: ["a": "", "ids": value])?.hasPrefix("parameter ids") == true)
+            #expect((try? HookEnvironment.merge(["ids": value], into: [:], of: "load").get()) == nil)
+        }
+        #expect(HookValues.defect(inParameters: ["ids": text(HookValues.maxOutputBytes)]) == nil)
+    }
+
+    @Test func remoteRecordsAreFoundWhereverOutputIsSplit() {
+        let bytes = Array("hi\u{1E}77 begin\n\u{1E}77 process 12 db\na\u{1E}7\n\u{1E}\u{1E}77 exit 3\nlate".utf8)
+        for split in bytes.indices {
+            var transcript = RemoteTranscript(token: "77")
+            let printed = transcript.read(bytes[..<split]) + transcript.read(bytes[split...])
+            #expect(String(decoding: printed, as: UTF8.self) == "a\u{1E}7\n\u{1E}")
+            #expect(transcript.exitCode == 3 && transcript.process?.host == "db" && transcript.login.written == "hi")
+        }
+    }
+}
