@@ -31,7 +31,8 @@ struct PlanImportCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let draft: Draft = try draft()
+        let draft: Draft = try await draft(in: environment)
+        try validate(draft)
         let files: [String] = try write(draft)
         let plan: String = ShellText.word(files[0])
         var report = ImportReport(
@@ -50,7 +51,38 @@ struct PlanImportCommand: RunnableCommand {
         try output.show(report, in: environment, as: report.lines)
     }
 
-    private func draft() throws(CommandFailure) -> Draft {
+    /// In a terminal, asks what the document leaves open. An answer can settle or raise other questions.
+    private func draft(in environment: CommandEnvironment) async throws(CommandFailure) -> Draft {
+        let (source, dumps): (Source, Dumps?) = (try source(), try dumps())
+        let path: String = URL(fileURLWithPath: file).absoluteURL.standardized.path
+        var draft = Draft(source, path: path, application: application, dumps: dumps)
+        // A commands file that is already there would become part of the new plan.
+        if let taken = paths(of: draft).first(where: TextFile.exists) {
+            throw CommandFailure(
+                .failed,
+                "\(taken) already exists: remove it, or choose another name with --application"
+            )
+        }
+        guard environment.terminal.isInteractive, output.output == .text else { return draft }
+        var (answers, asked): (Answers, Set<ImportQuestion>) = ([:], [])
+        while let question = draft.questions.first(where: { !asked.contains($0) }) {
+            environment.print(StyledText("Line \(question.line): \(question.text)", .strong))
+            environment.print(zip(1..., question.options).map { StyledText("  \($0). \($1)").clipped(to: 120) })
+            environment.terminal.write("Number (Enter: decide later, q: decide all later): ")
+            let line: String? = await environment.typedLine()
+            environment.terminal.write("\n")
+            guard !Task.isCancelled else { throw CommandFailure.stoppedByOperator }
+            guard let line, line != "q" else { break }
+            if line.isEmpty { asked.insert(question) }
+            guard let number = Int(line), (1...question.options.count).contains(number) else { continue }
+            asked.insert(question)
+            answers[question] = number - 1
+            draft = Draft(source, path: path, application: application, dumps: dumps, answers: answers)
+        }
+        return draft
+    }
+
+    private func source() throws(CommandFailure) -> Source {
         if let application, !ApplicationID(application).isWellFormed {
             throw CommandFailure(.usage, "--application: write 1 to 63 letters, digits, - or _, such as shop")
         }
@@ -63,18 +95,16 @@ struct PlanImportCommand: RunnableCommand {
                 "\(file) is empty or not Markdown: name the document that describes your recovery"
             )
         }
-        guard text.utf8.count <= Draft.maxDocumentSize else {
+        guard let source = Source(text) else {
             throw CommandFailure(
                 .failed,
-                "\(file) is larger than \(Draft.maxDocumentSize >> 10) KiB: remove embedded images, or import it in parts"
+                "\(file) is larger than \(Source.maxSize >> 10) KiB without its images: import it in parts"
             )
         }
-        let draft = Draft(
-            markdown: text,
-            path: URL(fileURLWithPath: file).absoluteURL.standardized.path,
-            application: application,
-            dumps: try dumps()
-        )
+        return source
+    }
+
+    private func validate(_ draft: Draft) throws(CommandFailure) {
         let reading = PlanFile.read(text: draft.plan, fileName: draft.planFile)
         let findings: [Finding] = reading.plan.map { Lint.findings(in: $0) } ?? reading.findings.map(\.finding)
         if let error = findings.first(where: { $0.severity == .error }) {
@@ -83,7 +113,6 @@ struct PlanImportCommand: RunnableCommand {
                 "\(file) gives no valid plan (\(error.path): \(error.message)): import it in parts"
             )
         }
-        return draft
     }
 
     private func dumps() throws(CommandFailure) -> Dumps? {
@@ -108,17 +137,14 @@ struct PlanImportCommand: RunnableCommand {
         )
     }
 
-    /// Writes all files or none, and returns their paths. A commands file that is already there would become part of the new plan.
+    private func paths(of draft: Draft) -> [String] {
+        [draft.planFile, draft.commandsFile].map { directory == "." ? $0 : "\(directory)/\($0)" }
+    }
+
+    /// Writes all files or none, and returns their paths.
     private func write(_ draft: Draft) throws(CommandFailure) -> [String] {
-        let paths: [String] = [draft.planFile, draft.commandsFile].map { directory == "." ? $0 : "\(directory)/\($0)" }
-        if let taken = paths.first(where: TextFile.exists) {
-            throw CommandFailure(
-                .failed,
-                "\(taken) already exists: remove it, or choose another name with --application"
-            )
-        }
         var written: [String] = []
-        for case (let path, let text?) in zip(paths, [draft.plan, draft.commands]) {
+        for case (let path, let text?) in zip(paths(of: draft), [draft.plan, draft.commands]) {
             do throws(CryptographyError) { try PEMFile.create(path, text, access: .everyone) } catch {
                 for path in written { unlink(path) }
                 throw CommandFailure(.failed, error.message)
@@ -137,15 +163,16 @@ private struct ImportReport: Encodable {
 
     var lines: [StyledText] {
         let objectives: String = summary.objectives.sorted(by: >).map { "\($0) \($1)" }.joined(separator: ", ")
+        let none: String = summary.candidates.isEmpty ? "none found" : "unclear, see below"
         let parts: [[StyledText]] = [
             [
                 StyledText("Wrote \(files.joined(separator: " and ")).", .good)
                     + " Every imported step is manual until you enable it.",
                 StyledText(
-                    "Objectives: \(objectives.isEmpty ? "none found" : objectives). Contacts: \(summary.contacts)."
+                    "Objectives: \(objectives.isEmpty ? none : objectives). Contacts: \(summary.contacts)."
                 ),
             ],
-            scenarios, unplaced, summary.notes.map { StyledText($0, .warning) },
+            scenarios, sections, summary.notes.map { StyledText($0, .warning) },
             ["Next:"] + next.map { StyledText("  \($0)", .strong) },
         ]
         return Array(parts.filter { !$0.isEmpty }.joined(separator: [StyledText()]))
@@ -166,14 +193,24 @@ private struct ImportReport: Encodable {
         return table.lines()
     }
 
-    private var unplaced: [StyledText] {
-        guard !summary.unplaced.isEmpty else { return [] }
-        return ["Not placed, and kept as comments at the end of the plan:"]
-            + summary.unplaced.map { passage in
-                let place: String =
-                    passage.firstLine == passage.lastLine
-                    ? "line \(passage.firstLine)" : "lines \(passage.firstLine)-\(passage.lastLine)"
-                return StyledText("  \(place) ", .faint).padded(to: 18) + StyledText(passage.heading).clipped(to: 80)
-            }
+    private var sections: [StyledText] {
+        var table = Table("WHERE", "SECTION", "WENT TO")
+        for section in summary.sections {
+            var places: [String] =
+                section.scenarios.count > 2 ? ["\(section.scenarios.count) scenarios"] : section.scenarios
+            if section.objectives { places.append("objectives") }
+            if section.contacts { places.append("contacts") }
+            let isPlaced: Bool = !places.isEmpty
+            if section.comments { places.append("comments") }
+            let lines: String =
+                section.firstLine == section.lastLine
+                ? "line \(section.firstLine)" : "lines \(section.firstLine)-\(section.lastLine)"
+            table.add(
+                StyledText(lines, .faint),
+                StyledText(String(repeating: "  ", count: max(0, section.level - 1)) + section.heading).clipped(to: 50),
+                StyledText(places.joined(separator: ", "), isPlaced ? .strong : .faint)
+            )
+        }
+        return table.lines()
     }
 }

@@ -23,12 +23,45 @@ package struct ImportSummary: Encodable, Sendable {
         package var heading: String
     }
 
+    /// Where the text under a heading went, without that of its subsections.
+    package struct Section: Encodable, Sendable {
+        package var firstLine: Int
+        package var lastLine: Int
+        /// 0 for the text before the first heading.
+        package var level: Int
+        package var heading: String
+        package var scenarios: [String]
+        package var objectives: Bool
+        package var contacts: Bool
+        /// Whether some of it is only a comment in the draft.
+        package var comments: Bool
+    }
+
+    /// A decision that is marked for review in the draft.
+    package struct Doubt: Encodable, Sendable {
+        package var line: Int
+        package var text: String
+    }
+
+    /// A possible value of an objective that the draft does not set.
+    package struct Candidate: Encodable, Sendable {
+        package var objective: String
+        /// `nil` if it is not written as a duration.
+        package var value: String?
+        package var line: Int
+        /// `nil` for the whole plan.
+        package var scenario: String?
+    }
+
     package var application: String
     package var scenarios: [Scenario] = []
     /// By the plan's keys.
     package var objectives: [String: String] = [:]
     package var contacts: Int = 0
     package var unplaced: [Passage] = []
-    /// Decisions that a person should review.
+    package var sections: [Section] = []
+    package var candidates: [Candidate] = []
+    package var doubts: [Doubt] = []
+    /// All that the owner should review, including the doubts.
     package var notes: [String] = []
 }

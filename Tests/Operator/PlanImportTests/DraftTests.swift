@@ -13,15 +13,23 @@ func linted(_ text: String) throws -> Plan {
     return plan
 }
 
+func draft(_ body: String, dumps: Dumps? = nil, answers: Answers = [:]) throws -> Draft {
+    Draft(try #require(Source("# Shop DR plan\n\n\(body)\n")), path: "/dr.md", dumps: dumps, answers: answers)
+}
+
+/// The IDs of the scenarios and their steps.
+func outline(of draft: Draft) throws -> String {
+    try linted(draft.plan).scenarios.map { "\($0.id): " + $0.runbook.map(\.id.rawValue).joined(separator: " ") }.joined(
+        separator: "; "
+    )
+}
+
 struct DraftTests {
-    private func draft(_ body: String, dumps: Dumps? = nil) -> Draft {
-        Draft(markdown: "# Shop DR plan\n\n\(body)\n", path: "/dr.md", dumps: dumps)
-    }
 
     @Test(arguments: [nil, Dumps(directory: "/b", entries: [])]) func healthURLBecomesACheckToEnable(dumps: Dumps?)
         throws
     {
-        let text = draft(
+        let text = try draft(
             "## Restore\n1. Open https://a.example/upload\n2. Try https://a.example/healthz.",
             dumps: dumps
         ).plan
@@ -34,7 +42,7 @@ struct DraftTests {
 
     @Test func objectivesOfTheIntroductionBelongToThePlan() throws {
         let body = "RTO: 1 hour. RPO: 24 hours. Backups: `pg_dump -Fc shop`.\n## Server loss\n1. Rent\n2. Load"
-        let draft = Draft(markdown: "# Shop recovery\n\n\(body)", path: "/dr.md")
+        let draft = Draft(try #require(Source("# Shop recovery\n\n\(body)")), path: "/dr.md")
         #expect(draft.summary.objectives == ["rto": "1h", "rpo": "1d"])
     }
 
@@ -60,12 +68,11 @@ struct DraftTests {
         ("## Failover\n- [ ] One\n- [ ] Two", "manual-failover: failover"),
         ("We hope for the best.", "recovery: follow-document"),
     ])
-    func sectionsBecomeScenariosOfManualStepsInOrder(body: String, outline: String) throws {
-        let plan = try linted(draft(body).plan)
+    func sectionsBecomeScenariosOfManualStepsInOrder(body: String, expected: String) throws {
+        let draft = try draft(body)
+        let plan = try linted(draft.plan)
         #expect(
-            plan.scenarios.map { "\($0.id): " + $0.runbook.map(\.id.rawValue).joined(separator: " ") }.joined(
-                separator: "; "
-            ) == outline
+            try outline(of: draft) == expected
         )
         #expect(plan.application == "shop")
         #expect(Lint.findings(in: plan).allSatisfy { $0.code == .noObjective })
@@ -113,7 +120,7 @@ struct DraftTests {
         "curl 'https://a.example/?token=hunter2'", "-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----",
     ])
     func secretsReachNeitherOfTheFiles(code: String) throws {
-        let draft = draft("## Restore\n```sh\n\(code)\n```")
+        let draft = try draft("## Restore\n```sh\n\(code)\n```")
         #expect(!(draft.plan + (try #require(draft.commands))).contains("hunter2"))
         #expect(draft.summary.notes.first?.contains("line 5") == true)
     }
@@ -134,7 +141,7 @@ struct DraftTests {
         ("```sh\nssh db\nrm -r data\n```", true),
     ])
     func hookThatCannotRunAsWrittenFailsFirst(body: String, fails: Bool) throws {
-        let commands = try #require(draft("## Restore\n\(body)").commands)
+        let commands = try #require(try draft("## Restore\n\(body)").commands)
         let script = try #require(
             try Tree(yaml: commands)?.entries?.first?.value.entries?.last?.value.entries?.last?.value.text
         )
@@ -148,7 +155,7 @@ struct DraftTests {
         ("aws cloudfront create-invalidation", "cloudfront.invalidate"),
     ])
     func uncommentingASuggestionGivesAValidStep(command: String, kind: String) throws {
-        let text = draft("## Restore\n1. Do `\(command)`").plan.replacing(/uses: manual\n.*\n.*/, with: "")
+        let text = try draft("## Restore\n1. Do `\(command)`").plan.replacing(/uses: manual\n.*\n.*/, with: "")
             .replacing(/#\s(uses: (.*)\n *)#\s/) { $0.2 == kind ? $0.1 : $0.0 }
         #expect(try linted(text).scenarios[0].runbook[0].action.uses.name == kind)
     }
@@ -157,7 +164,7 @@ struct DraftTests {
         let entries = [
             "backup.log", "shop-20261220.sql.gz.sha256", "globals.sql", "shop-20261220.sql.gz", "wiki-20261220.dump",
         ]
-        let draft = draft("## Restore test\n1. Try", dumps: Dumps(directory: "/dumps", entries: entries))
+        let draft = try draft("## Restore test\n1. Try", dumps: Dumps(directory: "/dumps", entries: entries))
         let plan = try linted(draft.plan)
         #expect(plan.drills.map(\.scenario) == ["restore-test"] && plan.checks.count == 1)
         #expect(draft.commands?.contains(#"names: "shop-[0-9]*[0-9].sql.gz""#) == true)
@@ -165,9 +172,9 @@ struct DraftTests {
     }
 
     @Test(arguments: ["shop-staging-2026-12-21.dump", "shop-2026-12-21-staging.dump"])
-    func aNewerDumpOfStagingIsNeitherChosenNorMatched(other: String) {
+    func aNewerDumpOfStagingIsNeitherChosenNorMatched(other: String) throws {
         let dumps = Dumps(directory: "/dumps", entries: [other, "shop-2026-12-20.dump"])
-        let commands = draft("## Restore test\n1. Try", dumps: dumps).commands
+        let commands = try draft("## Restore test\n1. Try", dumps: dumps).commands
         #expect(commands?.contains(#"names: "shop-[0-9]*[0-9].dump""#) == true)
     }
 }

@@ -8,6 +8,8 @@ import YAML
 struct RandomDocumentTests {
     /// Each § becomes a word that occurs only once.
     private static let pieces = [
+        "### Option A: §", "### Alternatively §", "## Before you begin §", "### Verify §", "## Rollback §", "If §:",
+        "Never do §:", "   1. §",
         "# §", "## § failure", "### Step 1: §", "### Symptoms §", "### Recovery steps", "## Contacts §", "## Backups §",
         "#### 🔥 恢复 [§](http://§)",
         "§\n===", "##", "## true", "## Failover", "**§**", "**Step 2: §**\n§", "Step 3 §", "1. §", "2) **§**: `rm §`",
@@ -33,8 +35,9 @@ struct RandomDocumentTests {
             count += 1
             return "w\(count)w"
         }
+        let source = Source(seed % 2 == 0 ? text : "\u{FEFF}" + text.replacing("\n", with: "\r\n"))
         let draft = Draft(
-            markdown: seed % 2 == 0 ? text : "\u{FEFF}" + text.replacing("\n", with: "\r\n"),
+            try #require(source),
             path: "/dr.md",
             application: "shop"
         )

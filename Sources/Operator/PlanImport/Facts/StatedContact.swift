@@ -44,7 +44,7 @@ struct StatedContact {
         for (column, text) in cells {
             var rest: String = text
             for (field, pattern) in [
-                (Field.email, /[A-Za-z0-9._+-]+@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)+/),
+                (Field.email, /\w[\w.+'’&%=!#$^~-]*@[\w-]+(?:\.[\w-]+)+/),
                 (.phone, /(?:\+|\((?=\d+\)))?\d[\d ().-]{5,}\d/),
             ] {
                 guard fields[field] == nil, let value = rest.firstMatch(of: pattern)?.0,

@@ -1,165 +1,236 @@
 import Domain
 
-/// A recovery objective that the document states.
+/// A value that the document gives for a recovery objective.
 struct StatedObjective {
     /// The raw values are the plan's keys.
     enum Kind: String, CaseIterable {
         case rto, rpo
         case downtime = "max_tolerable_downtime"
+    }
 
-        fileprivate var names: [String] {
-            switch self {
-            case .rto: ["rto", "recovery time objective"]
-            case .rpo: ["rpo", "recovery point objective"]
-            case .downtime: ["mtd", "mtpd", "maximum tolerable downtime", "max tolerable downtime"]
-            }
-        }
+    /// What the value is for.
+    enum Scope: Equatable {
+        /// Nothing but the objective's name and the value: "RTO: 4 hours".
+        case plain
+        /// One component or scenario, as in a table with a row for each.
+        case subject(String)
+        /// It has other words or values around it, which may change its meaning.
+        case qualified
+        /// A measurement, a wish, or an environment other than production.
+        case other
     }
 
     let kind: Kind
-    let value: Duration
+    /// `nil` if it is not written as a duration.
+    let value: Duration?
     let line: Int
-    /// The component or scenario, in a table with a row for each.
-    var subject: String?
+    var scope: Scope
+}
 
-    /// Those in sentences, lists, headings and tables, in the order of the document.
-    static func all(in outline: Section, of document: Markdown) -> [StatedObjective] {
-        var topic: Kind?
-        return outline.allBlocks.flatMap { block -> [StatedObjective] in
-            if case .row(let header, let cells) = block.kind {
-                return inRow(header, cells, at: block.lines.lowerBound, topic: topic)
-            }
-            let named: [Kind] = kinds(in: block.title)
-            if case .heading = block.kind { topic = nil }
-            let found: [StatedObjective] = block.lines.flatMap { inLine(document.lines[$0], at: $0, topic: topic) }
-            if !found.isEmpty {
-                topic = nil
-            } else if named.count == 1, case .heading = block.kind {
-                topic = named.first
-            }
-            return found
-        }
+/// Finds the objectives in sentences, lists, headings and tables, in the order of the document.
+struct ObjectiveReader {
+    private typealias Kind = StatedObjective.Kind
+    private typealias Mention = (kind: Kind, range: Range<Int>)
+
+    private(set) var stated: [StatedObjective] = []
+    /// The lines under a heading that names a component or an incident.
+    private(set) var specific: Set<Int> = []
+    private let document: Markdown
+    /// The application's name qualifies nothing.
+    private let ownWords: Set<String>
+
+    init(_ top: Section, of document: Markdown, application: String) {
+        (self.document, ownWords) = (document, Set(Phrase(application).tokens))
+        read(top, depth: 0, topic: nil, isOther: false, isSpecific: false)
     }
 
     /// `topic` is the objective that the heading names.
-    private static func inLine(_ text: String, at line: Int, topic: Kind?) -> [StatedObjective] {
-        guard text.contains(where: \.isNumber), !Phrase(text.withoutAsides.prefix { !$0.isNumber }).has(results) else {
-            return []
+    private mutating func read(_ section: Section, depth: Int, topic inherited: Kind?, isOther: Bool, isSpecific: Bool)
+    {
+        let named: [Kind] = Self.kinds(in: section.title)
+        let isOther: Bool = isOther || depth > 0 && (Phrase(section.title).has(Self.others) || section.role == .drill)
+        let isGeneral: Bool =
+            depth == 0 || section.isLabel && section.phrase.begins(with: "target") || section.role == .reference
+            || section.role == .circumstance
+            || section.phrase.words.allSatisfy { isNeutral($0) }
+        let isSpecific: Bool =
+            isSpecific
+            || !isGeneral && (depth > 1 || section.role == .incident || section.role == .recovery && named.isEmpty)
+        var topic: Kind? = named.count == 1 ? named.first : named.isEmpty && section.isLabel ? inherited : nil
+        var isLedByOther: Bool = false
+        for block in section.ownBlocks where block.kind != .tableHeader {
+            var found: [StatedObjective] = read(block, topic: block.kind == .code ? nil : topic)
+            if isOther || isLedByOther { for index in found.indices { found[index].scope = .other } }
+            if block.kind == .prose { isLedByOther = block.title.endsWithColon && Phrase(block.title).has(Self.others) }
+            if isSpecific { specific.formUnion(found.map(\.line)) }
+            if found.contains(where: { $0.scope == .plain }), !block.isItem { topic = nil }
+            stated += found
         }
-        let tokens: [String] = tokens(of: text)
-        let mentions: [(kind: Kind, index: Int)] = mentions(in: tokens)
-        guard let first = mentions.first else {
-            guard let topic, let value = durations(in: tokens[...]).first else { return [] }
-            return [StatedObjective(kind: topic, value: value, line: line)]
+        for child in section.children {
+            read(child, depth: depth + 1, topic: topic, isOther: isOther, isSpecific: isSpecific)
+        }
+    }
+
+    private func read(_ block: Block, topic: Kind?) -> [StatedObjective] {
+        if case .row(let header, let cells) = block.kind { return inRow(header, cells, at: block.line, topic: topic) }
+        let lines: Range<Int> = block.head.lines
+        let own: [StatedObjective] = lines.flatMap { line -> [StatedObjective] in
+            var text: String = document.lines[line]
+            guard topic != nil || !Self.kinds(in: text).isEmpty else { return [] }
+            text = String(text.dropFirst(text.markerLength).drop(while: "> ".contains))
+            // A sentence that is wrapped.
+            if lines.contains(line + 1), let next = document.lines[line + 1].stripped.first,
+                next.isLowercase || next.isNumber,
+                Self.kinds(in: document.lines[line + 1]).isEmpty
+            {
+                text += " " + document.lines[line + 1]
+            }
+            return StatedDuration.tokens(of: String(text.prefix(Self.maxLength))).split(separator: ".").flatMap {
+                inSentence(Array($0), at: line, topic: topic)
+            }
+        }
+        let named: [Kind] = Self.kinds(in: block.title)
+        return own
+            + block.children.flatMap { read($0, topic: named.count == 1 && own.isEmpty ? named.first : nil) }.map {
+                nested in
+                var nested: StatedObjective = nested
+                if named.isEmpty, nested.scope == .plain { nested.scope = scope(ofSubject: block.title) }
+                return nested
+            }
+    }
+
+    private func inSentence(_ tokens: [String], at line: Int, topic: Kind?) -> [StatedObjective] {
+        let (mentions, durations): ([Mention], [StatedDuration]) = (
+            Self.mentions(in: tokens), StatedDuration.all(in: tokens)
+        )
+        guard let first = mentions.first, let last = mentions.last else {
+            return durations.isEmpty ? [] : topic.map { values(of: $0, in: tokens, after: [], at: line) } ?? []
         }
         // "RTO/RPO: 4h/1h", and "a 4-hour RTO and a 1-hour RPO".
-        let values: [Duration] = durations(in: tokens[...])
-        if values.count == mentions.count, Set(mentions.map(\.kind)).count == values.count,
-            values.count > 1 || !durations(in: tokens[..<first.index].suffix(2)).isEmpty
+        let isPaired: Bool = mentions.count > 1 && mentions[1].range.lowerBound - first.range.upperBound <= 1
+        let isLeading: Bool = zip(durations, mentions).allSatisfy { $0.range.upperBound == $1.range.lowerBound }
+        if durations.count == mentions.count,
+            isLeading || isPaired && durations[0].range.lowerBound >= last.range.upperBound
         {
-            return zip(mentions, values).map { StatedObjective(kind: $0.kind, value: $1, line: line) }
-        }
-        return zip(mentions, mentions.dropFirst().map(\.index) + [tokens.count]).compactMap { mention, end in
-            durations(in: tokens[mention.index..<end]).first.map {
-                StatedObjective(kind: mention.kind, value: $0, line: line)
+            let used: Set<Int> = Set((mentions.map(\.range) + durations.map(\.range)).joined())
+            let isPlain: Bool = tokens.indices.allSatisfy { used.contains($0) || isNeutral(tokens[$0]) }
+            return zip(mentions, durations).map {
+                StatedObjective(kind: $0.kind, value: $1.value, line: line, scope: isPlain ? .plain : .qualified)
             }
         }
+        var prefix: [String] = Array(tokens[..<first.range.lowerBound].drop { $0.first?.isNumber == true })
+        // "Wiederanlaufzeit (RTO)" spells it out, and "Disk loss (RTO 1h)" is a heading.
+        if prefix.last == "(" { prefix = prefix.filter(Self.others.matches) }
+        if isPaired { prefix.append("→") }
+        return zip(mentions, mentions.dropFirst().map(\.range.lowerBound) + [tokens.count]).flatMap { mention, end in
+            let found: [StatedObjective] = values(
+                of: mention.kind,
+                in: Array(tokens[mention.range.upperBound..<end]),
+                after: prefix,
+                at: line
+            )
+            let leading: StatedDuration? =
+                found.isEmpty ? durations.first { $0.range.upperBound == mention.range.lowerBound } : nil
+            return leading.map { [StatedObjective(kind: mention.kind, value: $0.value, line: line, scope: .qualified)] }
+                ?? found
+        }
     }
 
-    private static func inRow(_ header: [String], _ cells: [String], at line: Int, topic: Kind?) -> [StatedObjective] {
-        let columns: [(name: String, value: Duration)] = zip(header, cells).compactMap { name, cell in
-            Phrase(name).has(results) ? nil : durations(in: tokens(of: cell)[...]).first.map { (name, $0) }
+    /// What follows the name of an objective, or stands in its cell.
+    private func values(of kind: Kind, in tokens: [String], after prefix: [String], at line: Int) -> [StatedObjective] {
+        let durations: [StatedDuration] = StatedDuration.all(in: tokens)
+        guard let first = durations.first else {
+            let isValue: Bool = tokens.contains { StatedDuration.isUnit($0) && $0.count > 1 || Self.vague.matches($0) }
+            return isValue && prefix.allSatisfy(isNeutral)
+                ? [StatedObjective(kind: kind, value: nil, line: line, scope: .qualified)] : []
         }
-        let byColumn: [StatedObjective] = columns.compactMap { name, value in
-            (kinds(in: name).first ?? (Phrase(name).has("target") ? topic : nil)).map {
-                StatedObjective(kind: $0, value: value, line: line, subject: cells.first)
+        let before: [String] = prefix + tokens[..<first.range.lowerBound]
+        let after: ArraySlice<String> = tokens[first.range.upperBound...]
+        let spoken: [String] = before.joined(separator: " ").withoutAsides.split(separator: " ").map(String.init)
+        let isPlain: Bool =
+            spoken.allSatisfy(isNeutral) && durations.allSatisfy { $0.value == first.value } && first.value > .zero
+            && after.first?.first?.isNumber != true
+            && !after.contains { Self.others.matches($0) || Self.reservations.matches($0) }
+        let scope: StatedObjective.Scope =
+            before.contains(where: Self.others.matches) && durations.count == 1 ? .other : isPlain ? .plain : .qualified
+        return durations.map(\.value).unique.map { StatedObjective(kind: kind, value: $0, line: line, scope: scope) }
+    }
+
+    private func inRow(_ header: [String], _ cells: [String], at line: Int, topic: Kind?) -> [StatedObjective] {
+        let subject: String = cells.first ?? ""
+        let isNamedByRow: Bool = !Self.kinds(in: subject).isEmpty
+        let found: [StatedObjective] = zip(header, cells).dropFirst(isNamedByRow ? 1 : 0).flatMap {
+            column,
+            cell -> [StatedObjective] in
+            let name: [String] = StatedDuration.tokens(of: isNamedByRow ? subject : column)
+            let isNamed: Bool = !Self.mentions(in: name).isEmpty
+            guard isNamed || topic != nil && Phrase(column).has("target objective"),
+                !Phrase(column).has(Self.comments) || !isNamedByRow
+            else { return [] }
+            var value: [String] = StatedDuration.tokens(of: String(cell.prefix(Self.maxLength))).filter { $0 != "." }
+            if value.count == 1 { value += name.filter(StatedDuration.isUnit).prefix(1) }
+            var read: [StatedObjective] = inSentence(name + value, at: line, topic: topic)
+            if read.isEmpty, !isNamedByRow {
+                read = Self.kinds(in: column).map {
+                    StatedObjective(kind: $0, value: nil, line: line, scope: .qualified)
+                }
             }
+            let scope: StatedObjective.Scope =
+                cell == subject ? .plain : scope(ofSubject: isNamedByRow ? column : subject)
+            for index in read.indices where read[index].scope == .plain || scope == .other { read[index].scope = scope }
+            return read
         }
-        guard let kind = kinds(in: cells.first ?? "").first,
-            let column = columns.first(where: { Phrase($0.name).has("prod*") }) ?? columns.first
-        else { return byColumn }
-        return [StatedObjective(kind: kind, value: column.value, line: line)]
+        return isNamedByRow && found.contains { $0.value != nil } ? found.filter { $0.value != nil } : found
     }
 
-    /// Figures of the past, and wishes.
-    private static let results: Terms = "achieved actual measured observed reduce improve"
-
-    private static func kinds(in text: String) -> [Kind] {
-        let named: [Kind] = mentions(in: tokens(of: text)).map(\.kind)
-        return Kind.allCases.filter(named.contains)
+    private func scope(ofSubject subject: String) -> StatedObjective.Scope {
+        let phrase = Phrase(subject)
+        if phrase.has(Self.others) { return .other }
+        return phrase.tokens.allSatisfy {
+            isNeutral($0) && !["service", "system", "application", "data", "loss"].contains($0)
+        } ? .plain : .subject(subject)
     }
 
-    private static func mentions(in tokens: [String]) -> [(kind: Kind, index: Int)] {
-        let names: [(kind: Kind, words: [String])] = Kind.allCases.flatMap { kind in
-            kind.names.map { (kind, $0.fields(separatedBy: " ")) }
-        }
-        return tokens.indices.compactMap { index in
-            names.first { tokens[index...].starts(with: $0.words) }.map { ($0.kind, index) }
-        }
-    }
+    private func isNeutral(_ token: String) -> Bool { Self.neutral.matches(token) || ownWords.contains(token) }
 
-    /// Words, numbers and dashes.
-    private static func tokens(of text: String) -> [String] {
-        var tokens: [String] = []
-        var previous: Character = " "
-        for character in text.lowercased() {
-            defer { previous = character }
-            let isInNumber: Bool = tokens.last?.last?.isNumber == true && character.isNumber
-            if isInNumber, previous.isNumber || ".,".contains(previous) {
-                tokens[tokens.count - 1] += previous.isNumber ? "\(character)" : ".\(character)"
-            } else if character.isLetter, previous.isLetter, character.isCased == previous.isCased {
-                tokens[tokens.count - 1].append(character)
-            } else if character.isLetter || character.isNumber || "-–/".contains(character) && !previous.isNumber {
-                tokens.append(String(character))
+    private static func kinds(in text: String) -> [Kind] { mentions(in: Phrase(text).tokens).map(\.kind).unique }
+
+    /// "Recovery time objective (RTO)" is one mention.
+    private static func mentions(in tokens: [String]) -> [Mention] {
+        var found: [Mention] = []
+        for index in tokens.indices where tokens[index].first == "r" || tokens[index].first == "m" {
+            guard let (kind, words) = names.first(where: { tokens[index...].starts(with: $0.words) }) else { continue }
+            var start: Int = index
+            if let last = found.last, last.kind == kind, index - last.range.upperBound <= 1 {
+                start = found.removeLast().range.lowerBound
             }
-        }
-        return tokens
-    }
-
-    /// A range counts as its upper end, and "1h 30m" as one duration.
-    private static func durations(in tokens: ArraySlice<String>) -> [Duration] {
-        var (found, end): ([Duration], Int) = ([], tokens.startIndex)
-        for index in tokens.indices.dropLast() {
-            guard let number = Double(tokens[index]) ?? numerals[tokens[index]], (0.01..<10_000).contains(number),
-                let unit = units.first(where: { $0.names.matches(tokens[index + 1]) }),
-                number * unit.seconds <= maxSeconds
-            else { continue }
-            let value: Duration = .seconds(Int((number * unit.seconds).rounded(.up)))
-            if let last = found.last, index == end, value < last, unit.seconds <= 60, number < 60 {
-                found[found.count - 1] += value
-            } else if let last = found.last, index == end + 1, ["-", "–", "to"].contains(tokens[end]), value > last {
-                found[found.count - 1] = value
-            } else {
-                found.append(value)
-            }
-            end = index + 2
+            found.append((kind, start..<index + words.count))
         }
         return found
     }
 
-    /// Anything longer is a retention period.
-    private static let maxSeconds: Double = 31 * 86_400
-    private static let numerals: [String: Double] = [
-        "one": 1, "two": 2, "three": 3, "four": 4, "five": 5, "six": 6, "eight": 8, "ten": 10, "twelve": 12,
-        "fifteen": 15, "thirty": 30,
+    /// An objective is stated in a sentence or two.
+    private static let maxLength: Int = 2000
+    private static let names: [(kind: Kind, words: [String])] = [
+        (.rto, ["rto"]), (.rto, ["recovery", "time", "objective"]), (.rpo, ["rpo"]),
+        (.rpo, ["recovery", "point", "objective"]),
+        (.downtime, ["mtd"]), (.downtime, ["mtpd"]), (.downtime, ["maximum", "tolerable", "downtime"]),
+        (.downtime, ["max", "tolerable", "downtime"]),
     ]
 
-    private static let units: [(names: Terms, seconds: Double)] = [
-        ("s sec secs second seconds secondes sekund* segundo* сек* 秒 초", 1), ("m min mins minut* мин* 分 분", 60),
-        ("h hr hrs hour hours hora* heure* stunde* std uur ore godz* час* ч 小时 時間 시간", 3600),
-        ("d day days día* dia dias jour jours tag tage dag dagen дн* день 天", 86_400), ("week weeks", 604_800),
-    ]
-}
-
-extension [StatedObjective] {
-    /// One of each kind: the first general statement, or else a table's row for production, for the database, or its longest.
-    var chosen: [StatedObjective] {
-        StatedObjective.Kind.allCases.compactMap { kind in
-            let stated: [StatedObjective] = filter { $0.kind == kind }
-            return stated.first { $0.subject == nil } ?? stated.first {
-                Phrase($0.subject ?? "").has("prod production overall")
-            } ?? stated.first { Phrase($0.subject ?? "").has("database db postgres*") }
-                ?? stated.max { $0.value < $1.value }
-        }
-    }
+    /// The only words that may stand before a value that is taken without asking.
+    private static let neutral: Terms = """
+        - – / ) ; a an the our we and of for is are be at to up has have must should with most max maximum under
+        within less than below between about approximately target targets objective objectives goal value promise aim
+        commit agreed overall whole global prod production service system application acceptable tolerable data loss
+        downtime recovery time point rto rpo ziel* wert maximal höchstens beträgt der die das objetivo* meta alvo
+        valor máximo menos hasta até de el es objectif* cible цель целев* до 目标 目標 목표
+        """
+    private static let others: Terms = """
+        achieved actual measured observed tested results reduce improve* was were previous* former* old future roadmap
+        planned proposed example staging stage dev development test qa uat sandbox preprod non gemessen* medido 实测
+        """
+    private static let reservations: Terms = "if when once unless not tbd only except half business working → or"
+    private static let vague: Terms = "zero 0 none daily hourly nightly weekly tbd"
+    private static let comments: Terms = "note* definition description meaning how rationale basis comment* mechanism"
 }

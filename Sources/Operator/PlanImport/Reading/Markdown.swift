@@ -1,7 +1,7 @@
 import CMarkGFM
 import Domain
 
-/// A top-level block, list item or table row. Blocks have no gaps between them, so that no line can get lost.
+/// A paragraph, list item, table row or the like. Blocks have no gaps between them, so that no line can get lost.
 struct Block {
     enum Kind: Equatable {
         case heading(level: Int)
@@ -16,23 +16,28 @@ struct Block {
     var lines: Range<Int>
     /// Its first line without markup, or only the bold words with which that begins.
     var title: String = ""
-    /// Including nested ones.
-    var listings: [Listing] = []
-    var inlineCode: [String] = []
-}
+    /// Of a numbered item, as its readers see it.
+    var number: Int?
+    /// What an item contains, from its first nested list on.
+    var children: [Block] = []
 
-/// A code block.
-struct Listing {
-    var language: String
-    var firstLine: Int
-    var lines: [String]
+    var line: Int { lines.lowerBound }
+    var isItem: Bool { kind == .numbered || kind == .bullet || kind == .task }
+    var isInTable: Bool { if case .row = kind { true } else { kind == .tableHeader } }
+    /// The item without its children.
+    var head: Block { Block(kind: kind, lines: line..<(children.first?.line ?? lines.upperBound), title: title) }
 }
 
 /// A document in GitHub Flavored Markdown.
 struct Markdown {
+    /// Lists that are nested deeper stay text.
+    static let maxDepth: Int = 6
+
     let lines: [String]
     private(set) var blocks: [Block] = []
-    private var codeLines: Set<Int> = []
+    private var listings: [Listing] = []
+    /// The index of the listing, for each line in one.
+    private var codeLines: [Int: Int] = [:]
     /// Fences and rules, which have no text.
     private var markupLines: Set<Int> = []
 
@@ -50,106 +55,135 @@ struct Markdown {
         cmark_parser_feed(parser, text, text.utf8.count)
         guard let root = cmark_parser_finish(parser) else { return }
         defer { cmark_node_free(root) }
-        blocks = [Block(kind: .prose, lines: lines.indices)]
-        for node in Node(pointer: root).children { read(node) }
-        blocks.removeAll(where: \.lines.isEmpty)
+        for node in Node(pointer: root).descendants {
+            if node.type == "code_block" { readListing(node) }
+            if node.type == "thematic_break" { markupLines.insert(node.line) }
+        }
+        let start = Block(kind: .prose, lines: 0..<0)
+        blocks = Self.tiling(
+            [start] + Node(pointer: root).children.flatMap { Self.blocks(of: $0, depth: 0) },
+            lines.indices
+        )
     }
 
     /// It is not thread-safe, so it runs once.
     private static let registration: Void = cmark_gfm_core_extensions_ensure_registered()
 
     func hasText(at line: Int) -> Bool { !markupLines.contains(line) && !lines[line].allSatisfy(\.isWhitespace) }
+    func isCode(at line: Int) -> Bool { codeLines[line] != nil }
 
-    /// The block as an operator reads it in a terminal: without fences and bold, and with code indented.
+    /// The listings, or their parts, in these lines.
+    func listings(in range: Range<Int>) -> [Listing] {
+        Set(range.compactMap { codeLines[$0] }).sorted().map { listings[$0].part(in: range) }
+    }
+
+    /// The prose in these lines.
+    func sentences(in range: Range<Int>) -> [Sentence] {
+        Sentence.all(in: range.map { isCode(at: $0) || markupLines.contains($0) ? "" : lines[$0].withoutBold })
+    }
+
+    /// The block as an operator reads it in a terminal: without fences, bold and escapes, and with code indented.
     func text(of block: Block, keepsMarker: Bool = true) -> [String] {
-        let marker: Int =
-            keepsMarker
-            ? 0 : lines[block.lines.lowerBound].prefixMatch(of: /\ *(?:\d+[.)]|[-*+]) +(?:\[[ xX]\] +)?/)?.0.count ?? 0
+        let marker: Int = keepsMarker ? 0 : lines[block.line].markerLength
         return block.lines.filter { !markupLines.contains($0) }.map { index in
             let line: String = lines[index]
             let rest = String(
-                line.dropFirst(
-                    index == block.lines.lowerBound ? marker : line.prefix(marker).prefix { $0 == " " }.count
-                )
+                line.dropFirst(index == block.line ? marker : line.prefix(marker).prefix { $0 == " " }.count)
             )
-            if codeLines.contains(index) { return rest.isEmpty ? "" : "    " + rest }
-            guard case .heading = block.kind else { return rest.withoutBold }
-            return rest.allSatisfy("=-".contains) ? "" : String(rest.drop(while: "# ".contains)).withoutBold
+            if isCode(at: index) { return rest.isEmpty ? "" : "    " + rest }
+            guard case .heading = block.kind else { return rest.withoutBold.unescaping() }
+            return rest.allSatisfy("=-".contains)
+                ? "" : String(rest.drop(while: "# ".contains)).withoutBold.unescaping()
         }
     }
 
-    private mutating func read(_ node: Node) {
+    /// A table row with one line for each column, or as it is written if it has more than the text of its cells.
+    func fields(of row: Block) -> [String] {
+        guard case .row(let header, let cells) = row.kind,
+            Phrase(cells.joined(separator: " ")).tokens == Phrase(lines[row.lines].joined(separator: " ")).tokens
+        else { return text(of: row) }
+        return zip(header, cells).map { "\($0): \($1)" }
+    }
+
+    /// A block reaches to the next one: the parser has no nodes for link definitions, and no position for some paragraphs.
+    private static func tiling(_ blocks: [Block], _ range: Range<Int>) -> [Block] {
+        var ordered: [Block] = []
+        for block in blocks where range.contains(block.line) && block.line >= ordered.last?.line ?? 0 {
+            ordered.append(block)
+        }
+        return zip(ordered, ordered.dropFirst().map(\.line) + [range.upperBound]).compactMap { block, end in
+            var block: Block = block
+            block.lines = block.line..<end
+            block.children = tiling(block.children, block.lines.dropFirst())
+            return block.lines.isEmpty ? nil : block
+        }
+    }
+
+    /// Only their first lines are known yet.
+    private static func blocks(of node: Node, depth: Int) -> [Block] {
         switch node.type {
-        case "heading": add(.heading(level: Int(cmark_node_get_heading_level(node.pointer))), node, title: node.text)
+        case "heading" where depth == 0 && !node.text.isEmpty:
+            return [node.block(.heading(level: Int(cmark_node_get_heading_level(node.pointer))), title: node.text)]
         case "list":
-            for item in node.children {
-                read(item: item, isNumbered: cmark_node_get_list_type(node.pointer) == CMARK_ORDERED_LIST)
+            if node.children.allSatisfy(\.isLinkToSection) { return [node.block(.prose)] }
+            let isNumbered: Bool = cmark_node_get_list_type(node.pointer) == CMARK_ORDERED_LIST
+            return zip(Int(cmark_node_get_list_start(node.pointer))..., node.children).map {
+                item($1, number: isNumbered ? $0 : nil, depth: depth)
             }
         case "table":
-            add(.tableHeader, node)
-            let header: [String] = node.children.first?.children.map(\.text) ?? []
-            for row in node.children.dropFirst() { add(.row(header: header, cells: row.children.map(\.text)), row) }
-        case "code_block": add(.code, node)
-        case "thematic_break": markupLines.insert(node.line)
+            let rows: [Node] = node.children
+            // Exports leave the header empty, and put it into the first row.
+            let filled: ArraySlice<Node> = rows.drop(while: \.text.isEmpty)
+            let skips: Bool = filled.first?.children.allSatisfy { !$0.text.contains(where: \.isNumber) } == true
+            let table: ArraySlice<Node> = skips ? filled : rows[...]
+            let header: [String] = table.first?.children.map(\.text) ?? []
+            return [node.block(.tableHeader)]
+                + table.dropFirst().map { $0.block(.row(header: header, cells: $0.children.map(\.text))) }
+        case "code_block": return [node.block(.code)]
+        case "thematic_break": return []
         case "paragraph":
             let first: [Node] = node.firstLine
             let title: String = first.map(\.text).joined()
             let isBold: Bool =
-                first.first?.type == "strong" && first.dropFirst().allSatisfy { $0.text.allSatisfy(":： ".contains) }
-            guard isBold || Phrase(title).isStep else { return add(.prose, node, title: node.title) }
-            add(.label, node, title: title)
-            if first.count < node.children.count { add(Block(kind: .prose, lines: 0..<0), at: node.line + 1) }
-        default: add(.prose, node)
+                first.first?.type == "strong"
+                && first.dropFirst().allSatisfy { $0.text.withoutAsides.allSatisfy(":： ".contains) }
+            guard depth == 0, isBold || Phrase(title).isStep else { return [node.block(.prose, title: node.title)] }
+            let rest = Block(kind: .prose, lines: node.line + 1..<node.line + 1)
+            return [node.block(.label, title: title)] + (first.count < node.children.count ? [rest] : [])
+        default: return [node.block(.prose)]
         }
     }
 
-    private mutating func read(item: Node, isNumbered: Bool) {
-        let content: Node? = item.children.first
-        let title: String = content?.title ?? ""
-        let first: [Node] = content?.firstLine ?? []
-        let isContents: Bool =
-            first.count == 1
-            && first[0].descendants.contains {
-                $0.type == "link" && Node.string(cmark_node_get_url($0.pointer)).hasPrefix("#")
-            }
+    private static func item(_ node: Node, number: Int?, depth: Int) -> Block {
+        let title: String = node.children.first?.title ?? ""
         let isTask: Bool = ["[ ] ", "[x] ", "[X] "].contains(where: title.hasPrefix)
-        add(
-            isContents ? .prose : isNumbered ? .numbered : isTask ? .task : .bullet,
-            item,
+        var block: Block = node.block(
+            number != nil ? .numbered : isTask ? .task : .bullet,
             title: String(title.dropFirst(isTask ? 4 : 0))
         )
-    }
-
-    private mutating func add(_ kind: Block.Kind, _ node: Node, title: String = "") {
-        var block = Block(kind: kind, lines: 0..<0, title: title)
-        for part in node.descendants {
-            if part.type == "code" { block.inlineCode.append(part.literal) }
-            if part.type == "code_block" { block.listings.append(listing(part)) }
+        block.number = number
+        if depth < maxDepth {
+            block.children = node.children.drop { $0.type != "list" }.flatMap { blocks(of: $0, depth: depth + 1) }
         }
-        add(block, at: node.line)
+        return block
     }
 
-    /// A block reaches to the next one: the parser has no nodes for link definitions, and no position for some paragraphs.
-    private mutating func add(_ block: Block, at line: Int) {
-        guard let previous = blocks.last, previous.lines.contains(line) else { return }
-        blocks[blocks.count - 1].lines = previous.lines.lowerBound..<line
-        blocks.append(block)
-        blocks[blocks.count - 1].lines = line..<lines.count
-    }
-
-    private mutating func listing(_ node: Node) -> Listing {
+    private mutating func readListing(_ node: Node) {
         var (length, offset, character): (Int32, Int32, CChar) = (0, 0, 0)
         let isFenced: Bool = cmark_node_get_fenced(node.pointer, &length, &offset, &character) != 0
         let content: [String] = node.literal.fields(separatedBy: "\n").dropLast()
         let first: Int = node.line + (isFenced ? 1 : 0)
-        let info: String = Node.string(cmark_node_get_fence_info(node.pointer))
-        codeLines.formUnion(first..<first + content.count)
-        if isFenced {
-            if !info.contains(" ") { markupLines.insert(node.line) }
-            let end: Int = first + content.count
-            if end < lines.count, lines[end].allSatisfy("`~> \t".contains) { markupLines.insert(end) }
-        }
-        return Listing(language: info.prefix(while: \.isLetter).lowercased(), firstLine: first, lines: content)
+        let listing = Listing(
+            info: Node.string(cmark_node_get_fence_info(node.pointer)),
+            firstLine: first,
+            lines: content
+        )
+        for line in listing.range { codeLines[line] = listings.count }
+        listings.append(listing)
+        guard isFenced else { return }
+        if listing.language.isEmpty || !listing.info.contains(" ") { markupLines.insert(node.line) }
+        let end: Int = listing.range.upperBound
+        if end < lines.count, lines[end].allSatisfy("`~> \t".contains) { markupLines.insert(end) }
     }
 }
 
@@ -182,6 +216,16 @@ private struct Node {
         return found
     }
 
+    /// An item of a table of contents.
+    var isLinkToSection: Bool {
+        guard let first = children.first?.firstLine, first.count == 1 else { return false }
+        return first[0].descendants.contains {
+            $0.type == "link" && Self.string(cmark_node_get_url($0.pointer)).hasPrefix("#")
+        }
+    }
+
+    func block(_ kind: Block.Kind, title: String = "") -> Block { Block(kind: kind, lines: line..<line, title: title) }
+
     static func string(_ text: UnsafePointer<CChar>?) -> String { text.map { String(cString: $0) } ?? "" }
 }
 
@@ -193,13 +237,4 @@ extension String {
             match.2.map { (match.1 ?? "") + $0 } ?? match.0
         }
     }
-
-    var stripped: String {
-        lastIndex { !$0.isWhitespace }.map { String(self[...$0].drop(while: \.isWhitespace)) } ?? ""
-    }
-}
-
-extension [String] {
-    /// Without empty lines at either end.
-    var stripped: [String] { drop(while: \.stripped.isEmpty).reversed().drop(while: \.stripped.isEmpty).reversed() }
 }

@@ -1,149 +1,221 @@
-/// A part of a procedure that becomes a manual step.
-struct Instruction {
-    var title: String
-    var line: Int
-    var text: [String]
-    var checklist: [String] = []
-    /// The lines of shell in its text.
-    var commands: [String] = []
-    /// Headings before it that tell an operator nothing, such as "Recovery steps".
-    var comments: [String] = []
-}
-
-/// Cuts a section into steps. All of its text ends up in a step or in the description.
+/// Cuts the blocks under one heading into steps, in order. All of their text ends up in a passage.
 struct StepReader {
     private let document: Markdown
-    private var procedure: Procedure
-    /// Text that introduces the next step.
-    private var pending: [String] = []
-    private var comments: [String] = []
+    private let title: String
+    /// Whether the text refers to steps by their numbers, which the operator must then see.
+    private let keepsNumbers: Bool
+    private var passages: [Instruction] = []
+    /// Text since the last step.
+    private var pending: [Block] = []
+    /// Whether the last step is one of several ways, such as "Option A".
+    private var isInBranch: Bool = false
 
-    /// `nil` if the section has no steps.
-    static func procedure(of section: Section, under parent: String, in document: Markdown) -> Procedure? {
-        let heading: [String] = section.heading.map { document.text(of: $0) } ?? []
+    /// Without lists and commands, the result is one preface. In a section that `isStep`, only lists are cut.
+    static func passages(of blocks: [Block], titled title: String, isStep: Bool = false, in document: Markdown)
+        -> [Instruction]
+    {
         var reader = StepReader(
             document: document,
-            procedure: Procedure(title: section.title, parent: parent, heading: heading, blocks: section.allBlocks)
+            title: title,
+            keepsNumbers: document.says("step steps", in: blocks.filter(\.isItem))
         )
-        reader.read(section, isTop: true)
-        guard !reader.procedure.steps.isEmpty else { return nil }
-        reader.pending += reader.comments
-        reader.extendLastStep()
-        return reader.procedure
+        if isStep, !blocks.contains(where: { $0.kind == .numbered || $0.kind == .task || $0.stepInRow != nil }) {
+            reader.pending = blocks
+        } else {
+            reader.read(blocks)
+        }
+        reader.flush()
+        return reader.passages
     }
 
-    private mutating func read(_ section: Section, isTop: Bool) {
-        if !isTop, let heading = section.heading {
-            let hasCommands: Bool = section.allBlocks.contains {
-                $0.kind == .numbered || $0.listings.contains(where: \.isActionable)
-            }
-            if section.role == .circumstance, !hasCommands || section.phrase.has("prevention symptom* cause*"),
-                section.children.isEmpty
-            {
-                procedure.description += section.allBlocks.flatMap { document.text(of: $0) }
-                return
-            }
-            if Phrase(section.title).consists(of: .procedure), section.role != .step {
-                comments += document.text(of: heading).stripped
-            } else {
-                pending += document.text(of: heading)
-            }
-        }
-        let before: Int = procedure.steps.count
-        readBlocks(of: section, isTop: isTop)
-        if procedure.steps.count > before {
-            extendLastStep()
-        } else if isTop, !section.children.isEmpty {
-            procedure.description += pending
-            pending = []
-        } else if isTop
-            || (section.blocks.isEmpty
-                ? section.role == .step && section.children.isEmpty
-                : section.role == .step || section.role == .part || !section.isLabel)
-        {
-            addStep(
-                section.title,
-                at: section.ownBlocks.first?.lines.lowerBound ?? 0,
-                commands: section.blocks.flatMap(\.commands)
-            )
-        } else if !section.blocks.isEmpty, before > 0 {
-            extendLastStep()
-        }
-        for child in section.children { read(child, isTop: false) }
-    }
-
-    private mutating func readBlocks(of section: Section, isTop: Bool) {
-        let blocks: [Block] = section.blocks
-        let lastNumbered: Int? = blocks.lastIndex { $0.kind == .numbered }
-        let areBulletsSteps: Bool = lastNumbered == nil && section.role != .step && blocks.areInstructions(.bullet)
-        let before: Int = procedure.steps.count
-        for (index, block) in blocks.enumerated() {
-            let (line, hasStep): (Int, Bool) = (block.lines.lowerBound, procedure.steps.count > before)
-            let previous: Block? = index > 0 ? blocks[index - 1] : nil
-            let isActionable: Bool = block.listings.contains(where: \.isActionable)
-            let item: [String] = document.text(
-                of: block,
-                keepsMarker: ![.numbered, .bullet, .task].contains(block.kind)
-            )
-            if block.kind == .numbered || block.kind == .bullet && areBulletsSteps
-                || block.kind == .task && item.stripped.count > 1
-            {
-                pending += item
-                addStep(block.title.isEmpty ? section.title : block.title, at: line, commands: block.commands)
-            } else if let title = block.stepInRow {
-                pending += document.fields(of: block)
-                addStep(title, at: line, commands: block.commands)
-            } else if block.kind == .tableHeader, blocks.dropFirst(index + 1).first?.stepInRow != nil,
-                block.lines.count == 2
-            {
-                comments.append(document.lines[line])
-            } else if block.kind == .task {
-                if previous?.kind != .task || procedure.steps.last?.checklist.isEmpty != false {
-                    addStep(section.title, at: line)
+    private mutating func read(_ blocks: [Block]) {
+        let lastNumbered: Int = blocks.last { $0.kind == .numbered }?.line ?? -1
+        var (rest, isInList): (ArraySlice<Block>, Bool) = (blocks[...], false)
+        while let block = rest.first {
+            let run: [Block] = block.isItem ? Array(rest.prefix { $0.kind == block.kind }) : [block]
+            rest = rest.dropFirst(run.count)
+            let isCode: Bool = block.kind == .code && document.hasCommands(block)
+            if block.isItem || isCode, isForbidden {
+                let warning: [Block] = pending.suffix(1) + run
+                pending.removeLast()
+                flush()
+                passages.append(document.passage(.remark, of: warning))
+            } else if block.kind == .numbered {
+                if block.number == 1, !document.areInstructions(run), lead?.phrase.begins(with: .circumstance) == true,
+                    block.line < lastNumbered,
+                    run.last?.line != lastNumbered
+                {
+                    pending += run
+                    continue
                 }
-                procedure.steps[procedure.steps.count - 1].checklist += item.stripped
-            } else if hasStep,
-                previous?.kind == .numbered && block.kind != .prose || block.kind != .prose && index < lastNumbered ?? 0
-                    || section.role == .step
+                add(list: run)
+                isInList = true
+            } else if let action = block.stepInRow {
+                add(block, title: action, text: document.fields(of: block))
+            } else if isInList, block.line < lastNumbered || pending.isEmpty && block.kind == .code {
+                // What is not indented below its item.
+                pending.append(block)
+                if block.kind != .prose { flush() }
+            } else if block.kind == .task {
+                add(tasks: run)
+            } else if block.kind == .bullet, document.areInstructions(run) || run.allSatisfy(document.hasCommands),
+                lead?.phrase.begins(with: .circumstance) != true
             {
-                pending += item.isEmpty ? [] : document.text(of: block)
-                extendLastStep(commands: isActionable ? block.commands : [])
-            } else if block.kind == .code, section.role != .step, let parts = block.listings.first?.numberedParts,
-                !parts.isEmpty
-            {
-                add(parts, of: block)
+                add(list: run)
+            } else if isCode {
+                add(code: block)
             } else {
-                pending += document.text(of: block)
-                guard isActionable else { continue }
-                let candidates: [String?] = [
-                    isTop || hasStep || section.role == .part ? nil : section.title,
-                    previous.flatMap { Phrase($0.title).isImperative ? $0.title : nil }, block.listings.first?.comment,
-                ]
-                addStep(candidates.compactMap(\.self).first ?? section.title, at: line, commands: block.commands)
+                pending += run
             }
         }
     }
 
-    private mutating func add(_ parts: [(title: String, listing: Listing)], of block: Block) {
-        var rest: Range<Int> = block.lines
-        for (index, part) in parts.enumerated() {
-            let end: Int = index + 1 < parts.count ? parts[index + 1].listing.firstLine : rest.upperBound
-            pending += document.text(of: Block(kind: .code, lines: rest.prefix { $0 < end }))
-            rest = rest.drop { $0 < end }
-            addStep(part.title, at: part.listing.firstLine, commands: part.listing.commands)
+    /// The sentence that introduces the next block.
+    private var lead: Sentence? {
+        pending.last.flatMap { $0.kind == .prose ? document.sentences(in: $0.lines).last : nil }
+    }
+
+    /// After "Never do this:".
+    private var isForbidden: Bool {
+        guard let lead, lead.spans.isEmpty, lead.phrase.forbids, !lead.phrase.has(.condition) else { return false }
+        return lead.text.endsWithColon && !lead.instructs || lead.phrase.words.count <= 3 && !lead.text.contains(".")
+    }
+
+    private mutating func add(list items: [Block]) {
+        let isOptional: Bool = passages.hasSteps && items[0].number ?? 1 == 1 && lead.map { $0.phrase.isBranch } == true
+        if lead?.phrase.has(.choice) ?? Phrase(title).has(.choice) || isOptional {
+            return add(
+                document.passage(.step, of: items, title: lead?.text ?? title, isChoice: true),
+                opening: lead?.phrase
+            )
+        }
+        for item in items {
+            guard hasNestedSteps(item) else {
+                add(
+                    item,
+                    title: item.title,
+                    text: document.text(of: item, keepsMarker: keepsNumbers && item.number != nil)
+                )
+                continue
+            }
+            let head: [String] = document.text(of: item.head, keepsMarker: keepsNumbers)
+            if document.hasCommands(item.head) {
+                add(item.head, title: item.title, text: head)
+            } else {
+                flush()
+                passages.append(Instruction(kind: .preface, line: item.line, text: head, shown: [item.head.lines]))
+            }
+            passages += Self.passages(of: item.children, titled: item.title, in: document)
+            isInBranch = false
         }
     }
 
-    private mutating func addStep(_ title: String, at line: Int, commands: [String] = []) {
-        procedure.steps.append(
-            Instruction(title: title, line: line, text: pending, commands: commands, comments: comments)
-        )
-        (pending, comments) = ([], [])
+    /// What is nested below a condition, a choice or a prohibition must stay with it.
+    private func hasNestedSteps(_ item: Block) -> Bool {
+        let nested: [Block] = item.children.filter(\.isItem)
+        guard
+            nested.contains(where: { $0.kind == .numbered })
+                || nested.count > 1 && nested.allSatisfy({ Phrase($0.title).isImperative && document.hasCommands($0) })
+        else { return false }
+        return !document.sentences(in: item.head.lines).map(\.phrase).contains {
+            $0.isBranch || $0.has(.condition) || $0.has(.choice) || $0.forbids
+        }
     }
 
-    private mutating func extendLastStep(commands: [String] = []) {
-        procedure.steps[procedure.steps.count - 1].text += pending
-        procedure.steps[procedure.steps.count - 1].commands += commands
+    private mutating func add(tasks: [Block]) {
+        let texts: [[String]] = tasks.map { document.text(of: $0, keepsMarker: false).stripped }
+        guard texts.allSatisfy({ $0.count == 1 }), !tasks.contains(where: document.hasCommands) else {
+            return add(list: tasks)
+        }
+        add(
+            Instruction(
+                kind: .step,
+                title: title,
+                line: tasks[0].line,
+                text: [],
+                checklist: texts.flatMap(\.self),
+                shown: tasks.map(\.lines)
+            ),
+            opening: nil
+        )
+    }
+
+    private mutating func add(code block: Block) {
+        let listing: Listing? = document.listings(in: block.lines).first
+        let starts: [Int] = lead?.phrase.isBranch == true ? [] : listing?.numberedLines ?? []
+        guard !starts.isEmpty else {
+            let name: String = lead.flatMap { $0.phrase.isImperative ? $0.text : nil } ?? listing?.comment ?? title
+            var step: Instruction = document.passage(.step, of: [block], title: name)
+            step.source = pending.suffix(1).map(\.lines) + step.source
+            let first: Phrase? = pending.last.map { Phrase($0.title) }
+            return add(
+                step,
+                opening: first?.isBranch == true ? first : lead?.phrase ?? listing?.comment.map { Phrase($0) }
+            )
+        }
+        let cuts: [Int] = [block.line] + starts.dropFirst() + [block.lines.upperBound]
+        for (index, start) in starts.enumerated() {
+            let part = Block(kind: .code, lines: cuts[index]..<cuts[index + 1])
+            add(part, title: document.lines[start], text: document.text(of: part))
+        }
+    }
+
+    private mutating func add(_ block: Block, title: String, text: [String]) {
+        let step = Instruction(
+            kind: .step,
+            title: title.isEmpty ? self.title : title,
+            line: block.line,
+            text: text,
+            source: [block.lines],
+            shown: [block.lines]
+        )
+        let opening = Phrase(title)
+        // In a list, "On the standby, …" says where, not whether.
+        add(step, opening: opening.isVariant && !opening.begins(with: .option) ? nil : opening)
+    }
+
+    /// Alternatives never follow each other: they join one step, in which the operator chooses.
+    private mutating func add(_ step: Instruction, opening: Phrase?) {
+        let isBranch: Bool = opening?.isBranch == true
+        defer { isInBranch = isBranch }
+        let followsOr: Bool = pending.count == 1 && lead?.phrase.consists(of: .otherwise) == true
+        if let last = passages.last, last.kind == .step,
+            isBranch && isInBranch || followsOr || opening?.begins(with: .otherwise) == true
+                || Phrase(last.text.stripped.last ?? "").tokens.last == "or"
+        {
+            flush()
+            passages[passages.count - 1].append(step)
+            passages[passages.count - 1].isChoice = true
+            return
+        }
+        let introduces: Bool =
+            pending.last?.kind == .tableHeader || step.source.first == pending.last?.lines
+            || lead.map { !$0.text.stripped.hasSuffix(".") && $0.spans.isEmpty } == true
+        let introduction: Block? = introduces ? pending.popLast() : nil
+        flush()
+        if let introduction { passages.append(document.passage(.preface, of: [introduction])) }
+        passages.append(step)
+    }
+
+    /// Text after a step belongs to it, so that a warning is never shown too late.
+    private mutating func flush() {
+        guard !pending.isEmpty else { return }
+        if passages.last?.kind == .step, passages.last?.checklist.isEmpty == true {
+            passages[passages.count - 1].append(document.passage(.step, of: pending))
+        } else {
+            passages.append(document.passage(passages.hasSteps ? .remark : .preface, of: pending))
+        }
         pending = []
     }
+}
+
+extension Phrase {
+    /// Such as "Kubernetes", "From a snapshot" or "Option B".
+    var isVariant: Bool {
+        consists(of: .platform) || begins(with: .means) || words.first == "for"
+            || begins(with: .option) && enumeration != nil
+    }
+
+    /// Whether what it introduces applies only sometimes.
+    var isBranch: Bool { isVariant || begins(with: .condition) || begins(with: .otherwise) }
 }

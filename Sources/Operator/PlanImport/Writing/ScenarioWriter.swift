@@ -4,15 +4,21 @@ import Runbook
 
 /// Writes procedures as scenarios of manual steps, and their commands as hooks that no step uses yet.
 struct ScenarioWriter {
+    private let document: Markdown
+    private let isEnglish: Bool
     private let commandsFile: String
     private let backup: String?
     private var names: Names
     private var hookNames = Names()
+    /// By the line of the step and the script, so that a shared step has one hook.
+    private var written: [Int: [[String]: String]] = [:]
+    private(set) var doubts: [Doubt] = []
     private(set) var scenarios: [String] = []
     private(set) var hooks: [String] = []
     private(set) var summaries: [ImportSummary.Scenario] = []
 
-    init(commandsFile: String, backup: String?) {
+    init(document: Markdown, commandsFile: String, backup: String?) {
+        (self.document, isEnglish) = (document, document.isEnglish)
         (self.commandsFile, self.backup) = (commandsFile, backup)
         names = Names(taken: Self.moves.union([Dumps.drill]))
     }
@@ -21,44 +27,58 @@ struct ScenarioWriter {
     private static let moves: Set<String> = ["failover", "failback", "switchover"]
 
     mutating func add(_ procedure: Procedure, objectives: [String]) {
-        let own: String = Names.slug(procedure.title) ?? ""
-        let parent: String? = Names.slug(procedure.parent)
-        let isGeneric: Bool = Phrase(own).consists(of: .procedure) && parent != nil
-        let qualified: String = Self.moves.contains(own) ? "manual \(own)" : own.isEmpty ? "" : "\(own) \(parent ?? "")"
-        let id: String = names.make(
-            from: isGeneric ? procedure.parent : own,
-            qualified,
-            fallback: "scenario-\(summaries.count + 1)"
-        )
-        var summary = ImportSummary.Scenario(
-            id: id,
-            line: (procedure.blocks.first?.lines.lowerBound ?? 0) + 1,
-            steps: procedure.steps.count
-        )
+        let (id, steps): (String, [Instruction]) = (name(procedure), procedure.steps)
+        var summary = ImportSummary.Scenario(id: id, line: procedure.line + 1, steps: steps.count)
         var (stepNames, runbook, needs): (Names, [String], [String]) = (Names(), [], [])
         var isInSession: Bool = false
-        for (index, step) in procedure.steps.enumerated() {
+        for (index, step) in steps.enumerated() {
             let name: String = stepNames.make(from: step.title, fallback: "step-\(index + 1)")
+            let script = Script(of: step, in: document, isEnglish: isEnglish)
             var body: [String] = needs + ["timeout: 1d", "uses: manual"] + parameters(of: step).under("with")
-            if !step.commands.isEmpty, hookNames.taken.count < Self.maxHooks {
-                let hook: String = addHook(for: step, named: name, in: id, isInSession: isInSession)
-                body += ["## To run its commands:", "# uses: hook", "# with: {region: main, hook: \(hook)}"]
+            if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
+            if !script.lines.isEmpty, hookNames.taken.count < Self.maxHooks {
+                let remedies: [String] = (script.obstacles + (isInSession ? [.session] : [])).map(\.remedy)
+                let hook: String = addHook(script.lines, remedies: remedies, named: name, in: id, at: step.line)
+                body += [
+                    "## To run its commands\(remedies.isEmpty ? "" : ", after you have edited the hook"):",
+                    "# uses: hook", "# with: {region: main, hook: \(hook)}",
+                ]
                 summary.commands += 1
-                isInSession = isInSession || step.commands.contains(where: Self.changesSession)
+                isInSession = isInSession || script.changesSession
             }
-            for suggestion in Suggestion.all(for: step.commands, backup: backup) {
+            for suggestion in step.isChoice ? [] : Suggestion.all(for: script.lines, backup: backup) {
                 body += lines(of: suggestion)
                 summary.suggestions.append(
                     ImportSummary.Suggestion(step: name, line: step.line + 1, uses: suggestion.uses)
                 )
             }
-            runbook +=
-                step.comments.commented + ["- id: \(YAMLScalar.text(name))  # line \(step.line + 1)"] + body.indented
+            runbook += ["- id: \(YAMLScalar.text(name))  # line \(step.line + 1)"] + body.indented
             needs = ["needs: \(YAMLScalar.text(name))"]
         }
-        let head: [String] = procedure.heading.text(of: "title") + procedure.description.text(of: "description")
-        scenarios += (head + objectives + runbook.under("runbook")).under(id) + [""]
+        let titles: [String] = procedure.headings.map { heading in
+            heading.lines.isEmpty
+                ? heading.title : document.text(of: heading, keepsMarker: false).stripped.joined(separator: " ")
+        }
+        let head: [String] =
+            [titles.joined(separator: " / ")].text(of: "title") + procedure.description.text(of: "description")
+        scenarios +=
+            (procedure.doubts.map(\.note).commented + head + objectives + runbook.under("runbook")).under(id) + [""]
+        doubts += steps.flatMap(\.doubts) + procedure.doubts
         summaries.append(summary)
+    }
+
+    private mutating func name(_ procedure: Procedure) -> String {
+        let own: String = Names.slug(procedure.title) ?? ""
+        let parent: String = Names.slug(procedure.headings.dropLast().last?.title ?? procedure.parent) ?? ""
+        let phrase = Phrase(procedure.title)
+        let first: String =
+            if parent.isEmpty { own } else if Phrase(own).consists(of: .procedure) {
+                parent
+            } else if phrase.begins(with: .option), phrase.tokens.count > 2 {
+                "\(parent.split(separator: "-").prefix(2).joined(separator: " ")) \(phrase.tokens.dropFirst(2).joined(separator: " "))"
+            } else { own }
+        let qualified: String = Self.moves.contains(own) ? "manual \(own)" : own.isEmpty ? "" : "\(own) \(parent)"
+        return names.make(from: first, qualified, fallback: "scenario-\(summaries.count + 1)")
     }
 
     /// An agent has at most 256, including its built-in steps. Further commands are only shown.
@@ -68,7 +88,9 @@ struct ScenarioWriter {
         let text: [String] =
             step.text.stripped.isEmpty
             ? [step.checklist.isEmpty ? "See line \(step.line + 1) of the document." : "Confirm each item."] : step.text
-        return text.map(Template.escaping).text(of: "instructions")
+        // The draft runs as it is, so the operator must see the doubts too.
+        let notes: [String] = step.doubts.map(\.note) + (step.isChoice ? ["Carry out only what applies."] : [])
+        return (notes + text).map(Template.escaping).text(of: "instructions")
             + step.checklist.map { "- \(YAMLScalar.text(Template.escaping($0)))" }.under("checklist")
     }
 
@@ -82,37 +104,21 @@ struct ScenarioWriter {
     }
 
     /// A script that would do something else than the document means begins with a line that fails.
-    private mutating func addHook(for step: Instruction, named name: String, in scenario: String, isInSession: Bool)
-        -> String
-    {
+    private mutating func addHook(
+        _ script: [String],
+        remedies: [String],
+        named name: String,
+        in scenario: String,
+        at line: Int
+    ) -> String {
+        if let hook = written[line]?[remedies + script] { return hook }
         let hook: String = hookNames.make(from: name, fallback: "\(scenario)-\(name)")
-        let code: [String] = step.commands.filter { !$0.stripped.hasPrefix("#") }
-        let obstacle: String? =
-            if code.joined(separator: "\n").contains(/<[A-Za-z][^<>\n]{0,60}[^<>\s]>|YYYY|XXXX|\/path\/to\//) {
-                "fill in the placeholders"
-            } else if code.contains(where: Self.isLogin) {
-                "replace the login by ssh: USER@HOST"
-            } else if isInSession {
-                "repeat the cd, export or login of earlier steps"
-            } else { nil }
         let stop: [String] =
-            obstacle.map { ["echo 'edit the hook \(hook): \($0), and delete this line' >&2; exit 1"] } ?? []
-        hooks +=
-            ["# \(scenario), line \(step.line + 1)"]
-            + (["timeout: 1h"] + (stop + step.commands).text(of: "run")).under(hook)
+            remedies.isEmpty
+            ? []
+            : ["echo 'edit the hook \(hook): \(remedies.joined(separator: "; ")); then delete this line' >&2; exit 1"]
+        hooks += ["# \(scenario), line \(line + 1)"] + (["timeout: 1h"] + (stop + script).text(of: "run")).under(hook)
+        written[line, default: [:]][remedies + script] = YAMLScalar.text(hook)
         return YAMLScalar.text(hook)
-    }
-
-    /// A person types all steps into one shell, but each hook has its own.
-    private static func changesSession(_ line: String) -> Bool {
-        isLogin(line) || line.contains(/(?:^|&&|;)\s*(?:cd|export|source)\s/)
-    }
-
-    /// The lines after it are meant for another host or user.
-    private static func isLogin(_ line: String) -> Bool {
-        line.prefix { $0 != "#" }.wholeMatch(
-            of:
-                /\s*(?:ssh(?: +-[iplJoF] +\S+| +-\w+)* +\S+(?: +-[ip] +\S+)*|(?:sudo +)?su(?: +-)?(?: +\w+)?|sudo +-[is](?:(?: +-)?u +\w+)?)\s*/
-        ) != nil
     }
 }

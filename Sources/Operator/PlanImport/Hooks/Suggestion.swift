@@ -170,7 +170,8 @@ private struct Invocation {
         let value: String? =
             words.drop { $0 != option }.dropFirst().first
             ?? words.first { $0.hasPrefix("\(option)=") }.map { String($0.dropFirst(option.count + 1)) }
-        return value.flatMap { Self.isLiteral($0) ? YAMLScalar.text($0) : nil } ?? placeholder
+        return value.flatMap { Self.isLiteral($0) && ExampleValue.first(in: $0) == nil ? YAMLScalar.text($0) : nil }
+            ?? placeholder
     }
 
     private static func isLiteral(_ word: String) -> Bool { !word.contains(where: "$<{`".contains) }

@@ -1,0 +1,140 @@
+import Domain
+
+/// The objectives of the plan or of one scenario. A value is taken only if the document leaves no doubt about it.
+struct ObjectiveChoice {
+    private(set) var taken: [(kind: StatedObjective.Kind, value: Duration, line: Int)] = []
+    /// The values of the objectives that were not taken.
+    private(set) var candidates: [StatedObjective] = []
+    private(set) var doubts: [Doubt] = []
+    private let document: Markdown
+
+    /// More would not fit on a screen.
+    private static let maxCandidates: Int = 12
+
+    /// `longestRTO` is that of the scenarios.
+    init(
+        among stated: [StatedObjective],
+        of owner: String,
+        in document: Markdown,
+        answers: Answers,
+        longestRTO: Duration = .zero
+    ) {
+        self.document = document
+        for kind in StatedObjective.Kind.allCases {
+            let all: [StatedObjective] = stated.filter { $0.kind == kind }
+            guard let first = all.first else { continue }
+            let listed: [StatedObjective] = Array(all.prefix(Self.maxCandidates))
+            let options: [StatedObjective] = listed.filter { $0.value ?? .zero > .zero }
+            let question = ImportQuestion(
+                line: first.line + 1,
+                text: "Which is the \(kind.rawValue) of \(owner)?",
+                options: options.map { "\($0.value?.text ?? ""), \(document.quote($0.line))" } + ["none of these"]
+            )
+            let answer: Int? = answers[question]
+            guard answer.map(options.indices.contains) != false else { continue }
+            guard let chosen = answer.map({ options[$0] }) ?? Self.unambiguous(all), let value = chosen.value else {
+                let values: String = listed.map { "\($0.value?.text ?? "unreadable") (line \($0.line + 1))" }.joined(
+                    separator: ", "
+                )
+                let text: String = "The \(kind.rawValue) of \(owner) is unclear, and is not set. Candidates: \(values)."
+                doubts.append(Doubt(line: first.line, text: text, question: options.isEmpty ? nil : question))
+                candidates += listed
+                continue
+            }
+            let longest: Duration = max(longestRTO, self[.rto] ?? .zero)
+            if kind == .downtime, value < longest {
+                doubts.append(
+                    Doubt(
+                        line: chosen.line,
+                        text: "The \(kind.rawValue) is left out: it is shorter than an rto of \(longest.text)."
+                    )
+                )
+            } else {
+                taken.append((kind, value, chosen.line))
+            }
+        }
+    }
+
+    subscript(kind: StatedObjective.Kind) -> Duration? { taken.first { $0.kind == kind }?.value }
+
+    /// The key `objectives`, with the candidates as comments.
+    var lines: [String] {
+        let set: [String] = taken.map { "\($0.kind.rawValue): \($0.value.text)  # \(document.quote($0.line))" }
+        let open: [String] = candidates.map {
+            "\($0.kind.rawValue): \($0.value?.text ?? "DURATION")  # \(document.quote($0.line))"
+        }
+        return doubts.map(\.note).commented
+            + (set.isEmpty ? open.under("objectives").commented : (set + open.commented).under("objectives"))
+    }
+
+    /// A plain statement that no other contradicts, or else the value that all components have.
+    private static func unambiguous(_ stated: [StatedObjective]) -> StatedObjective? {
+        let plain: StatedObjective? = stated.first { $0.scope == .plain }
+        let rivals: [StatedObjective] = stated.filter {
+            plain == nil ? $0.scope != .other : $0.scope == .plain || $0.scope == .qualified && $0.value != nil
+        }
+        guard Set(rivals.map(\.value)).count == 1, rivals[0].value != .zero else { return nil }
+        return plain ?? rivals.first { $0.scope != .qualified }
+    }
+}
+
+extension ObjectiveReader {
+    /// The statements for the whole plan, and those for each procedure: in its text, or in a row with its title.
+    func divided(among procedures: [Procedure], introduction: Set<Int>) -> (
+        plan: [StatedObjective], procedures: [[StatedObjective]]
+    ) {
+        let own: [[StatedObjective]] = procedures.map { procedure in
+            let lines: Set<Int> = procedure.lines.subtracting(introduction)
+            let names: [String] = procedure.headings.compactMap { Names.slug($0.title) }
+            return stated.compactMap { objective in
+                if case .subject(let subject) = objective.scope, let name = Names.slug(subject), names.contains(name) {
+                    return StatedObjective(
+                        kind: objective.kind,
+                        value: objective.value,
+                        line: objective.line,
+                        scope: .plain
+                    )
+                }
+                return lines.contains(objective.line) ? objective : nil
+            }
+        }
+        let owned: Set<Int> = Set(own.joined().map(\.line))
+        let hasOwnedRows: Bool = stated.contains { owned.contains($0.line) && $0.scope.isSubject }
+        let general: [StatedObjective] = stated.filter { !owned.contains($0.line) }
+        let plain: Set<StatedObjective.Kind> = Set(
+            general.filter { $0.scope == .plain && !specific.contains($0.line) }.map(\.kind)
+        )
+        // What holds for every procedure holds for the plan.
+        let common: [StatedObjective] = (own.first ?? []).filter { objective in
+            !general.contains { $0.kind == objective.kind }
+                && own.allSatisfy { $0.contains { $0.line == objective.line } }
+        }
+        let plan: [StatedObjective] = general.map { objective in
+            var objective: StatedObjective = objective
+            if objective.scope != .other, specific.contains(objective.line) || hasOwnedRows && objective.scope.isSubject
+            {
+                objective.scope = plain.contains(objective.kind) ? .other : .qualified
+            }
+            return objective
+        }
+        return (
+            plan + common,
+            own.map {
+                $0.filter { objective in
+                    objective.kind != .downtime && objective.scope != .other
+                        && !common.contains { $0.line == objective.line && $0.kind == objective.kind }
+                }
+            }
+        )
+    }
+}
+
+extension StatedObjective.Scope {
+    fileprivate var isSubject: Bool { if case .subject = self { true } else { false } }
+}
+
+extension Markdown {
+    func quote(_ line: Int) -> String {
+        "line \(line + 1): \(lines[line].withoutBold.unescaping().split(separator: " ").joined(separator: " "))"
+    }
+}

@@ -1,0 +1,172 @@
+import Domain
+
+/// The commands of a step, without those that the document warns of.
+struct Script {
+    /// Why the commands would do something else than the document means.
+    enum Obstacle: Hashable {
+        case example(String)
+        case variable(String)
+        case choice, context, partial, login, session, interactive, typography, replacement
+
+        var remedy: String {
+            switch self {
+            case .example(let value):
+                "replace example values such as \(value.prefix(60).filter { !"'\\".contains($0) })"
+            case .variable(let name): "set \(name)"
+            case .choice: "keep only the commands that always apply"
+            case .context: "check in the text of the step that each command is meant to run"
+            case .partial: "add the parts of the step that are missing here"
+            case .login: "replace the login by ssh: USER@HOST"
+            case .session: "repeat the cd, export or login of earlier steps"
+            case .interactive: "replace the commands that need a terminal or never end"
+            case .typography: "replace the typographic quotes and dashes"
+            case .replacement: "list all variables, because those that are missing get deleted"
+            }
+        }
+    }
+
+    private(set) var lines: [String] = []
+    private(set) var obstacles: [Obstacle] = []
+    /// Whether a command was left out because it stands in a warning.
+    private(set) var hasWarnedCommand: Bool = false
+    /// Whether the text so far ends in a prohibition, which then covers what follows.
+    private var isForbidding: Bool = false
+    private var sentenceCount: Int = 0
+
+    /// An operator types all steps into one shell, but each hook has its own.
+    var changesSession: Bool {
+        lines.contains { line in
+            Self.isLogin(line)
+                || line.split(whereSeparator: "&;".contains).contains {
+                    ["cd", "export", "source", "alias", "."].contains($0.split(separator: " ").first)
+                }
+        }
+    }
+
+    init(of step: Instruction, in document: Markdown, isEnglish: Bool) {
+        if step.isChoice { obstacles.append(.choice) }
+        for range in Set(step.source).sorted(by: { $0.lowerBound < $1.lowerBound }) {
+            var rest: Range<Int> = range
+            for listing in document.listings(in: range) {
+                read(prose: rest.prefix { $0 < listing.firstLine }, in: document, isEnglish: isEnglish)
+                read(listing, isQuoted: document.lines[listing.firstLine].stripped.hasPrefix(">"))
+                rest = rest.drop { $0 < listing.range.upperBound }
+            }
+            read(prose: rest, in: document, isEnglish: isEnglish)
+        }
+        let code: [String] = lines.filter { !$0.stripped.isEmpty && !$0.stripped.hasPrefix("#") }
+        if code.isEmpty { lines = [] }
+        obstacles = (Self.obstacles(in: code) + obstacles).unique
+    }
+
+    private mutating func read(prose range: Range<Int>, in document: Markdown, isEnglish: Bool) {
+        var (isInWarning, isListing): (Bool, Bool) = (false, false)
+        for sentence in document.sentences(in: range) {
+            let (phrase, commands): (Phrase, [String]) = (sentence.phrase, sentence.spans.filter(\.isCommand))
+            let forbids: Bool =
+                phrase.forbids || sentence.text.unicodeScalars.contains(where: "❌⛔🚫✗".unicodeScalars.contains)
+            isInWarning =
+                isInWarning || phrase.has(.warning)
+                || [">", "~~", "<!--"].contains(where: sentence.text.stripped.hasPrefix)
+                || sentence.text.contains("~~") || sentence.text.unicodeScalars.contains("⚠")
+            isListing =
+                isListing || isForbidding && !commands.isEmpty && phrase.words.isEmpty
+                || forbids && sentence.text.endsWithColon
+            isForbidding = isListing || forbids && commands.isEmpty
+            sentenceCount += 1
+            if forbids || isInWarning || isListing {
+                if commands.isEmpty { obstacles.append(.context) } else { hasWarnedCommand = true }
+                if commands.count > 1 { obstacles.append(.partial) }
+                continue
+            }
+            if phrase.has(.condition) || phrase.has(.choice) || phrase.isBranch
+                || commands.count > 1 && phrase.has(.otherwise)
+            {
+                obstacles.append(.choice)
+            }
+            if phrase.has(Self.examples) { obstacles.append(.context) }
+            if sentence.spans.contains(where: { $0.contains(" ") && $0.first?.isLowercase == true && !$0.isCommand }) {
+                obstacles.append(.partial)
+            }
+            guard !commands.isEmpty else { continue }
+            // A command in running text may only be mentioned, or be forbidden in words that are unknown here.
+            let isSetOff: Bool = String(sentence.text.prefix { $0 != "`" }).endsWithColon || phrase.words.isEmpty
+            let isOrdered: Bool =
+                phrase.isImperative || phrase.words == ["do"]
+                || isSetOff && (sentenceCount == 1 || isEnglish && lines.isEmpty)
+            let isInOrder: Bool =
+                commands.count == 1 && lines.isEmpty || phrase.has("then and") && !phrase.has("after before first but")
+            if !isOrdered || !isInOrder || phrase.has(.negation) { obstacles.append(.context) }
+            lines += commands.map { String($0.trimmingPrefix("$ ")) }
+        }
+    }
+
+    private mutating func read(_ listing: Listing, isQuoted: Bool) {
+        let commands: [String] = listing.commands
+        guard !commands.isEmpty else { return obstacles += listing.language.isEmpty ? [] : [.partial] }
+        guard !isForbidding, !isQuoted else {
+            hasWarnedCommand = true
+            return
+        }
+        if listing.hasAlternatives { obstacles.append(.choice) }
+        if !lines.isEmpty { obstacles.append(.context) }
+        var isWarned: Bool = false
+        for line in commands {
+            let comment: Phrase? = line.shellComment
+            if line.stripped.isEmpty { isWarned = false }
+            if line.stripped.hasPrefix("#"), comment?.forbids == true { isWarned = true }
+            if let comment {
+                if comment.has(.condition) || comment.has("only") || comment.isBranch { obstacles.append(.choice) }
+                if [Terms.warning, .prohibition, .negation, Self.examples].contains(where: comment.has) {
+                    obstacles.append(.context)
+                }
+            }
+            if isWarned || comment?.forbids == true { hasWarnedCommand = true } else { lines.append(line) }
+        }
+    }
+
+    private static func obstacles(in code: [String]) -> [Obstacle] {
+        let text: String = code.joined(separator: "\n")
+        let found: [Obstacle?] = [
+            code.firstNonNil { ExampleValue.first(in: String($0.split(separator: " #").first ?? "")) }.map(
+                Obstacle.example
+            ),
+            unsetVariable(in: text).map(Obstacle.variable),
+            code.contains(where: isLogin) ? .login : nil,
+            code.contains { Phrase($0).has(interactive) } ? .interactive : nil,
+            text.contains(where: "“”‘’–—‑−".contains) ? .typography : nil,
+            text.contains("update-function-configuration") && text.contains("--environment")
+                || text.contains("--set-env-vars") ? .replacement : nil,
+        ]
+        return found.compactMap(\.self)
+    }
+
+    private static func unsetVariable(in text: String) -> String? {
+        let assigned: Set<Substring> = Set(
+            text.split { (sign: Character) in !(sign.isLetter || sign.isNumber || "${_".contains(sign)) }
+        )
+        return text.fields(separatedBy: "$").dropFirst().firstNonNil { rest in
+            let name: Substring = rest.trimmingPrefix("{").prefix { $0 == "_" || $0.isLetter || $0.isNumber }
+            let isSet: Bool =
+                assigned.contains(name) || ["HOME", "PATH", "PWD", "USER", "NF"].contains(name)
+                || rest[name.endIndex...].hasPrefix(":-")
+            return name.first?.isLetter == true && !isSet ? String(name) : nil
+        }
+    }
+
+    /// The lines after it are meant for another host or user.
+    private static func isLogin(_ line: String) -> Bool {
+        line.stripped.hasPrefix("s")
+            && line.prefix { $0 != "#" }.wholeMatch(
+                of:
+                    /\s*(?:ssh(?: +-[iplJoF] +\S+| +-\w+)* +\S+(?: +-[ip] +\S+)*|(?:sudo +)?su(?: +-)?(?: +\w+)?|sudo +-[is](?:(?: +-)?u +\w+)?)\s*/
+            ) != nil
+    }
+
+    private static let examples: Terms = """
+        for_example e_g example such_as substitut* adjust adapt replacing with_your z_b beispiel ejemplo exemple
+        exemplo например 例
+        """
+    private static let interactive: Terms =
+        "vi vim nano watch tail_f logs_f follow exec_it run_it kubectl_edit crontab_e"
+}

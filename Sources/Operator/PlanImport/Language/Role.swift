@@ -1,0 +1,87 @@
+/// What a heading says about its section. ``Layout`` decides from this and from the section's place what becomes of it.
+enum Role {
+    /// "Step 2: Restore".
+    case step
+    /// "Recovery steps", "Mitigation".
+    case body
+    /// "Before you begin".
+    case opening
+    /// "Verification".
+    case closing
+    /// "Option B".
+    case alternative
+    /// "If the standby is damaged".
+    case condition
+    /// "Database failure".
+    case incident
+    /// "Point-in-time recovery".
+    case recovery
+    /// "Stop the workers".
+    case action
+    /// "Rollback".
+    case fallback
+    /// "Quarterly drill".
+    case drill
+    /// "Symptoms".
+    case circumstance
+    /// "What not to do".
+    case warning
+    /// "Contacts".
+    case reference
+    /// "Backup strategy".
+    case routine
+    case unknown
+
+    init(title: String) {
+        let phrase = Phrase(title.withoutAsides)
+        let isIncident: Bool = phrase.has(.incident) && !phrase.isImperative
+        if phrase.isStep {
+            self = .step
+        } else if Phrase(title).has(.pitfalls) || phrase.consists(of: .warning) || phrase.begins(with: .prohibition) {
+            self = .warning
+        } else {
+            self = Self.place(of: phrase, isIncident: isIncident) ?? Self.topic(of: phrase, isIncident: isIncident)
+        }
+    }
+
+    /// The roles that say how a section relates to its neighbours.
+    private static func place(of phrase: Phrase, isIncident: Bool) -> Role? {
+        if phrase.begins(with: .otherwise) { return .alternative }
+        if phrase.begins(with: .option), phrase.enumeration != nil || phrase.words[0].contains(where: \.isNumber) {
+            return .alternative
+        }
+        if phrase.consists(of: .procedure) { return phrase.has(.collection) ? .recovery : .body }
+        if phrase.begins(with: .scenario),
+            !phrase.has(.reference) && !phrase.has(.routine) || isIncident
+                || phrase.enumeration != nil
+        {
+            return phrase.tokens.count == 1 ? .circumstance : .incident
+        }
+        if phrase.begins(with: .condition) { return .condition }
+        if phrase.isUniversal { return phrase.has(.after) || phrase.has(.verification) ? .closing : .opening }
+        if phrase.begins(with: .before) { return .opening }
+        guard !isIncident, !phrase.has(.reference), !phrase.has(.routine) else { return nil }
+        if phrase.begins(with: .after) || phrase.has("are_done re_done when_done") { return .closing }
+        guard !phrase.begins(with: .recovery) || !phrase.has("and with") else { return nil }
+        if phrase.has(.preparation) { return .opening }
+        return phrase.has(.verification) && (!phrase.has(.drill) || phrase.has("smoke")) ? .closing : nil
+    }
+
+    private static func topic(of phrase: Phrase, isIncident: Bool) -> Role {
+        if phrase.begins(with: .circumstance), !isIncident || phrase.begins(with: "symptom* impact rpo expected") {
+            return .circumstance
+        }
+        if phrase.has(.drill) { return phrase.has(.reference) ? .reference : .drill }
+        if isIncident, !phrase.has("template* objective*") { return phrase.has(.collection) ? .recovery : .incident }
+        if phrase.has(.reference), !phrase.isImperative || phrase.words.count < 3 || phrase.has("template*") {
+            return .reference
+        }
+        if phrase.begins(with: .fallback) || phrase.has("failback") { return .fallback }
+        if phrase.has(.recovery), !phrase.has("scripts tools") || phrase.has(.means) { return .recovery }
+        if phrase.isImperative || phrase.has("cutover cut_over cleanup") { return .action }
+        return phrase.has(.routine) ? .routine : .unknown
+    }
+
+    /// Whether it is by its nature only a part of a runbook.
+    var isStage: Bool { [.step, .body, .opening, .closing].contains(self) }
+}

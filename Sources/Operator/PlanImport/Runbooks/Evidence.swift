@@ -1,0 +1,126 @@
+/// How clearly the content of a section says what to do, whatever its heading.
+enum Evidence: Comparable {
+    case nothing
+    case text
+    /// Prose or bullets with an imperative or a command.
+    case advice
+    /// A numbered list or a checklist, which may as well list facts.
+    case list
+    case commands
+    /// Numbered instructions, or a table of steps.
+    case steps
+}
+
+extension Markdown {
+    func evidence(in blocks: [Block]) -> Evidence {
+        if areInstructions(blocks.filter { $0.kind == .numbered }) || blocks.contains(where: { $0.stepInRow != nil }) {
+            return .steps
+        }
+        if blocks.contains(where: { listings(in: $0.lines).contains(where: \.isActionable) }) { return .commands }
+        if blocks.contains(where: { $0.kind == .numbered || $0.kind == .task }) { return .list }
+        if blocks.contains(where: advises) { return .advice }
+        return blocks.contains { $0.lines.contains(where: hasText) } ? .text : .nothing
+    }
+
+    /// Whether at least half of the items begin with a verb or have a command.
+    func areInstructions(_ items: [Block]) -> Bool {
+        let count: Int = items.count { item in
+            Phrase(item.title).isImperative || item.kind == .numbered && (advises(item) || hasCommands(item))
+        }
+        return count > 0 && count * 2 >= items.count
+    }
+
+    func hasCommands(_ block: Block) -> Bool {
+        listings(in: block.lines).contains(where: \.isActionable)
+            || sentences(in: block.lines).contains { $0.spans.contains(where: \.isCommand) }
+    }
+
+    func advises(_ block: Block) -> Bool {
+        guard block.kind == .prose || block.isItem else { return false }
+        return sentences(in: block.lines).contains { $0.instructs || $0.spans.contains(where: \.isCommand) }
+            || lines[block.lines].contains { line in
+                line.contains(":") && !line.endsWithColon && Phrase(line.prefix { $0 != ":" }).consists(of: .procedure)
+            }
+    }
+
+    /// Whether a paragraph gives several instructions in a row.
+    func narratesSteps(_ block: Block) -> Bool {
+        guard block.kind == .prose else { return false }
+        let clauses: [Substring] = sentences(in: block.lines).flatMap { $0.text.split(whereSeparator: ",;".contains) }
+        return clauses.count { Phrase($0).isImperative } > 2
+    }
+
+    func says(_ terms: Terms, in blocks: [Block]) -> Bool {
+        blocks.contains { sentences(in: $0.lines).contains { $0.phrase.has(terms) } }
+    }
+
+    /// Only in English does the lack of a known verb say anything about a list.
+    var isEnglish: Bool {
+        let words: [String] = lines.indices.prefix(300).filter { !isCode(at: $0) }.flatMap { Phrase(lines[$0]).words }
+        return words.count { $0.count > 2 && (Terms.grammar.matches($0) || Terms.verbs.matches($0)) } * 14
+            >= words.count
+    }
+
+    /// The rows of a table such as "Failure | What to do", and the items of a list of incidents: each is a procedure.
+    func entries(in section: Section) -> [Procedure] {
+        let items: [Block] = section.blocks.filter(\.isItem)
+        let titles: [String] = items.map { String($0.title.prefix { !":→—".contains($0) }) }
+        let incidents: Int =
+            section.role.isStage ? 0 : titles.count { Role(title: $0) == .incident }
+        let areCases: Bool = section.role == .incident ? incidents == items.count : incidents * 2 > items.count
+        let listed: [Procedure] =
+            incidents < 2 || !areCases || !items.contains { advises($0) || hasCommands($0) }
+            ? []
+            : zip(items, titles).map { item, title in
+                var item: Block = item
+                item.kind = .numbered
+                return entry(title, at: item.line, StepReader.passages(of: [item], titled: title, in: self))
+            }
+        return listed
+            + section.blocks.compactMap { row in
+                guard let (failure, action) = row.remedy else { return nil }
+                var step: Instruction = passage(.step, of: [row], title: action)
+                step.text = fields(of: row)
+                return entry(failure, at: row.line, [step])
+            }
+    }
+
+    private func entry(_ title: String, at line: Int, _ passages: [Instruction]) -> Procedure {
+        Procedure(headings: [Block(kind: .label, lines: line..<line, title: title)], passages: passages)
+    }
+}
+
+extension Block {
+    /// The action in a row of a table such as "Step | Action | Owner".
+    var stepInRow: String? {
+        guard case .row(let header, let cells) = kind, let first = header.first, remedy == nil else { return nil }
+        let action: String? = zip(header, cells).dropFirst().first { Phrase($0.0).has(Self.actions) }?.1
+        guard
+            Phrase(first).consists(of: .step)
+                || action != nil && cells.first?.first?.isNumber == true && first.count <= 5
+        else { return nil }
+        return action ?? cells.first { $0.contains(where: \.isLetter) }
+    }
+
+    fileprivate var remedy: (failure: String, action: String)? {
+        guard case .row(let header, let cells) = kind, !Phrase(header.first ?? "").consists(of: .step) else {
+            return nil
+        }
+        let columns: [(name: Phrase, text: String)] = zip(header, cells).map { (Phrase($0), $1) }
+        guard let failure = columns.firstIndex(where: { $0.name.has(Self.failures) || $0.name.has(.scenario) }),
+            let action = columns[(failure + 1)...].last(where: {
+                $0.name.consists(of: .procedure, Self.actions, .recovery, Self.ways)
+            }),
+            !Phrase(action.text).words.isEmpty, !Phrase(action.text).begins(with: "see section min* hour*")
+        else { return nil }
+        return (columns[failure].text, action.text)
+    }
+
+    private static let actions: Terms = "step action task command aktion acción ação действие 操作 处理"
+    private static let ways: Terms =
+        "first immediate operator path method workaround we you this was tun qué hacer que faire"
+    private static let failures: Terms = """
+        failure* incident* disaster event problem* problème symptom* issue error situation alert if when breaks broke
+        lost ausfall störung fehler fallo falla falha síntoma panne сбой проблема 故障 问题 障害
+        """
+}

@@ -1,0 +1,128 @@
+import Domain
+import PlanImport
+import Testing
+
+/// A draft may be incomplete, but it never says something else than its document.
+struct MeaningTests {
+    private static let structures: [(String, String)] = [
+        (
+            "## Host loss\n1. Stop\n### Option A: warm\n1. Promote\n### Option B: cold\n1. Load\n### Verify\n1. Test",
+            "host-loss-warm: stop promote test; host-loss-cold: stop load test"
+        ),
+        ("## Host loss\n### Tapa A\n1. Yksi\n### Tapa B\n1. Kaksi", "tapa: yksi; tapa-b: kaksi"),
+        ("## Host loss\nIf warm:\n1. Promote\n\nOtherwise:\n1. Load", "if-warm: promote; otherwise: load"),
+        (
+            "## Host loss\n1. Stop\n2. Do one of these:\n   1. Promote\n   2. Load\n3. Start",
+            "host-loss: stop do-one-of-these start"
+        ),
+        ("## Host loss\n1. Promote\n2. Alternatively, load\n3. Start", "host-loss: promote start"),
+        ("## Host loss\nKubernetes:\n```sh\na\n```\nsystemd:\n```sh\nb\n```", "host-loss: host-loss"),
+        ("## Host loss\n1. Prepare\n   1. Stop\n   2. Copy\n2. Load", "host-loss: stop copy load"),
+        ("## Host loss\n- Signs: none\n- Actions:\n  1. Stop\n  2. Load", "host-loss: stop load"),
+        (
+            "## Host loss\n1. Boot\n## Disk loss\n1. Swap\n## Before any recovery\n1. Stop\n## After every incident\n1. Test",
+            "host-loss: stop boot test; disk-loss: stop swap test"
+        ),
+        (
+            "## Preparation\n1. Stop\n## Mitigation\n1. Load\n## Verify\n1. Test\n## Rollback\n1. Revert",
+            "shop-dr-plan: stop load test; rollback: revert"
+        ),
+        (
+            "## Stop the shop\n1. Stop\n## Restore the data\n1. Load\n## Start the shop\n1. Start",
+            "shop-dr-plan: stop load start"
+        ),
+        ("## Host loss\n### Restore\n1. Load\n### Before you start\n1. Stop", "host-loss: stop load"),
+        ("## Host loss\n### Promote it\n1. Promote\n### Restore it\n1. Load", "promote-it: promote; restore-it: load"),
+        ("## Host loss\n**From a backup**\n1. Load\n\n**PITR**\n1. Replay", "from-backup: load; pitr: replay"),
+        ("## Alku\n1. Yksi\n## Loppu\n2. Kaksi", "shop-dr-plan: yksi kaksi"),
+        ("## Fire\n## Step 1: Run\n## Flood\n## Step 1: Swim", "fire: run; flood: swim"),
+        ("## Host loss\n1. Load the dump\n## Audience\n1. The staff\n2. The board", "host-loss: load-dump"),
+        ("## Host loss\n1. Boot\n### What not to do\n1. Delete it", "host-loss: boot"),
+        ("## Failback\nOn Mondays. Clone the server.", "manual-failback: failback"),
+        ("## Risks\n| Part | Problem | What to do |\n|-|-|-|\n| Web | Slow | Restart |", "slow: restart"),
+        ("## Cases\n1. Host loss: boot one\n2. Disk loss: swap it", "host-loss: host-loss; disk-loss: disk-loss"),
+        ("<div>\n<h2>Host loss</h2>\n<ol>\n<li>Stop</li>\n<li>Load</li>\n</ol>\n</div>", "host-loss: stop load"),
+        ("## **Host loss** {#h.1}\n1\\. Stop\n\n2\\. Load", "host-loss: stop load"),
+    ]
+
+    @Test(arguments: structures) func scenariosKeepTheStructureAndOrder(body: String, expected: String) throws {
+        #expect(try outline(of: draft(body)) == expected)
+    }
+
+    @Test func guessIsNotedInPlaceUntilItIsAnswered() throws {
+        let body = "## Alku\n1. Yksi\n## Loppu\n1. Kaksi"
+        let guessed = try draft(body)
+        #expect(
+            try linted(guessed.plan).scenarios[1].runbook[0].action.with["instructions"]?.scalarText?.hasPrefix(
+                "REVIEW"
+            ) == true
+        )
+        let question = try #require(guessed.questions.first { $0.options.count == 3 })
+        let answered = try draft(body, answers: [question: 1])
+        #expect(try outline(of: answered) == "shop-dr-plan: yksi kaksi")
+        #expect(!answered.plan.contains("REVIEW"))
+    }
+
+    @Test(arguments: [
+        "Staging RTO: 2 days", "## Staging\nRTO: 2 days", "RTO: 1 hour\n\nRTO: 2 hours", "RTO (was 4h): 1h",
+        "RPO: 1,440 minutes",
+        "RTO: 4 business hours", "The RTO is reviewed every 2 weeks.", "RTO: 1h if the standby is up", "RTO: > 4h",
+        "| Part | RTO |\n|-|-|\n| Web | 1h |\n| Database | 2h |", "## Last drill\nRTO: 12 min",
+    ])
+    func ambiguousObjectiveIsOnlyACandidate(body: String) throws {
+        let summary = try draft(body).summary
+        #expect(summary.objectives.isEmpty && !summary.candidates.isEmpty && !summary.doubts.isEmpty)
+    }
+
+    @Test(arguments: [
+        "Never run `rm -r data`.", "`rm -r data` must not be used.", "Niemals `rm -r data` ausführen.",
+        "Do not run:\n   - `rm -r data`",
+        "Do not run this:\n```sh\nrm -r data\n```", "\n   > `rm -r data` is fatal.",
+        "\n```sh\n# never:\nrm -r data\n```", "\n\n<aside>\n`rm -r data` is fatal.\n</aside>",
+    ])
+    func noHookComesFromAWarning(warning: String) throws {
+        let draft = try draft("## Restore\n1. Run `make all`. \(warning)")
+        #expect(draft.plan.contains("rm -r data") && draft.commands?.contains("rm -r") == false)
+    }
+
+    @Test(arguments: [
+        "`psql -h new-db-endpoint`", "`scp a root@SERVER_IP:`", "`cp shop-2024-01-15.dump a`", "`cp a your-bucket`",
+        "`rm -r $DATA/a`",
+        "`make a` or `make b`", "`make a` if it is down", "`make a` after `make b`", "`make a`. Älä aja `make b`",
+        "`rm –r a`",
+        "`aws lambda update-function-configuration --environment Variables={A=1}`",
+    ])
+    func doubtfulHookFailsUntilItIsEdited(command: String) throws {
+        #expect(try draft("## Restore\n1. Run \(command)").commands?.contains("exit 1") == true)
+    }
+
+    private static let exports: [(String, String)] = [
+        (#"1. Run pg\_restore \-d a \*"#, "Run pg_restore -d a *"), (#"1. Set API\_KEY=hunter2"#, "API_KEY=<redacted>"),
+        ("1. Run `make\u{A0}a\u{200B}ll`", "uses: hook"), ("``` syntaxhighlighter-pre\nmake all\n```", "uses: hook"),
+        ("1. See ![](data:image/png;base64,\(String(repeating: "A", count: 200)))", "(data:omitted)"),
+        ("1. Run <span>a &amp; b</span> on <host>", "Run a & b on <host>"),
+        (
+            "## Goals\n<table>\n<tr><th>Goal</th><th>Target</th></tr>\n<tr><td>RTO</td><td>2h</td></tr>\n</table>",
+            "\n  rto: 2h"
+        ),
+    ]
+
+    @Test(arguments: exports) func exportReadsLikePlainMarkdown(body: String, expected: String) throws {
+        #expect(try draft("## Restore\n\(body)").plan.contains(expected))
+    }
+
+    @Test func contactIsWholeAndLeavesRoomForAChannel() throws {
+        let text = try draft("## Contacts\n- On-call: l'équipe@example.com").plan
+        let plan = try linted(
+            text.replacing("# channels", with: "channels").replacing("#   on-call", with: "  on-call")
+        )
+        #expect(plan.communications.contacts.map(\.email) == ["l'équipe@example.com"])
+        #expect(plan.communications.channels.count == 1)
+    }
+
+    @Test func summarySaysWhereEachSectionWent() throws {
+        let sections = try draft("RTO: 1h\n## Scope\nAll.\n## Host loss\n1. Boot").summary.sections
+        let places = sections.map { "\($0.firstLine) \($0.scenarios) \($0.objectives) \($0.comments)" }
+        #expect(places == ["1 [] true false", "4 [] false true", #"6 ["host-loss"] false false"#])
+    }
+}
