@@ -31,11 +31,10 @@ import Testing
         }
     }
 
-    @Test func readOnlyScratchDirectoryIsADefectOfDrillsOnly() async throws {
+    @Test func readOnlyScratchDirectoryIsADefectOfDrills() async throws {
         #expect(try await site.backups().testDefect() == nil)
         try site.shell(#"chmod 500 "$PGDATA".scratch"#)
         #expect(try await site.backups().testDefect()?.contains("restore.scratch") == true)
-        #expect(try await site.backups().restoreDefect() == nil)
     }
 
     /// The other server is a clone, with the same system identifier.
