@@ -52,28 +52,28 @@ package enum DedicatedThread {
     }
 }
 
-/// A value that is set once and awaited by one task. Later values are ignored.
+/// A value that is set once, and that any number of tasks may await. Later values are ignored.
 package final class OneShot<Value: Sendable>: Sendable {
     private enum State {
-        case empty
-        case awaited(CheckedContinuation<Value, Never>)
+        case awaited([CheckedContinuation<Value, Never>])
         case fulfilled(Value)
     }
 
-    private let state = Mutex(State.empty)
+    private let state = Mutex(State.awaited([]))
 
     package init() {}
 
-    /// The value, as soon as it is set. Only one task may wait for it.
+    /// The value, as soon as it is set.
     package var value: Value {
         get async {
             await withCheckedContinuation { continuation in
                 let present: Value? = state.withLock { state in
-                    guard case .fulfilled(let value) = state else {
-                        state = .awaited(continuation)
+                    switch state {
+                    case .fulfilled(let value): return value
+                    case .awaited(let others):
+                        state = .awaited(others + [continuation])
                         return nil
                     }
-                    return value
                 }
                 if let present { continuation.resume(returning: present) }
             }
@@ -84,25 +84,18 @@ package final class OneShot<Value: Sendable>: Sendable {
         state.withLock { state in
             switch state {
             case .fulfilled: true
-            case .empty, .awaited: false
+            case .awaited: false
             }
         }
     }
 
     package func fulfil(_ value: Value) {
-        let waiting: CheckedContinuation<Value, Never>? = state.withLock { state in
-            switch state {
-            case .fulfilled:
-                return nil
-            case .empty:
-                state = .fulfilled(value)
-                return nil
-            case .awaited(let continuation):
-                state = .fulfilled(value)
-                return continuation
-            }
+        let waiting: [CheckedContinuation<Value, Never>] = state.withLock { state in
+            guard case .awaited(let waiting) = state else { return [] }
+            state = .fulfilled(value)
+            return waiting
         }
-        waiting?.resume(returning: value)
+        for continuation in waiting { continuation.resume(returning: value) }
     }
 }
 
