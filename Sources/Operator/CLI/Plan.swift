@@ -156,6 +156,12 @@ extension PlanFindings {
         case .json: environment.terminal.write(try JSONText.text(of: self) + "\n")
         }
         guard !hasErrors else { throw CommandFailure(.failed, "\(file): \(summary)") }
+        if isStandalone, let plan {
+            let paths = StandalonePaths(plan: file, application: plan.application, stateDirectory: nil)
+            do throws(PortError) { try environment.validateCommands?(paths, plan) } catch {
+                throw CommandFailure(.failed, error.message)
+            }
+        }
         guard form == .text else { return }
         environment.print(
             StyledText("\(file) can be \(isStandalone ? "run standalone" : "applied"): \(summary)", .good)
