@@ -18,7 +18,7 @@ struct OutputCollector {
     /// Takes a line as it was printed.
     mutating func read(_ line: String) {
         guard let parts = Self.assignment(in: line)?.fields(separatedBy: "=", maxSplits: 1), parts.count == 2 else {
-            return
+            return rejectOutdatedValue(after: line)
         }
         let name: String = parts[0].asShown.trimmed
         guard (1...Self.maxNameLength).contains(name.utf8.count), !name.utf8.contains(UInt8(ascii: "\t")),
@@ -44,6 +44,23 @@ struct OutputCollector {
         sizes[largest] = nil
         newestKey = HookValues.rejection(of: largest)
         outputs[newestKey] = Self.tooLong
+    }
+
+    /// After text without a final newline, a new value is not at the start of its line. The old one must not pass for it.
+    private mutating func rejectOutdatedValue(after line: String) {
+        guard !sizes.isEmpty, line.utf8.contains(UInt8(ascii: ":")) else { return }
+        let halves: [String] = line.asShown.parts(around: Self.mark, maxSplits: 1)
+        // `set -x` and make show the command that prints an output.
+        guard halves.count == 2, !halves[0].hasPrefix("+"),
+            !halves[0].split(separator: " ").contains(where: { $0 == "echo" || $0 == "printf" })
+        else { return }
+        let parts: [String] = halves[1].parts(around: "=", maxSplits: 1).map(\.trimmed)
+        let name: String = parts[0]
+        guard parts.count == 2, name != "summary", sizes[name] != nil, outputs[name] != parts[1] else { return }
+        outputs[name] = nil
+        sizes[name] = nil
+        newestKey = HookValues.rejection(of: name)
+        outputs[newestKey] = "was printed again in the middle of a line; print a newline before ::output"
     }
 
     private func defect(of value: String) -> String? {

@@ -4,14 +4,16 @@ import Host
 /// Hides the values of secret inputs in what a hook prints.
 struct SecretMask: Sendable {
     /// The longest come first, because one may contain another.
-    private let values: [String]
+    private let values: [SecretPattern]
 
     init(_ secrets: [String]) {
-        // A shell drops the blanks around an unquoted value, `set -x` quotes it, and JSON escapes it.
+        // A shell drops the blanks around an unquoted value, and collapses those inside it.
         let forms: [String] = secrets.map(\.trimmed).flatMap {
-            [$0, $0.escaping(["'": #"'\''"#]), $0.backslashing(#""\"#)]
+            [$0, $0.split(separator: " ").joined(separator: " ")]
         }
-        values = Set(forms).filter { !$0.isEmpty }.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }
+        values = Set(forms).filter { !$0.isEmpty }.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }.map(
+            SecretPattern.init
+        )
     }
 
     func hide(in text: String) -> String { values.isEmpty ? text : joined(visibleParts(of: text)) }
@@ -26,7 +28,7 @@ struct SecretMask: Sendable {
     }
 
     private func visibleParts(of text: String) -> [String] {
-        values.reduce([text]) { parts, value in parts.flatMap { $0.parts(around: value) } }
+        values.reduce([text]) { parts, value in parts.flatMap { $0.parts(aroundMatches: value.end) } }
     }
 
     private func joined(_ parts: [String]) -> String { parts.joined(separator: ScenarioInput.secretMark) }
@@ -35,15 +37,23 @@ struct SecretMask: Sendable {
 extension String {
     /// Splits by bytes, so that a combining character cannot hide the separator, which must not be empty.
     func parts(around separator: String, maxSplits: Int = .max) -> [String] {
-        let (bytes, wanted): ([UInt8], [UInt8]) = (Array(utf8), Array(separator.utf8))
+        let wanted: [UInt8] = Array(separator.utf8)
+        return parts(maxSplits: maxSplits) { bytes, index in
+            bytes[index] == wanted[0] && bytes[index...].starts(with: wanted) ? index + wanted.count : nil
+        }
+    }
+
+    /// `endOfMatch` returns the end of the separator that begins at an index, if one does.
+    fileprivate func parts(maxSplits: Int = .max, aroundMatches endOfMatch: ([UInt8], Int) -> Int?) -> [String] {
+        let bytes: [UInt8] = Array(utf8)
         var (parts, start, index): ([String], Int, Int) = ([], 0, 0)
-        while index + wanted.count <= bytes.count, parts.count < maxSplits {
-            guard bytes[index] == wanted[0], bytes[index...].starts(with: wanted) else {
+        while index < bytes.count, parts.count < maxSplits {
+            guard let end = endOfMatch(bytes, index) else {
                 index += 1
                 continue
             }
             parts.append(String(decoding: bytes[start..<index], as: UTF8.self))
-            index += wanted.count
+            index = end
             start = index
         }
         return parts.isEmpty ? [self] : parts + [String(decoding: bytes[start...], as: UTF8.self)]

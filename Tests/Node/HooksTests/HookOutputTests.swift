@@ -22,6 +22,8 @@ struct HookOutputTests {
             ("::output a=1\n+ echo ::output a=2", "1"), ("::output a=\0\n::output a=1\n::output b=\0", "1"),
             (others(63) + "::output a=0\n::output a=1", "1"), ("::output a=1\n" + others(200), "1"),
             ("::output b=\(text(49_000))\n::output a=\(text(500))", text(500)),
+            ("::output a=1\nlog: ::output a=1", "1"), ("::output a=1\nok::output a=2\n::output a=3", "3"),
+            ("::output a=1\necho ::output a=$A", "1"),
         ]
         for (printed, value) in cases {
             let outputs = scan(printed.utf8).outputs
@@ -36,7 +38,8 @@ struct HookOutputTests {
             ("::output a=1\(String(repeating: " ", count: 60_000))2", "48 KiB"),
             ("::output a=1\r2", "control"), ("::output a=1\0", "control"), ("::output a=\u{1B}[1m1", "control"),
             ("::output a=M?nchen", "UTF-8"), (others(64) + "::output a=1", "64 outputs"),
-            ("::output a=me:hunter@db", "secret"),
+            ("::output a=me:hunter@db", "secret"), ("::output a=1\nok::output a=2", "middle"),
+            ("::output a=1\nWaiting... ::output a=2", "middle"),
         ]
         for (printed, reason) in cases {
             let outputs = scan(printed.utf8.map { $0 == UInt8(ascii: "?") ? 0xFC : $0 }).outputs
@@ -52,6 +55,15 @@ struct HookOutputTests {
             let kept = "\(scanner.printed) \(scanner.outputs)"
             #expect(kept.contains("<sec") && !kept.contains("hun") && !kept.contains("s2"))
         }
+    }
+
+    @Test func escapedSecretsAreHiddenAndOtherTextIsNot() {
+        let mask = SecretMask([#"$a'b  \é&"#])
+        let forms = [
+            #"\$a\'b\ \ \\é\&"#, #"$a\'b  \\\303\251&"#, #"$a'b  \\\u00e9\u0026"#, #"$a''b  \é&"#, #"$a'b \é&"#,
+            "%24a%27b%20%20%5C%C3%A9%26", "$a'b++%5c%c3%a9%26", #"$a&apos;b  \é&amp;"#, #"$a\'b  \\\xc3\xa9&"#,
+        ]
+        for form in forms { #expect(mask.shown("x=\(form) $a'b") == "x=<secret> $a'b") }
     }
 
     @Test func parametersBeyondALimitAreRefusedByName() {

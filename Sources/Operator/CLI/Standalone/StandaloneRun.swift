@@ -61,9 +61,16 @@ struct StandaloneRun {
         let execution: Execution
         do throws(CommandFailure) { execution = try await attended.follow(isVerbose: isVerbose) } catch {
             let cause: String = Task.isCancelled ? CommandFailure.stoppedByOperator.message : error.message
-            throw CommandFailure(.failed, "\(cause); to resume \(id): \(job.command(in: session))")
+            throw CommandFailure(.failed, "\(cause); to resume \(id): \(resumeCommand)")
         }
-        try await result.report(execution, resumedBy: job.command(in: session))
+        try await result.report(execution, resumedBy: resumeCommand)
+    }
+
+    /// It names the reports again, which would otherwise keep showing an unfinished run.
+    private var resumeCommand: String {
+        let junit: String = options.junit.map { " --junit \(ShellText.word($0))" } ?? ""
+        let report: String = options.report.map { " --report \(ShellText.word($0))" } ?? ""
+        return job.command(in: session) + junit + report
     }
 
     /// Succeeds only if this command is a retry of the one that has run it.
@@ -81,7 +88,7 @@ struct StandaloneRun {
         session.environment.warn(
             "\(last.id) has ended unseen, because the last run was interrupted or its output was lost, and this is its result; to start over, run the command again"
         )
-        try await result.report(last, resumedBy: job.command(in: session))
+        try await result.report(last, resumedBy: resumeCommand)
         guard let objection else { return }
         throw CommandFailure(.refused, "\(last.id) \(objection), and nothing has run now").alreadyShown
     }
@@ -300,6 +307,7 @@ struct StandaloneRun {
             let typed: [String: String] =
                 try await Prompts(session)?.values(of: scenario.inputs ?? [], given: answers.scenarioInputs)
                 ?? answers.scenarioInputs
+            try refuseIgnoredVariables(of: scenario.inputs ?? [], given: typed)
             let values: [String: String] = try await TypedInputs(session: session).resolve(
                 typed,
                 of: scenario,
@@ -381,6 +389,19 @@ struct StandaloneRun {
     }
 
     // MARK: Safeguards
+
+    /// Only secret inputs are read from the environment. Another would silently get its default.
+    private func refuseIgnoredVariables(of declared: [ScenarioInput], given: [String: String]) throws(CommandFailure) {
+        for input in declared where input.isSecret != true && given[input.id.rawValue] == nil {
+            guard let value = session.environment.variables[input.variable], value != input.defaultValue else {
+                continue
+            }
+            throw CommandFailure(
+                .usage,
+                "\(input.variable) is set, but only secret inputs are read from the environment; add --input \(input.id)=VALUE, or unset it"
+            )
+        }
+    }
 
     private func requireOwnership(
         for runbook: [Step],

@@ -12,6 +12,7 @@ application: shop
 regions: {home: {role: active}}
 scenarios:
   rebuild:
+    inputs: {size: {default: small}}
     runbook:
       - {id: rent, uses: manual, with: {instructions: Rent a host.}, outputs: [host]}
       - {id: spare, uses: manual, with: {instructions: Rent another.}, outputs: [host], needs: rent}
@@ -35,7 +36,8 @@ def run(laptop):
     laptop.do("touch 'the kit/effects'; chmod -w 'the kit'")
     laptop.type("holdfast run 'the kit/shop.yaml' rebuild").must_be(FAILED, "--state-dir")
 
-    waiting = laptop.type(f"{RUN} --approve rent --input host=a --accept-loss 1h").must_be(REFUSED)
+    laptop.type(f"HOLDFAST_INPUT_SIZE=large {RUN}").must_be(USAGE, "--input size=")
+    waiting = laptop.type(f"{RUN} --approve rent --input host=a --accept-loss 1h --junit 'a b.xml'").must_be(REFUSED)
     for options, code, words in [
         ("--approve rent,spare --input host=b", REFUSED, "write spare.host"),
         ("--retry rent", USAGE, "has succeeded"),
@@ -44,6 +46,7 @@ def run(laptop):
     ]:
         laptop.type(f"{RUN} {options}").must_be(code, words)
     confirm = re.search("to confirm spare: (.*)…", waiting.error)[1]
+    expect("--junit 'a b.xml'" in confirm, "the command that resumes the run updates its report")
     laptop.type(f"{confirm}b >/dev/full").must_be(DONE, "output is incomplete")
     laptop.type(f"{confirm}b >/dev/full").must_be(DONE, "ended unseen")
     laptop.type(f"{laptop.preload('tomorrow')} {RUN}").must_be(REFUSED, "nothing has run now")

@@ -1,0 +1,56 @@
+/// Finds a secret that a shell, a URL, JSON or SQL has escaped, which leaves it readable.
+///
+/// Programs disagree on which characters to escape, so each character may have any of its spellings.
+struct SecretPattern: Sendable {
+    /// The spellings of each character, as UTF-8.
+    private let characters: [[[UInt8]]]
+    /// Indexed by byte.
+    private let canStartWith: [Bool]
+
+    init(_ secret: String) {
+        characters = secret.unicodeScalars.map { Self.spellings(of: $0).map { Array($0.utf8) } }
+        let firstBytes: [UInt8] = characters.first?.compactMap(\.first) ?? []
+        canStartWith = (UInt8.min...UInt8.max).map { firstBytes.contains($0) }
+    }
+
+    /// The end of the longest match that begins at `start`.
+    func end(in bytes: [UInt8], from start: Int) -> Int? {
+        guard canStartWith[Int(bytes[start])] else { return nil }
+        var ends: [Int] = [start]
+        for spellings in characters {
+            var next: [Int] = []
+            for end in ends {
+                for spelling in spellings where bytes[end...].starts(with: spelling) {
+                    if !next.contains(end + spelling.count) { next.append(end + spelling.count) }
+                }
+            }
+            guard !next.isEmpty else { return nil }
+            ends = next
+        }
+        return ends.max()
+    }
+
+    private static func spellings(of scalar: Unicode.Scalar) -> [String] {
+        let plain = String(scalar)
+        if scalar.isASCII, Character(scalar).isLetter || Character(scalar).isNumber { return [plain] }
+        var spellings: [String] = [plain, "\\" + plain] + special[scalar, default: []]
+        spellings.append(plain.utf8.map { "\\" + digits($0, count: 3, radix: 8) }.joined())
+        for uppercase in [false, true] {
+            spellings.append(plain.utf8.map { "%" + digits($0, count: 2, uppercase: uppercase) }.joined())
+            spellings.append(plain.utf8.map { "\\x" + digits($0, count: 2, uppercase: uppercase) }.joined())
+            spellings.append(plain.utf16.map { "\\u" + digits($0, count: 4, uppercase: uppercase) }.joined())
+        }
+        return spellings
+    }
+
+    private static func digits(_ code: some BinaryInteger, count: Int, radix: Int = 16, uppercase: Bool = false)
+        -> String
+    {
+        String(("000" + String(code, radix: radix, uppercase: uppercase)).suffix(count))
+    }
+
+    private static let special: [Unicode.Scalar: [String]] = [
+        "'": [#"'\''"#, #"'"'"'"#, "''", "&apos;", "&#39;", "&#x27;"], "\"": ["\"\"", "&quot;", "&#34;"],
+        " ": ["+"], "&": ["&amp;"], "<": ["&lt;"], ">": ["&gt;"],
+    ]
+}
