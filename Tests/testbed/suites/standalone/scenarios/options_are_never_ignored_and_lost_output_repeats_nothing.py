@@ -57,3 +57,7 @@ def run(laptop):
     terminal.end().must_be(FAILED)
     laptop.do(f"{flaky} --skip flaky")
     expect(laptop.lines("the kit/effects") == ["a b", "flaky"], "each step ran once")
+
+    laptop.write("shop.yaml", PLAN)
+    laptop.write("shop.commands.yaml", COMMANDS + "  stopped:\n    run: ! test -e pid\n")
+    laptop.type("holdfast plan lint shop.yaml").must_be(FAILED, "shop.commands.yaml")
