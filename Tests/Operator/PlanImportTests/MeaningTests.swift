@@ -34,6 +34,26 @@ struct MeaningTests {
         ("## Host loss\n### Restore\n1. Load\n### Before you start\n1. Stop", "host-loss: stop load"),
         ("## Host loss\n### Promote it\n1. Promote\n### Restore it\n1. Load", "promote-it: promote; restore-it: load"),
         ("## Host loss\n**From a backup**\n1. Load\n\n**PITR**\n1. Replay", "from-backup: load; pitr: replay"),
+        ("## Host loss\n1. Boot\n   ```sh\n   a\n```\n## Disk loss\n1. Swap", "host-loss: boot; disk-loss: swap"),
+        ("## Host loss\n1. Boot\n## Regular validation\nOn Mondays.", "host-loss: boot"),
+        ("## Host loss\n1. Boot\n## Summary\n- Host gone: boot one\n- Disk gone: swap it", "host-loss: boot"),
+        ("## Host loss\n### Steps\n1. Boot\n### What remains\nRead the log.", "host-loss: boot"),
+        (
+            "## Host loss\n1. Boot\n## Move to backup site\n```sh\n# 1. Pack\n# 2. Go\n```",
+            "host-loss: boot; move-to-backup-site: pack go"
+        ),
+        (
+            "## Mail restore\n### List copies\n1. List\n### Restore single box\n1. Copy\n### Restore all\n1. Load",
+            "restore-single-box: list copy; restore-all: list load"
+        ),
+        (
+            "## Mail restore\n### 1. Keys\n1. Get\n### 2. Stop it\n1. Stop\n### 3. Box restore\n1. Load\n### 4. Index restore\n1. Copy\n### 5. Start it\n1. Start",
+            "mail-restore: get stop load copy start"
+        ),
+        (
+            "## Host loss\n1. Boot\n## Post-recovery tasks\n### 1. Verification\n1. Test\n### 2. Orders\n1. Compare\n### 3. Mail\n1. Send",
+            "host-loss: boot test compare send"
+        ),
         ("## Alku\n1. Yksi\n## Loppu\n2. Kaksi", "shop-dr-plan: yksi kaksi"),
         ("## Fire\n## Step 1: Run\n## Flood\n## Step 1: Swim", "fire: run; flood: swim"),
         ("## Host loss\n1. Load the dump\n## Audience\n1. The staff\n2. The board", "host-loss: load-dump"),
@@ -90,6 +110,10 @@ struct MeaningTests {
         "`rm -r $DATA/a`",
         "`make a` or `make b`", "`make a` if it is down", "`make a` after `make b`", "`make a`. Älä aja `make b`",
         "`rm –r a`",
+        "`restic restore 9f3c77e1`", "`sudo wipefs /dev/vdc`", "`cp /snapshots/7/a a`", "`make zone=Q123`",
+        "`kubectl rollout undo a --to-revision=4`", "`kubectl get jobs -w`", "`sudo chroot /mnt`",
+        "`make wipe` to simulate it",
+        "\n```sh\nSELECT 1;\n```", #"`psql -c "SELECT a > 'LAST_GOOD'"`"#,
         "`aws lambda update-function-configuration --environment Variables={A=1}`",
     ])
     func doubtfulHookFailsUntilItIsEdited(command: String) throws {

@@ -14,10 +14,14 @@ enum ExampleValue {
         }
         let words: [String] = line.split { $0.isWhitespace || "\"'();,".contains($0) }.map(String.init)
         guard words.first != "echo" || line.contains(where: "|>&;".contains) else { return nil }
+        if line.contains("_"), !line.contains("grep"), let match = line.firstMatch(of: /[=<>] *'([A-Z]+_[A-Z_]+)'/) {
+            return String(match.1)
+        }
         let hasKeywords: Bool = words.contains(where: capitalised.contains)
         return zip([""] + words, words).firstNonNil { previous, word in
             let value: String = word.fields(separatedBy: "=", maxSplits: 1).last ?? word
             guard !value.hasPrefix("-"), !value.hasPrefix("$") else { return nil }
+            if isVersion(value, in: previous + " " + word) { return value }
             return previous == "--\(value)" || isExample(value) || !hasKeywords && hasCapitalName(value) ? value : nil
         }
     }
@@ -28,6 +32,9 @@ enum ExampleValue {
         {
             return true
         }
+        // Disks get other names on another machine, or after a reboot.
+        if ["sd", "vd", "xvd", "nvme"].contains(where: { lower.hasPrefix("/dev/" + $0) }) { return true }
+        if phrase.words.contains(where: { $0.hasSuffix("123") }) { return true }
         // Such as new-db-endpoint and snapshot_id, but not describe-db-instances.
         if phrase.words.count > 1, !value.contains("."), !value.contains("/"),
             !phrase.begins(with: "get describe list"),
@@ -38,6 +45,19 @@ enum ExampleValue {
         if phrase.has("new old"), phrase.has("server host instance primary db") { return true }
         // The backup or the point in time of the day on which the document was written.
         return value.contains("20") && value.contains(/20[123]\d[-_\/]?[01]\d[-_\/]?[0-3]\d/)
+    }
+
+    /// The hash or number of one snapshot or revision, which will be another on the day of the recovery.
+    private static func isVersion(_ value: String, in context: String) -> Bool {
+        guard value.contains(where: \.isNumber) else { return false }
+        if (7...12).contains(value.count), value.allSatisfy(\.isHexDigit), value.contains(where: \.isLetter),
+            value != "ed25519"
+        {
+            return true
+        }
+        let tokens: [String] = Phrase(context).tokens
+        return !value.contains(">")
+            && zip(tokens, tokens.dropFirst()).contains { versions.matches($0) && $1.allSatisfy(\.isNumber) }
     }
 
     /// Such as `root@SERVER_IP`.
@@ -59,6 +79,7 @@ enum ExampleValue {
         placeholder changeme change_me replace_me replace_with todo tbd foo user_host user_server backup_file
         beispiel* dein* ejemplo tu exemple votre seu sua
         """
+    private static let versions: Terms = "snapshot snapshots generation revision"
     private static let nouns: Terms =
         "id name endpoint host hostname ip address url arn sha hash tag timestamp date here"
     /// In lines with these words, capitals are SQL or text.

@@ -6,7 +6,7 @@ struct Script {
     enum Obstacle: Hashable {
         case example(String)
         case variable(String)
-        case choice, context, partial, login, session, interactive, typography, replacement
+        case choice, context, partial, login, session, interactive, typography, replacement, sql
 
         var remedy: String {
             switch self {
@@ -19,6 +19,7 @@ struct Script {
             case .login: "replace the login by ssh: USER@HOST"
             case .session: "repeat the cd, export or login of earlier steps"
             case .interactive: "replace the commands that need a terminal or never end"
+            case .sql: "pass the SQL to a database client"
             case .typography: "replace the typographic quotes and dashes"
             case .replacement: "list all variables, because those that are missing get deleted"
             }
@@ -36,7 +37,7 @@ struct Script {
     /// An operator types all steps into one shell, but each hook has its own.
     var changesSession: Bool {
         lines.contains { line in
-            Self.isLogin(line)
+            Self.isLogin(line) || Phrase(line).has("chroot nixos_enter")
                 || line.split(whereSeparator: "&;".contains).contains {
                     ["cd", "export", "source", "alias", "."].contains($0.split(separator: " ").first)
                 }
@@ -133,12 +134,22 @@ struct Script {
             ),
             unsetVariable(in: text).map(Obstacle.variable),
             code.contains(where: isLogin) ? .login : nil,
-            code.contains { Phrase($0).has(interactive) } ? .interactive : nil,
+            hasBareSQL(code) ? .sql : nil,
+            code.contains { Phrase($0).has(interactive) || $0.contains("kubectl get") && $0.hasSuffix(" -w") }
+                ? .interactive : nil,
             text.contains(where: "“”‘’–—‑−".contains) ? .typography : nil,
             text.contains("update-function-configuration") && text.contains("--environment")
                 || text.contains("--set-env-vars") ? .replacement : nil,
         ]
         return found.compactMap(\.self)
+    }
+
+    /// Whether a statement stands where the shell expects a command, before any string or here-document that spans lines.
+    private static func hasBareSQL(_ code: [String]) -> Bool {
+        code.prefix { line in
+            !line.contains("<<") && "\"'".allSatisfy { quote in line.count { $0 == quote }.isMultiple(of: 2) }
+        }
+        .contains { line in statements.contains(line.stripped.prefix { $0 != " " }) }
     }
 
     private static func unsetVariable(in text: String) -> String? {
@@ -163,10 +174,13 @@ struct Script {
             ) != nil
     }
 
+    private static let statements: Set<Substring> = [
+        "SELECT", "INSERT", "UPDATE", "DELETE", "CREATE", "ALTER", "DROP", "TRUNCATE", "RESTORE", "BACKUP",
+    ]
     private static let examples: Terms = """
         for_example e_g example such_as substitut* adjust adapt replacing with_your z_b beispiel ejemplo exemple
-        exemplo например 例
+        exemplo например 例 simulat* deliberately
         """
     private static let interactive: Terms =
-        "vi vim nano watch tail_f logs_f follow exec_it run_it kubectl_edit crontab_e"
+        "vi vim nano watch tail_f logs_f follow exec_it run_it kubectl_edit crontab_e chroot nixos_enter"
 }

@@ -63,6 +63,7 @@ enum Role {
         guard !isIncident, !phrase.has(.reference), !phrase.has(.routine) else { return nil }
         if phrase.begins(with: .after) || phrase.has("are_done re_done when_done") { return .closing }
         guard !phrase.begins(with: .recovery) || !phrase.has("and with") else { return nil }
+        if phrase.has(.verification), phrase.has(.periodic), !phrase.isImperative { return .drill }
         if phrase.has(.preparation) { return .opening }
         return phrase.has(.verification) && (!phrase.has(.drill) || phrase.has("smoke")) ? .closing : nil
     }

@@ -38,12 +38,12 @@ extension Terms {
         remediate remedy mitigation mitigate action actions fix solution instructions commands runbook what how
         execution eradication schritte vorgehen vorgehensweise ablauf durchführung maßnahme* behebung lösung pasos
         passos procedimiento procedimento procedura solución solução acción acciones ação ações respuesta étapes
-        procédure résolution stappen kroki шаги действия решение 步骤 解决 手順 対応 절차
+        procediment procédure résolution stappen kroki шаги действия решение 步骤 解决 手順 対応 절차
         """
 
     static let before: Terms = "before pre first_steps vor bevor vorher antes avant prima przed перед 事前"
     static let preparation: Terms = """
-        prerequisite* precondition* prereq* preparation* preflight immediate_actions immediate_action
+        precondi* précondi* prereq* preparation* preflight immediate_actions immediate_action
         immediate_response immediate_steps initial_response initial_steps initial_actions first_response first_actions
         this_first safety_checks diagnos* diagnós* investigat* triage assess initial_assessment damage_assessment
         contain containment vorbereitung* voraussetzung* sofortmaßnahmen erste_schritte requisitos prerrequisitos
@@ -93,6 +93,11 @@ extension Terms {
         übung* prueba* teste testes учени* 演练 訓練
         """
 
+    static let periodic: Terms = """
+        routine regular periodic* periódic* périodique* scheduled ongoing daily nightly yearly mensual mensal mensuel*
+        semanal trimestr* regelmäßig* monatlich* wöchentlich* регулярн* ежемесячн* 定期 每月 每周
+        """
+
     /// Headings of what must not be done.
     static let pitfalls: Terms = """
         not_to never_do not_do not_use not_run don_ts donts pitfalls mistakes anti_patterns to_avoid deprecated
@@ -126,6 +131,7 @@ extension Terms {
         depending whichever entweder eine_der optionen opciones opções una_de uma_das один_из варианты 任选 いずれか
         """
     static let means: Terms = "from using via with without aus mit desde con depuis из"
+    static let extent: Terms = "specific single individual selective partial entire whole einzelne* parcial partielle"
     static let platform: Terms = """
         docker compose kubernetes k8s helm systemd linux windows macos ubuntu debian aws gcp azure console cli ui
         dashboard manual manually automatic automated local cloud bare metal staging production development

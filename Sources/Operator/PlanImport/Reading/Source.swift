@@ -18,7 +18,9 @@ package struct Source {
             .map(Self.withoutImageData)
         guard raw.joined(separator: "\n").utf8.count <= Self.maxSize else { return nil }
         let export = Markdown(
-            lines: raw.map { String(String.UnicodeScalarView($0.unicodeScalars.compactMap(Self.visible))) }
+            lines: Self.aligningFences(
+                raw.map { String(String.UnicodeScalarView($0.unicodeScalars.compactMap(Self.visible))) }
+            )
         )
         var html = HTMLConversion()
         for (index, line) in export.lines.enumerated() { html.append(line, isCode: export.isCode(at: index)) }
@@ -26,6 +28,25 @@ package struct Source {
         let plain: [String] = converted.lines.enumerated().map { converted.isCode(at: $0) ? $1 : Self.plain($1) }
         let safe: [String] = SecretDetector.redacted(lines: plain)
         (lines, redacted) = (safe, plain.indices.filter { plain[$0] != safe[$0] }.map { $0 + 1 })
+    }
+
+    /// A closing fence to the left of its list item would open a new listing, which swallows the next sections.
+    private static func aligningFences(_ lines: [String]) -> [String] {
+        var open: (indent: Int, length: Int)?
+        return lines.map { line in
+            let indent: Int = max(line.markerLength, line.prefix { $0 == " " }.count)
+            let length: Int = line.dropFirst(indent).prefix { $0 == "`" }.count
+            guard let fence = open else {
+                if length >= 3, !line.dropFirst(indent + length).contains("`") { open = (indent, length) }
+                return line
+            }
+            if length >= fence.length, line.stripped.count == length {
+                open = nil
+                return String(repeating: " ", count: max(0, fence.indent - indent)) + line
+            }
+            if indent < fence.indent, !line.stripped.isEmpty { open = (0, fence.length) }
+            return line
+        }
     }
 
     private static func visible(_ scalar: Unicode.Scalar) -> Unicode.Scalar? {

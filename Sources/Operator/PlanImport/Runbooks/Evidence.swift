@@ -66,7 +66,8 @@ extension Markdown {
         let items: [Block] = section.blocks.filter(\.isItem)
         let titles: [String] = items.map { String($0.title.prefix { !":→—".contains($0) }) }
         let incidents: Int =
-            section.role.isStage ? 0 : titles.count { Role(title: $0) == .incident }
+            section.role.isStage || section.phrase.consists(of: "summary conclusion")
+            ? 0 : titles.count { Role(title: $0) == .incident }
         let areCases: Bool = section.role == .incident ? incidents == items.count : incidents * 2 > items.count
         let listed: [Procedure] =
             incidents < 2 || !areCases || !items.contains { advises($0) || hasCommands($0) }

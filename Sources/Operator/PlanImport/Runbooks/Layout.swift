@@ -77,7 +77,8 @@ struct Layout {
         let open: [Int] = children.indices.filter { known[$0] == nil }
         let arrangement: Arrangement = arrange(open, besides: known, answers: answers)
         relations = known.map { $0 ?? arrangement.relation }
-        if arrangement == .separate, let first = open.first, children[first].phrase.begins(with: .openingVerbs),
+        if arrangement == .separate, let first = open.first,
+            [Terms.openingVerbs, "list"].contains(where: children[first].phrase.begins),
             children[(first + 1)...].contains(where: { $0.role == .incident || $0.role == .recovery })
         {
             (relations[first], doubts[first]) = (.before, nil)
@@ -133,6 +134,11 @@ struct Layout {
                 child.phrase.consists(of: "cleanup clean up") && !children.contains { $0.role == .routine }
             return tidies ? .after : nil
         case .recovery, .unknown:
+            if isInside, evidence < .list, child.phrase.begins(with: "what"),
+                children[..<index].contains(where: { $0.role == .body })
+            {
+                return .text(.remark)
+            }
             return evidence >= (isInside || child.role == .recovery ? .advice : .list)
                 ? nil : isInside ? .text(.remark) : .separate
         }
@@ -178,9 +184,14 @@ struct Layout {
         let orders: [Role] = numbered.filter { children[$0].phrase.isImperative }.map { children[$0].role }
         let actions: Int = orders.count { $0 == .action || $0.isStage }
         let areMost: Bool = actions * 2 >= numbered.count
-        guard numbered.count > 1, actions > 0, orders.count * 2 >= numbered.count,
-            isSingle || phrases.contains(where: { $0.begins(with: .openingVerbs) })
-                || areMost && !section.phrase.has(.collection),
+        let opens: Bool = phrases.contains { $0.begins(with: .openingVerbs) }
+        let areOrders: Bool =
+            actions > 0 && orders.count * 2 >= numbered.count
+            && (isSingle || opens || areMost && !section.phrase.has(.collection))
+        // What stands between "Stop" and "Start" is needed, whatever its heading.
+        let areEnclosed: Bool = !place.isTop && opens && actions > 1 && phrases.last?.isImperative == true
+        let areShared: Bool = place.isPart && [.opening, .closing].contains(section.role)
+        guard numbered.count > 1, areOrders || areEnclosed || areShared,
             numbered.count(where: { children[$0].role == .incident }) * 5 < numbered.count
         else { return }
         for index in numbered where known[index] != .alternative && children[index].role != .warning {
@@ -255,6 +266,12 @@ struct Layout {
             return (.alternatives, false)
         }
         let opens: Bool = open[0].phrase.begins(with: .openingVerbs)
+        if !opens, remedies > 0, !open.contains(where: \.phrase.isNumbered), open.contains(where: standsAlone) {
+            if !isSingle, areOrders, open.last?.phrase.begins(with: "start restart resume reopen") == false {
+                return (.separate, false)
+            }
+            if isSingle, remedies == open.count { return (.alternatives, false) }
+        }
         if areOrders, isSingle || opens { return (.sequence, opens && remedies < 2) }
         let isFramed: Bool = known.contains(.before) || known.contains(.after) || section.role == .incident
         if isFramed, remedies < 2, open.allSatisfy({ $0.role == .action || $0.role == .recovery }) {
@@ -284,6 +301,12 @@ struct Layout {
             recoveries == open.count && (place.isTop || !isNumbered)
                 || place.isTop && recoveries > (isFramed ? 1 : 0) && !areOrders
         )
+    }
+
+    /// Whether a subsection names its own extent, manner or occasion, as the next step of a runbook would not.
+    private func standsAlone(_ child: Section) -> Bool {
+        child.phrase.has(.extent) || child.phrase.begins(with: "manual* direct*")
+            || child.blocks.first.map { $0.kind == .prose && Phrase($0.title).begins(with: .condition) } == true
     }
 
     /// Nothing between two stages is left out of their runbook.

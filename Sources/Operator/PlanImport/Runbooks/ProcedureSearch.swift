@@ -25,7 +25,13 @@ struct Place {
         case .incident, .condition: (inner.isBackground, inner.isRecovery) = (false, true)
         case .recovery: (inner.isBackground, inner.isRecovery) = (false, !section.phrase.begins(with: .routine))
         case .action, .unknown:
-            inner.isBackground = isBackground || !isRecovery && section.phrase.has(.routine)
+            // "Switch to the backup site" is not about making backups.
+            let subject = Phrase(
+                section.phrase.words.prefix { section.role != .action || $0 != "to" && $0 != "from" }.joined(
+                    separator: " "
+                )
+            )
+            inner.isBackground = isBackground || !isRecovery && subject.has(.routine)
             inner.isRecovery = isRecovery || section.phrase.has(.collection)
         case .step, .body, .opening, .closing, .alternative, .warning: break
         }
