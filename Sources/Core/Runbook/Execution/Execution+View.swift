@@ -87,9 +87,8 @@ extension Execution {
     private func movingText(of progress: StepProgress, _ upcoming: [UpcomingTry], at now: Moment) -> String? {
         if progress.isRunning { return runningText(of: progress) }
         guard let next = upcoming.first(where: { $0.step == progress.step.id }) else { return nil }
-        guard let track = progress.trackBetweenTries, case .betweenTries(let reason) = track.stage else {
-            return "to reach an agent"
-        }
+        let throttling: String? = rateLimits[next.step].flatMap { now.instant <= $0.endsAt ? $0.reason : nil }
+        guard let reason = progress.trackBetweenTries?.stage.reason ?? throttling else { return "to reach an agent" }
         let wait = ExecutionPass(self, at: now).beginsAt(next).map { max(.zero, $0 - now.instant).roundedText }
         return "to be retried\(wait.map { " in \($0)" } ?? ""), after: \(reason)"
     }

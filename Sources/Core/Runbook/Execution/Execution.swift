@@ -13,8 +13,8 @@ package struct Execution: Hashable, Sendable {
     var watches: [StepID: Watch] = [:]
     /// When each step in backoff is retried.
     var nextTries: [StepID: Instant] = [:]
-    /// When the rate limit that stopped a step's last attempt ends. A new leader finds that out with its own attempt.
-    var throttledUntil: [StepID: Instant] = [:]
+    /// The rate limit that last stopped each step. A new leader discovers it with its own attempt.
+    var rateLimits: [StepID: RateLimit] = [:]
     /// What was last asked for as ``Effect/wakeAt(_:)``.
     var wakesAt: Instant?
     /// Whether it has received ``Event/resumed``, so that ``watches`` holds every attempt in progress.

@@ -25,7 +25,7 @@ extension ExecutionPass {
         guard spent + pause <= Self.maxThrottledTime, state.mayTryAgain(isCompensation: isCompensation) else {
             return conclude(watch, with: .failed(reason: reason))
         }
-        execution.throttledUntil[step] = now.instant + pause
+        execution.rateLimits[step] = RateLimit(endsAt: now.instant + pause, reason: reason)
         conclude(watch, with: isLastTry(watch) ? .interrupted(reason: reason) : .failed(reason: reason))
     }
 
@@ -294,4 +294,10 @@ extension ExecutionPass {
         case .aborting, .ended: "the execution is being aborted"
         }
     }
+}
+
+/// A provider's temporary refusal of a step's requests.
+struct RateLimit: Hashable, Sendable {
+    let endsAt: Instant
+    let reason: String
 }

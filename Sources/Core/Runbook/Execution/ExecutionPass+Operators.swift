@@ -45,7 +45,7 @@ extension ExecutionPass {
             if case .compensating = state.phase, !state.isCompensationMeant(of: progress) {
                 return refuse("\(state.phase.text), so \(step) is not retried; skip it, or abort")
             }
-            execution.throttledUntil[step] = nil
+            execution.rateLimits[step] = nil
             record(.execution(.stepRetried(execution: header.id, step: step, by: operatorName, reason: reason)))
         case .waiting, .running, .succeeded, .passedOver, .skipped:
             refuse("step \(step) is \(track.stage.name); only one that failed or is in doubt can be retried")

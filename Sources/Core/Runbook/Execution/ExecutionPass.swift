@@ -241,8 +241,8 @@ extension ExecutionPass {
         guard let progress = state.progress(of: next.step),
             let earliest = progress.trackBetweenTries == nil ? now.instant : execution.nextTries[next.step]
         else { return nil }
-        return [earliest, awaitedUntil(next, of: progress), execution.throttledUntil[next.step]].compactMap(\.self)
-            .max()
+        return [earliest, awaitedUntil(next, of: progress), execution.rateLimits[next.step]?.endsAt]
+            .compactMap(\.self).max()
     }
 
     /// A move has succeeded when customers can write in the target. Agents see that a few seconds later.

@@ -28,6 +28,12 @@ struct ThrottledStepTests {
         #expect(execution.ending == .succeeded)
     }
 
+    @Test(arguments: [1, 7])
+    func itsStatusNamesTheLimitAndTheRemainingWait(attempts: Int) throws {
+        let view = try blocked(attempts: attempts).view(at: .test(.seconds(270)))
+        #expect(view.waitingFor == ["dns to be retried in 30s, after: rate limit"])
+    }
+
     @Test func aLimitThatNeverEndsFailsTheStep() throws {
         var execution = try blocked(attempts: 1)
         for time in [300, 600] {
