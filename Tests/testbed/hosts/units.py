@@ -111,7 +111,7 @@ class Units:
         dying = [unit for unit in map(self.named, names) if unit.program]
         numbers = [unit.program.process.pid for unit in dying]
         for unit in dying:
-            unit.program.process.kill()
+            unit.program.end_with(signal.SIGKILL)
         for unit in dying:
             unit.program.kill()
             unit.program = None

@@ -46,9 +46,14 @@ class Program:
     def is_running(self):
         return self.process.poll() is None
 
+    def end_with(self, number: int) -> None:
+        """Sends the signal without waiting. Another thread that checks meanwhile must not report this exit as a failure."""
+        self.may_end = True
+        self.process.send_signal(number)
+
     def kill(self):
         """SIGKILL, so that nothing can be tidied up."""
-        self.process.kill()
+        self.end_with(signal.SIGKILL)
         self.process.wait()
         if self in Program.running:
             Program.running.remove(self)
@@ -57,7 +62,7 @@ class Program:
 
     def stop(self, seconds=DEADLINE):
         """SIGTERM; returns how it ended."""
-        self.process.terminate()
+        self.end_with(signal.SIGTERM)
         try:
             return self.process.wait(seconds)
         except subprocess.TimeoutExpired:

@@ -17,9 +17,6 @@ def crash(cluster: Cluster, name: str) -> None:
     """Kills a program once. It is restarted here only if no supervisor does that: both together would start two."""
     unit = cluster.units.named(name)
     if unit.restart_after is None:
-        if unit.program:
-            # Another thread may check meanwhile that no program has ended by itself.
-            unit.program.may_end = True
         cluster.units.kill(name)
         cluster.units.start(name)
     elif program := unit.program:
