@@ -63,7 +63,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def pass_on(self, place):
         try:
-            with urllib.request.urlopen(place, timeout=2) as answer:
+            # Longer than any check waits: the plan's timeout decides what is too slow.
+            with urllib.request.urlopen(place, timeout=30) as answer:
                 self.answer(200, answer.read().decode(), "text/css")
         except OSError as error:
             self.answer(getattr(error, "code", 502), f"{place}: {error}\n")
@@ -92,6 +93,7 @@ class Handler(BaseHTTPRequestHandler):
 
 class Shop(ThreadingHTTPServer):
     daemon_threads = True
+    request_queue_size = 128
 
     def __init__(self, address, region, agent, orders, assets):
         super().__init__(address, Handler)

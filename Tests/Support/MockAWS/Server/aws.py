@@ -14,12 +14,15 @@ CALL SERVICE OPERATION JSON does as boto3 does, as a user who may do everything,
 another region. STATE INSTANCE REGION WORD lets a database on RDS be in that state; SOURCES tells whose replica each is.
 VERSION FUNCTION NUMBER WORD does the same for Lambda. RESTORED INSTANCE REGION tells from which backup it was restored, and
 SERVER REGION ADDRESS gives all instances there that address.
-HOLD on|off releases the intermediate states that are held, and sets whether new ones are; HELD lists them (delays.py).
+HOLD on|off releases the intermediate states that are held, and sets whether new ones are; HELD lists them (delays.py), and
+RELEASE COUNT releases only the oldest.
 The words of a line are separated by tabs. PLACE is BUCKET/KEY. Each answer is one line, 0 where there is nothing to tell, or `failed:`
 and why. A list comes in pages of 20 keys.
 """
 import collections
 import datetime
+import functools
+import gc
 import http.client
 import json
 import logging
@@ -31,10 +34,10 @@ import threading
 
 import boto3
 import flask
-from moto import settings
+from moto import backends, settings
 from moto.awslambda.models import lambda_backends
 from moto.cloudwatch.models import cloudwatch_backends
-from moto.core import DEFAULT_ACCOUNT_ID
+from moto.core import DEFAULT_ACCOUNT_ID, responses
 from moto.iam.access_control import S3IAMRequest
 from moto.iam.models import iam_backends
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
@@ -156,12 +159,16 @@ def text(store, place):
     return found.value.decode().rstrip("\n") if found else "nothing"
 
 
-def call(key, service, operation, parameters):
+@functools.cache
+def client(key, service):
     service, _, region = service.partition("@")
-    client = boto3.client(
+    return boto3.client(
         service, region_name=region or REGION, endpoint_url=f"http://{ADDRESS}:{sys.argv[1]}",
         aws_access_key_id=key.access_key_id, aws_secret_access_key=key.secret_access_key)
-    answer = getattr(client, operation)(**json.loads(parameters))
+
+
+def call(key, service, operation, parameters):
+    answer = getattr(client(key, service), operation)(**json.loads(parameters))
     return json.dumps(answer, default=str)
 
 
@@ -186,7 +193,19 @@ def give_role(people):
     role.access_key_id, role.secret_access_key, role.session_token = "test-key", "test-secret-key", "test-session-token"
 
 
+def avoid_stalls():
+    """One interpreter answers all requests, so on a busy machine whatever blocks it makes health checks time out."""
+    # For each request moto lists its own directory under a global lock, and inspects the class of the handler.
+    modules = frozenset(backends.list_of_moto_modules())
+    backends.list_of_moto_modules = lambda: modules
+    responses.method_names_from_class = functools.cache(responses.method_names_from_class)
+    # A full collection walks all service models.
+    gc.freeze()
+    gc.set_threshold(20_000, 10, 100)
+
+
 def main():
+    avoid_stalls()
     people, store = iam_backends[DEFAULT_ACCOUNT_ID]["aws"], s3_backends[DEFAULT_ACCOUNT_ID]["aws"]
     zones = route53_backends[DEFAULT_ACCOUNT_ID]["aws"]
     people.create_user(REGION, "agent")
@@ -239,6 +258,7 @@ def main():
             "ANSWERS": lambda: json.dumps(aws_front.shown(strict.steering.chosen(zones.get_hosted_zone(*words)))),
             "HOLD": lambda: Delay.hold(words == ["on"]),
             "HELD": lambda: json.dumps([each.name for each in Delay.held]),
+            "RELEASE": lambda: Delay.release(int(*words)),
             "RACE": lambda: race(*words),
             "FAULT": lambda: fail(front, *words),
         }[order]

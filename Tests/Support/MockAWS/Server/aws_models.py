@@ -15,6 +15,7 @@ import botocore.session
 #: Where signatures call a service differently.
 MODELS = {"monitoring": "cloudwatch"}
 SIGNATURE = {"x-amz-date", "x-amz-content-sha256", "x-amz-security-token"}
+SESSION = botocore.session.get_session()
 
 
 class Invalid(Exception):
@@ -41,7 +42,7 @@ class Request:
 
 @cache
 def model(service: str) -> Any:
-    return botocore.session.get_session().get_service_model(service)
+    return SESSION.get_service_model(service)
 
 
 def read(signed_for: str, region: str, sent: Sent) -> Request:

@@ -60,6 +60,11 @@ class Delay:
         """Releases the delays that were held so far."""
         cls.is_holding, cls.held = is_holding, []
 
+    @classmethod
+    def release(cls, count: int) -> None:
+        """Releases the oldest delays. Those that began after a test read the list stay held."""
+        del cls.held[:count]
+
 
 class Transition:
     """States in order, and functions that take effect between them. Each state is reported at least once; the last one stays."""

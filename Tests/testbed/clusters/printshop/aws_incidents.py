@@ -81,11 +81,19 @@ def the_replica_takes_over_for_a_lost_database(testbed: World, shop: Shop) -> No
 
 def the_failback_is_a_planned_move(testbed: World, shop: Shop) -> None:
     """As the plan's document says."""
+    the_old_primary_rejoins_by_hand(testbed, shop)
+    an_operator_fails_back(testbed, shop)
+
+
+def the_old_primary_rejoins_by_hand(testbed: World, shop: Shop) -> None:
     shop.aws.request("STATE", INSTANCES[EAST.name], EAST.name, "available")
     for _ in "first", "second":
         printed = by_hand(testbed, EAST, "database", "rejoin", "main")
         expect("printapp-db follows printapp-db-replica" in printed, f"the old region has a replica: {printed}")
     expect("making a replica" not in printed, f"a second run finds nothing to do: {printed}")
+
+
+def an_operator_fails_back(testbed: World, shop: Shop) -> None:
     testbed.wait_until_movable()
     since = time.time()
     command(testbed, "failback", APPLICATION, "--no-follow")

@@ -38,6 +38,9 @@ HOOK_FAILS = "hook would fail now"
 class World:
     """`network` joins the regions, and `homes` says where the name servers stand."""
 
+    #: The shortest pause between two polls of a wait, in seconds.
+    poll_interval = 0.02
+
     def __init__(self, binaries, directory, network=network, homes=nameserver.OUTSIDE, **cluster):
         self.directory = directory
         self.network, self.homes = network, homes
@@ -234,7 +237,7 @@ class World:
             if asked > end:
                 break
             # A question that is work for the machine is asked half of the time at the most.
-            time.sleep(max(0.02, time.monotonic() - asked))
+            time.sleep(max(self.poll_interval, time.monotonic() - asked))
         programs = [self.cluster.program(seat.id) for seat in self.cluster.seats]
         words = [f"; the last words of {one.name}:\n{one.last_words()}" for one in programs if one]
         raise Failure(f"waited {seconds} s in vain for {what}{self.journal.tail()}{''.join(words)}")

@@ -25,6 +25,8 @@ WAITING = {"rds": ("promote", "restore", "switch", "rejoin"), "route53": ("dns",
 class SlowWorld(World):
     #: It outlives each claim, because a program dies with the thread that started it.
     pool = ThreadPoolExecutor(1)
+    #: Most polls start a process.
+    poll_interval = 0.3
 
     def apply_plan(self, text: str = PLAN, adopts: bool = True) -> None:
         """With the lease that the examples recommend for a single controller, which lasts through its restart."""
@@ -55,30 +57,38 @@ class SlowWorld(World):
         while not is_over.wait(0.3):
             if not (states := json.loads(aws.request("HELD"))):
                 continue
-            # The journal is read a moment after its effects.
-            self.wait_for_journal()
-            steps = [step for state in states for step in WAITING[state.split()[0]]]
-            waiting = min((one for one in self.running_at(time.time()) if one[1] in steps), default=None)
-            if waiting and (waiting[:2] not in interrupted or delays.draw("another kill") > 0.8) and waiting in self.replace_leader(aws):
+            waiting = self.waiting_for(states)
+            if not waiting or waiting[:2] not in interrupted:
+                self.wait_for_journal()
+                waiting = self.waiting_for(states)
+            if not waiting or (waiting[:2] in interrupted and delays.draw("another kill") <= 0.8):
+                aws.request("RELEASE", str(len(states)))
+            elif waiting in self.replace_leader(aws, len(states)):
                 interrupted.append(waiting[:2])
                 print(f"         killed the leader while {waiting[1]} waited for {states[0]}", flush=True)
-            aws.request("HOLD", "on")
         return len(interrupted)
 
-    def wait_for_journal(self) -> None:
-        """Until it shows a running step, if there is one."""
-        end = time.monotonic() + 2
-        while not self.running_at(time.time()) and time.monotonic() < end:
-            time.sleep(0.1)
+    def waiting_for(self, states: list[str]) -> Attempt | None:
+        steps = [step for state in states for step in WAITING[state.split()[0]]]
+        return min((one for one in self.running_at(time.time()) if one[1] in steps), default=None)
 
-    def replace_leader(self, aws: AWS) -> set[Attempt]:
+    def wait_for_journal(self) -> None:
+        """Until the watcher has every record committed so far: a step's start is committed before the step calls AWS."""
+        newest = int(self.ask("journal", "tail", "-n", "1")[-1]["position"])
+        self.wait_for(f"record {newest} of the journal", lambda: newest in self.journal.records)
+
+    def replace_leader(self, aws: AWS, held: int) -> set[Attempt]:
         """AWS goes on either meanwhile, or only after the election. Returns the attempts that the new leader has inherited."""
         killed = time.time()
         crash(self.cluster, CONTROLLER)
-        if delays.draw("AWS goes on") > 0.5:
+        if goes_on := delays.draw("AWS goes on") > 0.5:
             aws.request("HOLD", "off")
         elected = self.wait_for("a new leader", lambda: next(
             (at for at, kind, _ in self.journal.events if at >= killed and kind.endswith(".leaderElected")), None))
+        if goes_on:
+            aws.request("HOLD", "on")
+        else:
+            aws.request("RELEASE", str(held))
         return self.running_at(elected)
 
     def running_at(self, moment: float) -> set[Attempt]:

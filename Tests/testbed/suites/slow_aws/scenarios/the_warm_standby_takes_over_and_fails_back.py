@@ -7,6 +7,8 @@ SECONDS = 180
 
 def run(testbed):
     shop = print_on_demand.begin(testbed)
-    for story in aws_incidents.the_replica_takes_over_for_a_lost_database, aws_incidents.the_failback_is_a_planned_move:
-        testbed.prove_with_kills(shop.aws, story, shop)
+    testbed.prove_with_kills(shop.aws, aws_incidents.the_replica_takes_over_for_a_lost_database, shop)
+    # No leader takes part, so holding AWS's states would only lengthen the command's backoff.
+    testbed.prove(aws_incidents.the_old_primary_rejoins_by_hand, shop)
+    testbed.prove_with_kills(shop.aws, aws_incidents.an_operator_fails_back, shop)
     print_on_demand.expect_nothing_refused(shop)
