@@ -357,6 +357,7 @@ extension DocComments {
         ExecutionHeader.preparing The request for the planned move that it prepares while the application stays in place; otherwise absent.
         ExecutionHeader.prepared The steps that were done before the source was fenced; absent where there are none.
         ExecutionHeader.inputs The values of the scenario's inputs; absent if it has none.
+        ExecutionHeader.secretInputs The inputs whose values are not recorded; absent if there are none.
         ExecutionHeader.lossBound For a move, the most that it loses, as estimated at its commit; absent if that is unknown.
         ExecutionHeader.Kind What started an execution.
         ExecutionHeader.Kind/automatic
@@ -965,6 +966,7 @@ extension DocComments {
         ScenarioInput.summary What the operator should enter.
         ScenarioInput.defaultValue The value if none is given; absent if the input is required.
         ScenarioInput.choices The only values allowed; absent for any of its type.
+        ScenarioInput.isSecret Whether its value is kept in memory only, and hidden in what hooks print.
         ScenarioInput.ValueType/text
         ScenarioInput.ValueType/number
         ScenarioInput.ValueType/boolean
