@@ -54,6 +54,15 @@ struct MeaningTests {
             "## Host loss\n1. Boot\n## Post-recovery tasks\n### 1. Verification\n1. Test\n### 2. Orders\n1. Compare\n### 3. Mail\n1. Send",
             "host-loss: boot test compare send"
         ),
+        ("## Host loss\n```sh\nmend\n```\nIt is going to:\n1. Stop\n2. Load", "host-loss: host-loss"),
+        ("## Host loss\n```sh\nmend\n```\nThen finish the job:\n1. Stop\n2. Load", "host-loss: host-loss stop load"),
+        ("## Host loss\n```sh\na\n```\nThe same by hand:\n```sh\nb\n```", "host-loss: host-loss"),
+        ("## Host loss\n1. warm の場合は昇格\n2. cold の場合は復元", "host-loss: warm"),
+        ("## Host loss\n1. Boot\n## Recovery duration\n| Step | Takes |\n|-|-|\n| Boot | 3 min |", "host-loss: boot"),
+        ("## Host loss\n1. Boot\n## Recovery (failback)\n1. Return", "host-loss: boot; recovery: return"),
+        ("## Host loss\n1. Boot\n## Validation (yearly)\nIn May.", "host-loss: boot"),
+        ("## Host loss\n1. Boot\n## How it was verified\nOn paper.", "host-loss: boot"),
+        ("## Host loss\n1. Boot\n## Checklist after recovery\n1. Test", "host-loss: boot test"),
         ("## Alku\n1. Yksi\n## Loppu\n2. Kaksi", "shop-dr-plan: yksi kaksi"),
         ("## Fire\n## Step 1: Run\n## Flood\n## Step 1: Swim", "fire: run; flood: swim"),
         ("## Host loss\n1. Load the dump\n## Audience\n1. The staff\n2. The board", "host-loss: load-dump"),
@@ -117,7 +126,28 @@ struct MeaningTests {
         "`aws lambda update-function-configuration --environment Variables={A=1}`",
     ])
     func doubtfulHookFailsUntilItIsEdited(command: String) throws {
-        #expect(try draft("## Restore\n1. Run \(command)").commands?.contains("exit 1") == true)
+        let commands = try #require(try draft("## Restore\n1. Run \(command)").commands)
+        #expect(commands.contains("exit 1") && !commands.contains("against the document"))
+    }
+
+    @Test(arguments: [
+        "1. Run `make wipe node=db-3`", "1. Run `make wipe node=db-N`", "1. Run `curl http://balancer/flush`",
+        "```sh\nmake wipe\n```", "1. Run:\n   ```sh\n   make a\n   make b\n   ```",
+        "1. Run:\n   ```sh\n   make wipe\n   # fill it again\n   ```",
+        "```sh\n# 1. Enter\nenter standby\n# 2. Promote\npromote\n```",
+        "### Alku\n1. Run `make a`\n### Loppu\n1. Run `make b`",
+    ])
+    func hookFailsUnlessStructureShowsItIsLiteral(body: String) throws {
+        let commands = try #require(try draft("## Host loss\n\(body)").commands)
+        #expect(commands.ranges(of: "exit 1").count == commands.ranges(of: "timeout:").count)
+    }
+
+    @Test(arguments: [
+        "## Host loss\n1. Boot\n## Disk loss\n1. Swap\n## Verify\n1. Test", "## Recovery list\n- [ ] One\n- [ ] Two",
+    ])
+    func firstStepWarnsOfAnyGuessInItsScenario(body: String) throws {
+        let first = try linted(draft(body).plan).scenarios[0].runbook[0]
+        #expect(first.action.with["instructions"]?.scalarText?.hasPrefix("REVIEW: Do not start") == true)
     }
 
     private static let exports: [(String, String)] = [

@@ -7,12 +7,15 @@ struct Script {
         case example(String)
         case variable(String)
         case choice, context, partial, login, session, interactive, typography, replacement, sql
+        /// Nothing is known to be wrong, but nothing shows that the commands are meant as they stand.
+        case unproven
 
         var remedy: String {
             switch self {
             case .example(let value):
                 "replace example values such as \(value.prefix(60).filter { !"'\\".contains($0) })"
             case .variable(let name): "set \(name)"
+            case .unproven: "check the values, the host and the order against the document"
             case .choice: "keep only the commands that always apply"
             case .context: "check in the text of the step that each command is meant to run"
             case .partial: "add the parts of the step that are missing here"
@@ -42,6 +45,14 @@ struct Script {
                     ["cd", "export", "source", "alias", "."].contains($0.split(separator: " ").first)
                 }
         }
+    }
+
+    /// Whether it is one command of lower-case words, options and paths. Any number, capital or address may be an example,
+    /// a second command may be an alternative, and a comment after the first may stand for a step.
+    var isPlain: Bool {
+        let rest: ArraySlice<String> = lines.drop { $0.stripped.hasPrefix("#") }
+        guard rest.count == 1, let command = rest.first, !command.contains("://") else { return false }
+        return command.allSatisfy { $0.isASCII && $0.isLowercase || " -_./:=".contains($0) }
     }
 
     init(of step: Instruction, in document: Markdown, isEnglish: Bool) {

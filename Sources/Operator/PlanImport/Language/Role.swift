@@ -42,6 +42,11 @@ enum Role {
         } else {
             self = Self.place(of: phrase, isIncident: isIncident) ?? Self.topic(of: phrase, isIncident: isIncident)
         }
+        // What is in parentheses can take a section out of the runbook, as in "Verification (yearly drill)".
+        guard self == .body || self == .closing else { return }
+        let aside = Phrase(title.drop { $0 != "(" })
+        if aside.has("failback fail_back") { self = .fallback }
+        if self == .closing, aside.has(.periodic) || aside.has(.drill) && !aside.has("test*") { self = .drill }
     }
 
     /// The roles that say how a section relates to its neighbours.
@@ -64,6 +69,8 @@ enum Role {
         if phrase.begins(with: .after) || phrase.has("are_done re_done when_done") { return .closing }
         guard !phrase.begins(with: .recovery) || !phrase.has("and with") else { return nil }
         if phrase.has(.verification), phrase.has(.periodic), !phrase.isImperative { return .drill }
+        if phrase.begins(with: "checklist"), phrase.has(.after) { return .closing }
+        if phrase.begins(with: "how"), phrase.has("was were") { return .reference }
         if phrase.has(.preparation) { return .opening }
         return phrase.has(.verification) && (!phrase.has(.drill) || phrase.has("smoke")) ? .closing : nil
     }

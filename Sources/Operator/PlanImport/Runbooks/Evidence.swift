@@ -100,6 +100,9 @@ extension Block {
             Phrase(first).consists(of: .step)
                 || action != nil && cells.first?.first?.isNumber == true && first.count <= 5
         else { return nil }
+        // "Step | Time" only measures steps that are described elsewhere.
+        let figures: [Bool] = cells.map { Phrase($0).isNumbered }
+        if action == nil, figures == [false, true] { return nil }
         return action ?? cells.first { $0.contains(where: \.isLetter) }
     }
 

@@ -22,6 +22,8 @@ struct Instruction {
     var shown: [Range<Int>] = []
     /// Whether the operator decides if it applies, or which part of it.
     var isChoice: Bool = false
+    /// Whether it is an item of a numbered list, so that the author has given it its place.
+    var isNumbered: Bool = false
     var doubts: [Doubt] = []
 
     /// Adds what follows it in the document.

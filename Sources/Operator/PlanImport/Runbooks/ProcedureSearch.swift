@@ -318,6 +318,12 @@ struct ProcedureSearch {
             isTaken = instructs || evidence >= (place.isRecovery ? .advice : isEnglish ? .commands : .list)
             isSure = place.isRecovery || evidence == .steps && isEnglish || evidence < .list && !instructs
         }
+        // A checklist alone often belongs to the procedures around it.
+        if isTaken, !place.isTop, place.purpose == .recovery, section.role != .incident, section.children.isEmpty,
+            section.blocks.allSatisfy({ $0.kind == .task })
+        {
+            isSure = false
+        }
         guard !isSure else { return isTaken ? runbooks : [] }
         let text: String =
             isTaken

@@ -9,6 +9,8 @@ struct StepReader {
     private var pending: [Block] = []
     /// Whether the last step is one of several ways, such as "Option A".
     private var isInBranch: Bool = false
+    /// Whether the last step is a whole code block outside any list.
+    private var followsListing: Bool = false
 
     /// Without lists and commands, the result is one preface. In a section that `isStep`, only lists are cut.
     static func passages(of blocks: [Block], titled title: String, isStep: Bool = false, in document: Markdown)
@@ -40,6 +42,11 @@ struct StepReader {
                 pending.removeLast()
                 flush()
                 passages.append(document.passage(.remark, of: warning))
+            } else if block.number == 1, followsListing, lead?.instructs == false,
+                !run.contains(where: document.hasCommands)
+            {
+                // It may say what the commands do, which must not be done a second time.
+                pending += run
             } else if block.kind == .numbered {
                 if block.number == 1, !document.areInstructions(run), lead?.phrase.begins(with: .circumstance) == true,
                     block.line < lastNumbered,
@@ -148,6 +155,14 @@ struct StepReader {
             var step: Instruction = document.passage(.step, of: [block], title: name)
             step.source = pending.suffix(1).map(\.lines) + step.source
             let first: Phrase? = pending.last.map { Phrase($0.title) }
+            defer { followsListing = true }
+            // Nothing says that it is the next step rather than another way, so the operator reads both together.
+            if followsListing, name == title, passages.last?.kind == .step, first?.isBranch != true,
+                lead?.phrase.isBranch != true
+            {
+                pending.append(block)
+                return flush()
+            }
             return add(
                 step,
                 opening: first?.isBranch == true ? first : lead?.phrase ?? listing?.comment.map { Phrase($0) }
@@ -167,7 +182,8 @@ struct StepReader {
             line: block.line,
             text: text,
             source: [block.lines],
-            shown: [block.lines]
+            shown: [block.lines],
+            isNumbered: block.kind == .numbered
         )
         let opening = Phrase(title)
         // In a list, "On the standby, …" says where, not whether.
@@ -176,8 +192,8 @@ struct StepReader {
 
     /// Alternatives never follow each other: they join one step, in which the operator chooses.
     private mutating func add(_ step: Instruction, opening: Phrase?) {
-        let isBranch: Bool = opening?.isBranch == true
-        defer { isInBranch = isBranch }
+        let isBranch: Bool = opening?.isBranch == true || opening?.hasTrailingCondition == true
+        defer { (isInBranch, followsListing) = (isBranch, false) }
         let followsOr: Bool = pending.count == 1 && lead?.phrase.consists(of: .otherwise) == true
         if let last = passages.last, last.kind == .step,
             isBranch && isInBranch || followsOr || opening?.begins(with: .otherwise) == true
@@ -214,6 +230,11 @@ extension Phrase {
     var isVariant: Bool {
         consists(of: .platform) || begins(with: .means) || words.first == "for"
             || begins(with: .option) && enumeration != nil
+    }
+
+    /// Japanese and Korean put "if" at the end of its clause.
+    fileprivate var hasTrailingCondition: Bool {
+        words.contains { $0.first?.isEastAsian == true && Terms.condition.matches($0) }
     }
 
     /// Whether what it introduces applies only sometimes.

@@ -31,13 +31,20 @@ struct ScenarioWriter {
         var summary = ImportSummary.Scenario(id: id, line: procedure.line + 1, steps: steps.count)
         var (stepNames, runbook, needs): (Names, [String], [String]) = (Names(), [], [])
         var isInSession: Bool = false
+        let unsettled: [Doubt] = steps.flatMap(\.doubts) + procedure.doubts
+        let firstGuess: Int = steps.firstIndex { !$0.doubts.isEmpty || !procedure.doubts.isEmpty } ?? steps.count
         for (index, step) in steps.enumerated() {
             let name: String = stepNames.make(from: step.title, fallback: "step-\(index + 1)")
             let script = Script(of: step, in: document, isEnglish: isEnglish)
-            var body: [String] = needs + ["timeout: 1d", "uses: manual"] + parameters(of: step).under("with")
+            let warning: [String] = index == 0 && !unsettled.isEmpty ? [Self.warning] : []
+            var body: [String] = needs + ["timeout: 1d", "uses: manual"]
+            body += parameters(of: step, warning: warning).under("with")
             if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
             if !script.lines.isEmpty, hookNames.taken.count < Self.maxHooks {
-                let remedies: [String] = (script.obstacles + (isInSession ? [.session] : [])).map(\.remedy)
+                var obstacles: [Script.Obstacle] = script.obstacles + (isInSession ? [.session] : [])
+                let isProven: Bool = step.isNumbered && script.isPlain && index < firstGuess
+                if obstacles.isEmpty, !isProven { obstacles = [.unproven] }
+                let remedies: [String] = obstacles.map(\.remedy)
                 let hook: String = addHook(script.lines, remedies: remedies, named: name, in: id, at: step.line)
                 body += [
                     "## To run its commands\(remedies.isEmpty ? "" : ", after you have edited the hook"):",
@@ -63,7 +70,7 @@ struct ScenarioWriter {
             [titles.joined(separator: " / ")].text(of: "title") + procedure.description.text(of: "description")
         scenarios +=
             (procedure.doubts.map(\.note).commented + head + objectives + runbook.under("runbook")).under(id) + [""]
-        doubts += steps.flatMap(\.doubts) + procedure.doubts
+        doubts += unsettled
         summaries.append(summary)
     }
 
@@ -84,13 +91,17 @@ struct ScenarioWriter {
     /// An agent has at most 256, including its built-in steps. Further commands are only shown.
     private static let maxHooks: Int = 200
 
-    private func parameters(of step: Instruction) -> [String] {
+    /// A doubt about a later step must be known before the first is carried out.
+    private static let warning: String =
+        "REVIEW: Do not start before you have compared this scenario with the document. The import had to guess its steps."
+
+    private func parameters(of step: Instruction, warning: [String]) -> [String] {
         let text: [String] =
             step.text.stripped.isEmpty
             ? [step.checklist.isEmpty ? "See line \(step.line + 1) of the document." : "Confirm each item."] : step.text
         // The draft runs as it is, so the operator must see the doubts too.
         let notes: [String] = step.doubts.map(\.note) + (step.isChoice ? ["Carry out only what applies."] : [])
-        return (notes + text).map(Template.escaping).text(of: "instructions")
+        return (warning + notes + text).map(Template.escaping).text(of: "instructions")
             + step.checklist.map { "- \(YAMLScalar.text(Template.escaping($0)))" }.under("checklist")
     }
 
@@ -103,7 +114,7 @@ struct ScenarioWriter {
         return lines.compactMap(\.self)
     }
 
-    /// A script that would do something else than the document means begins with a line that fails.
+    /// A script that might do something else than the document means begins with a line that fails.
     private mutating func addHook(
         _ script: [String],
         remedies: [String],
