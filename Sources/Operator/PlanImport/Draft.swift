@@ -70,7 +70,10 @@ package struct Draft {
         // It is part of the path of a socket, which must be short.
         let backup = String(name.prefix(20))
         let search = ProcedureSearch(in: outline.top, of: document, answers: answers)
-        var procedures: [Procedure] = search.procedures
+        let omissions = Omissions(from: search.procedures, in: outline.top, of: document, answers: answers)
+        let noted: Set<Int> = Set(search.doubts.map(\.line))
+        let leftOut: [Doubt] = search.doubts + omissions.doubts.filter { !noted.contains($0.line) }
+        var procedures: [Procedure] = search.procedures.map(omissions.completing)
         if procedures.isEmpty {
             summary.notes.append(
                 "No steps were found: number them under a heading in the document, or write them in the draft."
@@ -80,7 +83,9 @@ package struct Draft {
         }
         let (general, own): (ObjectiveChoice, [ObjectiveChoice]) = objectives(of: procedures, answers: answers)
         var writer = ScenarioWriter(document: document, commandsFile: commandsFile, backup: dumps == nil ? nil : backup)
-        for (procedure, objectives) in zip(procedures, own) { writer.add(procedure, objectives: objectives.lines) }
+        for (procedure, objectives) in zip(procedures, own) {
+            writer.add(procedure, objectives: objectives.lines, notes: omissions.notes)
+        }
         let contacts: [StatedContact] = StatedContact.all(in: outline, of: document)
         let map = SectionMap(
             outline: outline,
@@ -90,9 +95,9 @@ package struct Draft {
             contacts: Set(contacts.map(\.line))
         )
         let rest: [String]
-        (rest, summary.unplaced) = map.rest(doubts: search.doubts)
+        (rest, summary.unplaced) = map.rest(doubts: leftOut)
         (summary.scenarios, summary.sections, summary.contacts) = (writer.summaries, map.sections, contacts.count)
-        summarise(general, own, doubts: search.doubts + writer.doubts)
+        summarise(general, own, doubts: leftOut + writer.doubts)
         let checks: [String] = checks(besides: dumps?.check(of: backup, rpo: general[.rpo]) ?? [])
         let help: [String] = [
             "To automate a step, replace its `uses` and `with` by a commented pair below them.",
@@ -149,7 +154,8 @@ package struct Draft {
         let all: [Doubt] = distinct.sorted { ($0.line, $0.text) < ($1.line, $1.text) }
         summary.doubts = all.map { ImportSummary.Doubt(line: $0.line + 1, text: $0.text) }
         summary.notes += all.map { "Line \($0.line + 1): \($0.text)" }
-        questions = all.compactMap(\.question)
+        var asked: Set<ImportQuestion> = []
+        questions = all.compactMap(\.question).filter { asked.insert($0).inserted }
     }
 
     private mutating func checks(besides checks: [String]) -> [String] {

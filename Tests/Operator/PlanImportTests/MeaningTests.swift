@@ -63,6 +63,17 @@ struct MeaningTests {
         ("## Host loss\n1. Boot\n## Validation (yearly)\nIn May.", "host-loss: boot"),
         ("## Host loss\n1. Boot\n## How it was verified\nOn paper.", "host-loss: boot"),
         ("## Host loss\n1. Boot\n## Checklist after recovery\n1. Test", "host-loss: boot test"),
+        ("## Rollback\n### Rollback step 1\n1. Stop\n### Rollback step 2\n1. Load", "rollback: stop load"),
+        ("## Host loss\n1. Boot\n## Steps after recovery\n1. Test", "host-loss: boot test"),
+        ("## Step 1: Users\n### Mail\n1. Add\n### Web\n1. Copy\n## Step 2: Start\nNow.", "shop-dr-plan: choose start"),
+        (
+            "## Failover\n1. Wait\n## Direct cutover\n1. Switch\n## Verify\n1. Test",
+            "manual-failover: wait test; direct-cutover: switch test"
+        ),
+        (
+            "## Backups\n```sh\nDAY=mon\n```\n## Host loss\n1. Load $DAY\n## Disk loss\n1. Swap",
+            "host-loss: set-variables load-day; disk-loss: swap"
+        ),
         ("## Alku\n1. Yksi\n## Loppu\n2. Kaksi", "shop-dr-plan: yksi kaksi"),
         ("## Fire\n## Step 1: Run\n## Flood\n## Step 1: Swim", "fire: run; flood: swim"),
         ("## Host loss\n1. Load the dump\n## Audience\n1. The staff\n2. The board", "host-loss: load-dump"),
@@ -148,6 +159,19 @@ struct MeaningTests {
     func firstStepWarnsOfAnyGuessInItsScenario(body: String) throws {
         let first = try linted(draft(body).plan).scenarios[0].runbook[0]
         #expect(first.action.with["instructions"]?.scalarText?.hasPrefix("REVIEW: Do not start") == true)
+    }
+
+    private static let gaps: [(String, String)] = [
+        ("## Backups\n```sh\nmake unlock\n```\n## Host loss\n1. Boot", "below line 3 of the document were left out"),
+        ("## Before upgrades\n1. Stop\n## Procedure\n1. Load", "may prepare for something else"),
+        ("## Preparation\n1. Stop\n## Host loss\n1. Boot\n## Rollback\n1. Revert", "line 3 was not put before"),
+        ("## Host loss\n1. Boot\n## Risks\n| Problem | Action |\n|-|-|\n| Fire | Move |", "may lack steps"),
+        ("## Host loss\n1. Boot\n## Lost orders\nCompare the totals.", "a part of others"),
+    ]
+
+    @Test(arguments: gaps) func firstStepNamesWhatMayBeMissingOrMisplaced(body: String, note: String) throws {
+        let first = try linted(draft(body).plan).scenarios.last?.runbook.first
+        #expect(first?.action.with["instructions"]?.scalarText?.contains(note) == true)
     }
 
     private static let exports: [(String, String)] = [

@@ -91,6 +91,10 @@ struct Phrase {
             || has(.common) && has(.steps) || has("always immer siempre") && has("first zuerst primero")
     }
 
+    var isPrecondition: Bool {
+        has("prereq* precondition* this_first") || consists(of: .before, .recovery, "you start* begin*")
+    }
+
     var forbids: Bool { has(.prohibition) && !has(.reminder) }
 
     func has(_ terms: Terms) -> Bool { tokens.indices.contains { terms.occur(in: tokens, at: $0) } }

@@ -74,6 +74,7 @@ struct Layout {
             known[index] = .stage
         }
         joinNumbered(&known)
+        for index in countedSteps { known[index] = .stage }
         let open: [Int] = children.indices.filter { known[$0] == nil }
         let arrangement: Arrangement = arrange(open, besides: known, answers: answers)
         relations = known.map { $0 ?? arrangement.relation }
@@ -84,6 +85,7 @@ struct Layout {
             (relations[first], doubts[first]) = (.before, nil)
         }
         closeGaps()
+        if place.isTop, relations.contains(.stage) { doubtOpenings() }
         for index in children.indices where !answers.isEmpty {
             guard let use = SectionUse(SectionUse.question(about: children[index]), in: answers) else { continue }
             (relations[index], doubts[index]) = (use.relation, nil)
@@ -169,6 +171,18 @@ struct Layout {
             return phrase.has(.means) ? Array(phrase.words.prefix { !Terms.means.matches($0) }) : nil
         }
         return Set(groups.filter { $0.key != nil && $0.value.count > 1 }.values.joined())
+    }
+
+    /// The only series of headings that count steps after the same words: "Undo step 1", "Undo step 2".
+    private var countedSteps: [Int] {
+        let series: [[String]: [Int]] = Dictionary(grouping: children.indices) { index in
+            Array(children[index].phrase.tokens.prefix { Int($0) == nil })
+        }.filter { $0.key.last.map(Terms.step.matches) == true }
+        guard series.count == 1, let (stem, members) = series.first, stem.count > 1, members.count > 1 else {
+            return []
+        }
+        let numbers: [Int] = members.compactMap { Int(children[$0].phrase.tokens.dropFirst(stem.count).first ?? "") }
+        return numbers == Array(1...members.count) && !children.contains { $0.role == .body } ? members : []
     }
 
     /// A list whose numbers run on across headings is one procedure. So are numbered headings that are instructions.
@@ -275,7 +289,11 @@ struct Layout {
         if areOrders, isSingle || opens { return (.sequence, opens && remedies < 2) }
         let isFramed: Bool = known.contains(.before) || known.contains(.after) || section.role == .incident
         if isFramed, remedies < 2, open.allSatisfy({ $0.role == .action || $0.role == .recovery }) {
-            return (.sequence, false)
+            // A common opening or end does not chain main sections that stand alone or hold several recoveries.
+            let areWhole: Bool = open.contains { child in
+                standsAlone(child) || child.children.count { $0.role == .recovery } > 1
+            }
+            return (place.isTop && areWhole ? .separate : .sequence, false)
         }
         if section.phrase.has("checklist") { return (.sequence, true) }
         let isNumbered: Bool = open.allSatisfy { $0.phrase.isNumbered || $0.phrase.enumeration != nil }
@@ -307,6 +325,20 @@ struct Layout {
     private func standsAlone(_ child: Section) -> Bool {
         child.phrase.has(.extent) || child.phrase.begins(with: "manual* direct*")
             || child.blocks.first.map { $0.kind == .prose && Phrase($0.title).begins(with: .condition) } == true
+    }
+
+    /// A main section "Before …" that names no recovery may prepare for something else, such as an upgrade.
+    private mutating func doubtOpenings() {
+        for (index, child) in children.enumerated() where relations[index] == .before {
+            guard child.phrase.begins(with: .before), !child.phrase.has(.recovery), !child.phrase.isUniversal,
+                !child.phrase.isPrecondition
+            else { continue }
+            doubts[index] = Doubt(
+                line: child.line,
+                text: "\"\(child.title)\" may prepare for something else than a recovery. If so, skip its steps.",
+                question: SectionUse.question(about: child)
+            )
+        }
     }
 
     /// Nothing between two stages is left out of their runbook.

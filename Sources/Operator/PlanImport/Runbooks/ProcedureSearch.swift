@@ -64,6 +64,14 @@ struct ProcedureSearch {
             found.filter { !$0.isEntry }.flatMap(\.headings).compactMap { Names.slug($0.title) }
         )
         procedures = found.filter { !$0.isEntry || !names.contains(Names.slug($0.title) ?? "") }
+        guard procedures.contains(where: { !$0.isEntry }), let first = procedures.first(where: \.isEntry) else {
+            return
+        }
+        let doubt = Doubt(
+            line: first.line,
+            text: "A scenario made from one row or item may lack steps that another section has."
+        )
+        for index in procedures.indices where procedures[index].isEntry { procedures[index].doubts.append(doubt) }
     }
 
     /// A subsection with what was found in it.
@@ -74,10 +82,10 @@ struct ProcedureSearch {
         var ways: [Procedure]
 
         var section: Section { sections[0] }
-        var isPrecondition: Bool {
-            relation == .before
-                && (section.phrase.has("prereq* precondition* this_first")
-                    || section.phrase.consists(of: .before, .recovery, "you start* begin*"))
+        var isPrecondition: Bool { relation == .before && section.phrase.isPrecondition }
+        var doubts: [Doubt] {
+            var seen: Set<Doubt> = []
+            return ways.flatMap(\.passages).flatMap(\.doubts).filter { seen.insert($0).inserted }
         }
         /// Warnings, and steps for every incident, apply from the start wherever they stand.
         var comesFirst: Bool { relation == .text(.preface) || relation == .before && section.phrase.isUniversal }
@@ -245,7 +253,9 @@ struct ProcedureSearch {
         let fork: Int? = forks.first.flatMap { index in
             let isClear: Bool =
                 parts[index].sections.last.map { !$0.isLabel || section.role != .step && $0.endsWithItsSteps } == true
-            return forks.count == 1 && isClear ? index : nil
+            // A guess must not take a part of a step away from its runbook.
+            let splitsStep: Bool = section.role == .step && !parts[index].doubts.isEmpty
+            return forks.count == 1 && isClear && !splitsStep ? index : nil
         }
         let body: Int =
             start.hasSteps
@@ -266,7 +276,10 @@ struct ProcedureSearch {
     }
 
     private func passages(of member: Member) -> [Instruction] {
-        member.ways.count > 1 ? [choice(among: member.sections)] : member.ways.flatMap(\.passages)
+        guard member.ways.count > 1 else { return member.ways.flatMap(\.passages) }
+        var step: Instruction = choice(among: member.sections)
+        step.doubts = member.doubts
+        return [step]
     }
 
     private func choice(among sections: [Section]) -> Instruction {
@@ -324,6 +337,12 @@ struct ProcedureSearch {
         {
             isSure = false
         }
+        // So does prose alone.
+        if isTaken, !place.isTop, evidence < .list,
+            !section.allBlocks.contains(where: { $0.isItem || $0.kind == .code })
+        {
+            isSure = false
+        }
         guard !isSure else { return isTaken ? runbooks : [] }
         let text: String =
             isTaken
@@ -348,6 +367,7 @@ struct ProcedureSearch {
         isSure: Bool
     ) -> [Instruction] {
         var (before, after): ([Instruction], [Instruction]) = ([], [])
+        var own: [Instruction] = procedure.passages
         let starts: [Int] =
             all.filter { $0.purpose == place.purpose }.map(\.line)
             + members.filter { $0.relation == .stage }.map(\.section.line)
@@ -365,7 +385,18 @@ struct ProcedureSearch {
             }
             guard member.relation == .before || member.relation == .after else { continue }
             let isStated: Bool = member.section.phrase.isUniversal || answers[question] != nil
-            guard procedure.purpose == place.purpose || isStated && procedure.purpose == .fallback else { continue }
+            guard procedure.purpose == place.purpose || isStated && procedure.purpose == .fallback else {
+                if member.relation == .before, line < procedure.line, answers[question] == nil {
+                    own = own.noting(
+                        Doubt(
+                            line: line,
+                            text:
+                                "The section at line \(line + 1) was not put before drills and rollbacks. Check whether they need it."
+                        )
+                    )
+                }
+                continue
+            }
             // Between two procedures, a preparation is for what follows, and a verification for what precedes it.
             let isBetween: Bool = starts.contains { $0 < line } && starts.contains { $0 > line }
             guard isStated || !isBetween || (member.relation == .before) == (line < procedure.line) else { continue }
@@ -389,7 +420,7 @@ struct ProcedureSearch {
             )
             if isFirst { before += shared } else { after += shared }
         }
-        return before + procedure.passages + after
+        return before + own + after
     }
 }
 

@@ -26,17 +26,19 @@ struct ScenarioWriter {
     /// Other commands take scenarios with these names for moves between regions.
     private static let moves: Set<String> = ["failover", "failback", "switchover"]
 
-    mutating func add(_ procedure: Procedure, objectives: [String]) {
+    /// `notes` are shown in the first step.
+    mutating func add(_ procedure: Procedure, objectives: [String], notes: [String]) {
         let (id, steps): (String, [Instruction]) = (name(procedure), procedure.steps)
         var summary = ImportSummary.Scenario(id: id, line: procedure.line + 1, steps: steps.count)
         var (stepNames, runbook, needs): (Names, [String], [String]) = (Names(), [], [])
         var isInSession: Bool = false
         let unsettled: [Doubt] = steps.flatMap(\.doubts) + procedure.doubts
+        let opening: [String] = unsettled.isEmpty ? [] : [Self.warning] + procedure.doubts.map(\.note)
         let firstGuess: Int = steps.firstIndex { !$0.doubts.isEmpty || !procedure.doubts.isEmpty } ?? steps.count
         for (index, step) in steps.enumerated() {
             let name: String = stepNames.make(from: step.title, fallback: "step-\(index + 1)")
             let script = Script(of: step, in: document, isEnglish: isEnglish)
-            let warning: [String] = index == 0 && !unsettled.isEmpty ? [Self.warning] : []
+            let warning: [String] = index == 0 ? opening + notes : []
             var body: [String] = needs + ["timeout: 1d", "uses: manual"]
             body += parameters(of: step, warning: warning).under("with")
             if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
@@ -69,7 +71,7 @@ struct ScenarioWriter {
         let head: [String] =
             [titles.joined(separator: " / ")].text(of: "title") + procedure.description.text(of: "description")
         scenarios +=
-            (procedure.doubts.map(\.note).commented + head + objectives + runbook.under("runbook")).under(id) + [""]
+            (head + objectives + runbook.under("runbook")).under(id) + [""]
         doubts += unsettled
         summaries.append(summary)
     }
