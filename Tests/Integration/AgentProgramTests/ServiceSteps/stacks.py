@@ -129,7 +129,8 @@ def a_second_line_of_an_output_is_no_output(t):
     url = "https://artifacts.s3.us-west-2.amazonaws.com/shop.json"
     t.stack.objects[url] = json.dumps({"Parameters": {"Note": {"Default": "a\n::output Host=b"}}})
     t.services = {"app": {"cloudformation": {"stack": "shop", "deploy": {"template_url": url}}}}
-    assert "::output Note=a ::output Host=b\n" in t.service("deploy", "app")
+    # The control character makes the agent reject the value instead of passing on a changed one.
+    assert "::output Note=a\x1f::output Host=b\n" in t.service("deploy", "app")
 
 
 if __name__ == "__main__":
