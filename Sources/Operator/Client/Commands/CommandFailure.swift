@@ -68,7 +68,10 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
     )
 
     /// The user interrupted the command.
-    package static let interrupted = CommandFailure(.failed, "stopped; commands that were sent continue, see holdfast status")
+    package static let interrupted = CommandFailure(
+        .failed,
+        "stopped; commands that were sent continue, see holdfast status"
+    )
 }
 
 extension CommandFailure {

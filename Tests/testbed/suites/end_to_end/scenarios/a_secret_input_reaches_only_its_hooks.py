@@ -60,5 +60,5 @@ def run(testbed: World) -> None:
     expect(testbed.step(execution, "pass-on")["state"] == "failed", "an output with a secret fails its step")
 
     expect(secret not in str([testbed.execution(execution), testbed.ask("status")]), "it is in no answer")
-    found = subprocess.run(["grep", "-rlaF", secret, directory], capture_output=True, text=True).stdout
+    found = subprocess.run(["grep", "-rlaF", secret, directory], check=False, capture_output=True, text=True).stdout
     expect(not found, f"it is in no journal, ledger or log: {found}")
