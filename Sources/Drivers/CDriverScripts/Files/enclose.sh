@@ -6,7 +6,9 @@ own=$(realpath "$1")
 mount --bind "$own" "$own"
 while read -r _ _ _ _ point _; do
     point=$(printf %b "$point")
-    [ "$point" = "$own" ] || [ ! -e "$point" ] || mount -o remount,bind,ro "$point"
+    if [ "$point" = "$own" ] || [ ! -e "$point" ] || mount -o remount,bind,ro "$point" 2>/dev/null; then continue; fi
+    # Another mount may hide this one, or it may have just vanished.
+    { mount --rbind "$point" "$point" && mount -o remount,bind,ro "$point"; } || [ ! -e "$point" ]
 done </proc/self/mountinfo
 cd "$own"
 shift
