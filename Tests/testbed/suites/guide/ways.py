@@ -37,6 +37,7 @@ WAYS = {
     "deploy/bench --binaries": "deploy/lab down; {} --agents 50",
     "deploy/bench --output json": "deploy/lab down; {} --agents 50",
     "deploy/bench console": "deploy/lab down; {} --applications 10 --agents 50",
+    "deploy/bench limits": "deploy/lab down; {} --runs 1",
     "deploy/bench listing": "deploy/lab down; {} --backups 10 --runs 1",
     "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
