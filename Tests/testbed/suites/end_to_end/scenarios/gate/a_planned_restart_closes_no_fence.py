@@ -8,6 +8,7 @@ from testbed.clusters.printshop.world import LONG_LEASE, World
 from testbed.hosts.regions import EAST
 from testbed.support import programs
 from testbed.support.answer import expect
+from testbed.support.claims import wait_for
 
 SECONDS = 35
 # In seconds. The handover grant of a stopping controller lasts longer.
@@ -22,11 +23,15 @@ def run(testbed: World) -> None:
 
 
 def only_threads_that_renew_outrank_their_unit(testbed: World) -> None:
-    for name, raised in (CONTROLLER, []), (EAST.agents[0], ["hf-fence", "hf-lease"]):
+    def raised(name: str) -> list[tuple[str, int]]:
         process = testbed.cluster.program(name).process.pid
         threads = [line.split(maxsplit=1) for line in programs.run("ps", "-L", "-o", "nice=,comm=", "-p", process).splitlines()]
-        others = sorted((thread, int(nice)) for nice, thread in threads if int(nice) != os.getpriority(os.PRIO_PROCESS, process))
-        expect(len(threads) > 1 and others == [(thread, -20) for thread in raised], f"those of {name} have {threads}")
+        expect(len(threads) > 1, f"{name} has several threads: {threads}")
+        return sorted((thread, int(nice)) for nice, thread in threads if int(nice) != os.getpriority(os.PRIO_PROCESS, process))
+
+    expect(not (found := raised(CONTROLLER)), f"no thread of the controller is raised: {found}")
+    # A thread that one of the two starts inherits its name and priority, until its blocking call returns or libdispatch resets it.
+    wait_for("only hf-fence and hf-lease to be raised", lambda: raised(EAST.agents[0]) == [("hf-fence", -20), ("hf-lease", -20)])
 
 
 def a_guardian_goes_on_with_the_lease_of_the_one_before(testbed: World) -> None:
