@@ -300,11 +300,12 @@ extension GraphBuilder {
         let gauges: [NodeID] = seen.isEmpty && stops.isEmpty ? graph.ids(of: .agent, in: [region]) : []
         let hooks: [NodeID] =
             down.contains { $0.check.database == nil && !$0.isAboutLag } ? [.of(.service, region)] : []
+        let ends: [NodeID] = graph.ids(of: .region, .database, in: [active, region])
         var node = Node(
             .replication,
             region,
             in: region,
-            on: graph.ids(of: .region, .database, in: [active, region]) + paths + gauges + hooks
+            on: ends + paths + gauges + hooks
         )
         let loss: LossEstimate? = monitoring.loss(in: region, of: state, mayWriteFor: .zero, at: now.instant)
         (node.from, node.lag) = (active, loss?.loss)
@@ -340,7 +341,7 @@ extension GraphBuilder {
         } else if loss != nil, !graph.hasFailed(.of(.region, active)) {
             confirm(&node, by: seen)
         }
-        let hasFailedEnd: Bool = graph.ids(of: .database, in: [active, region]).contains(where: graph.hasFailed)
+        let hasFailedEnd: Bool = ends.contains(where: graph.hasFailed)
         add(
             node,
             impact(in: region),
