@@ -6,6 +6,10 @@ a host there. It has to end with 0.
 
 #: The names that the guide has as examples, and who has them in the laboratory; figures that take hours, and ones that take minutes.
 NAMES = {
+    # Arguments that a sentence leaves out. A rejected resume would leave the application paused for later commands.
+    r"^holdfast resume$": r"\g<0> --reason done",
+    r"^holdfast agents confirm-stopped$": r"\g<0> ID --reason scrapped",
+    r"^holdfast objectives --history$": r"\g<0> APPLICATION",
     r"\b(shop|printapp)-\d\b|\bEXECUTION\b": "$(execution)",
     r"\bSTEP\b|(?<=\$\(execution\) )(fence|take-over)\b": "redeploy",
     r"\bINC-\d\b": "$(incident)",
@@ -60,7 +64,7 @@ WAYS = {
     "holdfast api": "timeout --preserve-status 3 {}",
     "holdfast approve": "asked; {}",
     "holdfast approve shop-3-rent-1": "at_manual_step; {}",
-    "holdfast backup verify": "holdfast backup holdfast.backup; {}; rm holdfast.backup",
+    "holdfast backup verify": "[ -e holdfast.backup ] || holdfast backup holdfast.backup; {}; rm holdfast.backup",
     "holdfast console": "timeout --preserve-status 3 {}",
     "holdfast drill due": "{} || [ $? = 1 ]",
     "holdfast drill run": "free; {}",
