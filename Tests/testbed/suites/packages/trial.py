@@ -105,8 +105,9 @@ def runs_under_systemd(host: SystemdHost) -> None:
     for program in "holdfast-agent", "holdfast-controller":
         host.run(program, "--check")
     threads = host.run("sh", "-c", f"cat /proc/{host.main_process('holdfast-agent')}/task/*/stat || true").splitlines()
-    nice = {fields[1]: fields[18] for fields in map(str.split, threads)}
-    expect(nice.get("(hf-lease)") == nice.get("(hf-fence)") == "-20", f"the threads that renew the fence have priority: {nice}")
+    # Names are not unique: a thread inherits that of the one that starts it.
+    nice = {(fields[1], fields[18]) for fields in map(str.split, threads)}
+    expect({("(hf-lease)", "-20"), ("(hf-fence)", "-20")} <= nice, f"the threads that renew the fence have priority: {nice}")
 
 
 def survives_a_killed_agent(host: SystemdHost) -> None:

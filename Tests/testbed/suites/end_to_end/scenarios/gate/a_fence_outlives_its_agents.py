@@ -22,7 +22,7 @@ def run(testbed: World) -> None:
     killed = time.time()
     testbed.cluster.units.kill(*EAST.agents)
     testbed.wait_until_fenced(EAST)
-    last = orders(east)[-1]
+    fenced = time.time()
     postgres.crash(EAST)
     expect(postgres.ask(EAST, "SHOW transaction_read_only").strip() == "off", "the server itself would take a write again")
 
@@ -38,6 +38,8 @@ def run(testbed: World) -> None:
     testbed.order("failover", APPLICATION, "--no-follow", reason="the agents stay down").must_be(DONE)
     testbed.expect_move(WEST, ordered)
     first = testbed.wait_for("orders to be taken in the west", lambda: orders(west))[0]
-    expect(orders(east)[-1] == last and last.asked < first.taken, "the east takes none all the time")
+    # The customer may log its last order only after the fence has closed.
+    last = orders(east)[-1]
+    expect(last.asked < fenced < first.taken, f"the east takes none after its fence has closed at {fenced}: {last}, {first}")
     expect(not testbed.fence_is_open(EAST), "its port is still closed")
     print(f"the last write is taken {last.taken - killed:.2f} s after the agents are killed")
