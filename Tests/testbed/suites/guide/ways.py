@@ -9,7 +9,6 @@ NAMES = {
     # Arguments that a sentence leaves out. A rejected resume would leave the application paused for later commands.
     r"^holdfast resume$": r"\g<0> --reason done",
     r"^holdfast agents confirm-stopped$": r"\g<0> ID --reason scrapped",
-    r"^holdfast objectives --history$": r"\g<0> APPLICATION",
     r"\b(shop|printapp)-\d\b|\bEXECUTION\b": "$(execution)",
     r"\bSTEP\b|(?<=\$\(execution\) )(fence|take-over)\b": "redeploy",
     r"\bINC-\d\b": "$(incident)",
