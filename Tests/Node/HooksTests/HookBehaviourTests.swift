@@ -123,11 +123,11 @@ struct Site {
         try site.scratch.write(".bashrc", "echo ::output noise=1; echo error >&2; printf welcome")
         let server =
             kind == .openSSH
-            ? "exec $(command -v sshd) -D -E $PWD/log -f /dev/null -h $PWD/.ssh/id_ed25519 -o StrictModes=no"
+            ? "exec \"$(command -v sshd)\" -D -E $PWD/log -f /dev/null -h $PWD/.ssh/id_ed25519 -o StrictModes=no"
             : "dropbearkey -t ed25519 -f host.key; exec dropbear -FEs -r host.key -p 127.0.0.1:22"
         let script = """
             cd \(home); echo $$ >server.pid; ip link set lo up
-            PATH=\(repositoryFile(".build/openssh/usr/sbin").path):$PATH
+            PATH='\(repositoryFile(".build/openssh/usr/sbin").path)':$PATH
             printf '%s\\n' 'root:*:0:0::\(home):/bin/bash' 'sshd:*:1:1::/:/bin/false' >passwd
             mount --bind passwd /etc/passwd; mount -t tmpfs tmpfs /run; mkdir -m 700 /run/sshd .ssh
             ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cp .ssh/id_ed25519.pub .ssh/authorized_keys
