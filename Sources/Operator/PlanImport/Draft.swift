@@ -5,8 +5,9 @@ import Runbook
 /// A plan made from a Markdown document.
 ///
 /// A draft may be incomplete, but must not mislead. ``Source`` cleans the text, ``Section`` outlines it, and
-/// ``ProcedureSearch`` finds the ways through it. Each guess is a ``Doubt``, which is noted at its place unless the owner
-/// has answered its question. ``SectionMap`` accounts for every line.
+/// ``ProcedureSearch`` chooses the parts that become scenarios. ``StepReader`` cuts each into steps without dropping or
+/// moving text, and ``Surroundings`` adds its context. Each guess is a ``Doubt``, which is noted at its place unless the
+/// owner has answered its question. ``SectionMap`` accounts for every line.
 package struct Draft {
     package private(set) var plan: String = ""
     /// `nil` if there are neither commands nor backups.
@@ -70,21 +71,28 @@ package struct Draft {
         // It is part of the path of a socket, which must be short.
         let backup = String(name.prefix(20))
         let search = ProcedureSearch(in: outline.top, of: document, answers: answers)
-        let omissions = Omissions(from: search.procedures, in: outline.top, of: document, answers: answers)
-        let noted: Set<Int> = Set(search.doubts.map(\.line))
-        let leftOut: [Doubt] = search.doubts + omissions.doubts.filter { !noted.contains($0.line) }
-        var procedures: [Procedure] = search.procedures.map(omissions.completing)
+        var procedures: [Procedure] = search.procedures
         if procedures.isEmpty {
             summary.notes.append(
                 "No steps were found: number them under a heading in the document, or write them in the draft."
             )
-            let step = Instruction(kind: .step, title: "Follow the document", line: 0, text: ["Follow \(source)."])
-            procedures = [Procedure(headings: [], passages: [step])]
+            let step = Instruction(title: "Follow the document", line: 0, text: ["Follow \(source)."])
+            procedures = [
+                Procedure(
+                    section: Section(text: [], evidence: .nothing),
+                    ancestors: [],
+                    purpose: .recovery,
+                    steps: [step]
+                )
+            ]
         }
         let (general, own): (ObjectiveChoice, [ObjectiveChoice]) = objectives(of: procedures, answers: answers)
+        let surroundings = Surroundings(of: procedures, in: outline.top, of: document, answers: answers)
+        procedures = procedures.map(surroundings.completing)
+        let leftOut: [Doubt] = search.doubts + omissions(from: procedures, answers: answers)
         var writer = ScenarioWriter(document: document, commandsFile: commandsFile, backup: dumps == nil ? nil : backup)
         for (procedure, objectives) in zip(procedures, own) {
-            writer.add(procedure, objectives: objectives.lines, notes: omissions.notes)
+            writer.add(procedure, objectives: objectives.lines)
         }
         let contacts: [StatedContact] = StatedContact.all(in: outline, of: document)
         let map = SectionMap(
@@ -117,6 +125,20 @@ package struct Draft {
             ["# Imported from \(source). A hook runs only once a step in \(planFile) uses it."],
             dumps?.definition(named: backup) ?? [], writer.hooks.under("hooks"),
         ])
+    }
+
+    /// The main sections with instructions of which no scenario has made a step.
+    private func omissions(from procedures: [Procedure], answers: Answers) -> [Doubt] {
+        let placed: Set<Int> = Set(procedures.flatMap(\.steps).flatMap(\.source).map(\.lowerBound))
+        return outline.top.children.compactMap { section in
+            let question: ImportQuestion = SectionUse.question(about: section)
+            guard section.evidence >= .commands, section.role != .warning, answers[question] == nil,
+                !section.allBlocks.contains(where: { $0.lines.contains(where: placed.contains) })
+            else { return nil }
+            let text: String =
+                "\"\(section.title)\" has instructions that became no steps. Check whether a scenario needs them."
+            return Doubt(line: section.line, text: text, question: question)
+        }
     }
 
     private static func file(_ parts: [[String]]) -> String {

@@ -16,7 +16,7 @@ package struct ImportSummary: Encodable, Sendable {
         package var uses: String
     }
 
-    /// Text that is only a comment in the draft.
+    /// Text that became no step, and is kept as a comment.
     package struct Passage: Encodable, Sendable {
         package var firstLine: Int
         package var lastLine: Int
@@ -33,7 +33,7 @@ package struct ImportSummary: Encodable, Sendable {
         package var scenarios: [String]
         package var objectives: Bool
         package var contacts: Bool
-        /// Whether some of it is only a comment in the draft.
+        /// Whether some of it became no step, and is kept as a comment.
         package var comments: Bool
     }
 

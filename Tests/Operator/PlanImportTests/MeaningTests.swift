@@ -7,10 +7,10 @@ struct MeaningTests {
     private static let structures: [(String, String)] = [
         (
             "## Host loss\n1. Stop\n### Option A: warm\n1. Promote\n### Option B: cold\n1. Load\n### Verify\n1. Test",
-            "host-loss-warm: stop promote test; host-loss-cold: stop load test"
+            "host-loss-warm: host-loss promote verify; host-loss-cold: host-loss load verify"
         ),
-        ("## Host loss\n### Tapa A\n1. Yksi\n### Tapa B\n1. Kaksi", "tapa: yksi; tapa-b: kaksi"),
-        ("## Host loss\nIf warm:\n1. Promote\n\nOtherwise:\n1. Load", "if-warm: promote; otherwise: load"),
+        ("## Host loss\n### Tapa A\n1. Yksi\n### Tapa B\n1. Kaksi", "host-loss: host-loss"),
+        ("## Host loss\nIf warm:\n1. Promote\n\nOtherwise:\n1. Load", "host-loss: host-loss"),
         (
             "## Host loss\n1. Stop\n2. Do one of these:\n   1. Promote\n   2. Load\n3. Start",
             "host-loss: stop do-one-of-these start"
@@ -31,20 +31,20 @@ struct MeaningTests {
             "## Stop the shop\n1. Stop\n## Restore the data\n1. Load\n## Start the shop\n1. Start",
             "shop-dr-plan: stop load start"
         ),
-        ("## Host loss\n### Restore\n1. Load\n### Before you start\n1. Stop", "host-loss: stop load"),
-        ("## Host loss\n### Promote it\n1. Promote\n### Restore it\n1. Load", "promote-it: promote; restore-it: load"),
-        ("## Host loss\n**From a backup**\n1. Load\n\n**PITR**\n1. Replay", "from-backup: load; pitr: replay"),
+        ("## Host loss\n### Restore\n1. Load\n### Before you start\n1. Stop", "host-loss: host-loss"),
+        ("## Host loss\n### Promote it\n1. Promote\n### Restore it\n1. Load", "host-loss: host-loss"),
+        ("## Host loss\n**From a backup**\n1. Load\n\n**PITR**\n1. Replay", "host-loss: host-loss"),
         ("## Host loss\n1. Boot\n   ```sh\n   a\n```\n## Disk loss\n1. Swap", "host-loss: boot; disk-loss: swap"),
         ("## Host loss\n1. Boot\n## Regular validation\nOn Mondays.", "host-loss: boot"),
         ("## Host loss\n1. Boot\n## Summary\n- Host gone: boot one\n- Disk gone: swap it", "host-loss: boot"),
-        ("## Host loss\n### Steps\n1. Boot\n### What remains\nRead the log.", "host-loss: boot"),
+        ("## Host loss\n### Steps\n1. Boot\n### What remains\nRead the log.", "host-loss: boot what-remains"),
         (
             "## Host loss\n1. Boot\n## Move to backup site\n```sh\n# 1. Pack\n# 2. Go\n```",
             "host-loss: boot; move-to-backup-site: pack go"
         ),
         (
             "## Mail restore\n### List copies\n1. List\n### Restore single box\n1. Copy\n### Restore all\n1. Load",
-            "restore-single-box: list copy; restore-all: list load"
+            "restore-single-box: list-copies copy; restore-all: list-copies load"
         ),
         (
             "## Mail restore\n### 1. Keys\n1. Get\n### 2. Stop it\n1. Stop\n### 3. Box restore\n1. Load\n### 4. Index restore\n1. Copy\n### 5. Start it\n1. Start",
@@ -63,23 +63,35 @@ struct MeaningTests {
         ("## Host loss\n1. Boot\n## Validation (yearly)\nIn May.", "host-loss: boot"),
         ("## Host loss\n1. Boot\n## How it was verified\nOn paper.", "host-loss: boot"),
         ("## Host loss\n1. Boot\n## Checklist after recovery\n1. Test", "host-loss: boot test"),
-        ("## Rollback\n### Rollback step 1\n1. Stop\n### Rollback step 2\n1. Load", "rollback: stop load"),
+        (
+            "## Rollback\n### Rollback step 1\n1. Stop\n### Rollback step 2\n1. Load",
+            "rollback: rollback-step-1 rollback-step-2"
+        ),
         ("## Host loss\n1. Boot\n## Steps after recovery\n1. Test", "host-loss: boot test"),
-        ("## Step 1: Users\n### Mail\n1. Add\n### Web\n1. Copy\n## Step 2: Start\nNow.", "shop-dr-plan: choose start"),
+        ("## Step 1: Users\n### Mail\n1. Add\n### Web\n1. Copy\n## Step 2: Start\nNow.", "shop-dr-plan: users start"),
         (
             "## Failover\n1. Wait\n## Direct cutover\n1. Switch\n## Verify\n1. Test",
-            "manual-failover: wait test; direct-cutover: switch test"
+            "manual-failover: wait verify; direct-cutover: switch verify"
         ),
         (
             "## Backups\n```sh\nDAY=mon\n```\n## Host loss\n1. Load $DAY\n## Disk loss\n1. Swap",
-            "host-loss: set-variables load-day; disk-loss: swap"
+            "host-loss: load-day; disk-loss: swap"
+        ),
+        ("## Restore\n### 1. Alku\n1. Yksi\n### 2. Loppu\n1. Kaksi", "restore: restore"),
+        (
+            "## Host loss\n```sh\n# 1. Undo\nundo a\n# 2. Pick\nundo a --to b\n# 3. Test\ntest\n```",
+            "host-loss: undo test"
+        ),
+        (
+            "## Enable the banner\nBy hand.\n## Host loss\n1. Boot\n## Disable the banner\nBy hand.",
+            "host-loss: enable-banner boot disable-banner"
         ),
         ("## Alku\n1. Yksi\n## Loppu\n2. Kaksi", "shop-dr-plan: yksi kaksi"),
         ("## Fire\n## Step 1: Run\n## Flood\n## Step 1: Swim", "fire: run; flood: swim"),
         ("## Host loss\n1. Load the dump\n## Audience\n1. The staff\n2. The board", "host-loss: load-dump"),
         ("## Host loss\n1. Boot\n### What not to do\n1. Delete it", "host-loss: boot"),
         ("## Failback\nOn Mondays. Clone the server.", "manual-failback: failback"),
-        ("## Risks\n| Part | Problem | What to do |\n|-|-|-|\n| Web | Slow | Restart |", "slow: restart"),
+        ("## Risks\n| Part | Problem | What to do |\n|-|-|-|\n| Web | Slow | Restart |", "slow: slow"),
         ("## Cases\n1. Host loss: boot one\n2. Disk loss: swap it", "host-loss: host-loss; disk-loss: disk-loss"),
         ("<div>\n<h2>Host loss</h2>\n<ol>\n<li>Stop</li>\n<li>Load</li>\n</ol>\n</div>", "host-loss: stop load"),
         ("## **Host loss** {#h.1}\n1\\. Stop\n\n2\\. Load", "host-loss: stop load"),
@@ -153,20 +165,25 @@ struct MeaningTests {
         #expect(commands.ranges(of: "exit 1").count == commands.ranges(of: "timeout:").count)
     }
 
-    @Test(arguments: [
-        "## Host loss\n1. Boot\n## Disk loss\n1. Swap\n## Verify\n1. Test", "## Recovery list\n- [ ] One\n- [ ] Two",
-    ])
-    func firstStepWarnsOfAnyGuessInItsScenario(body: String) throws {
-        let first = try linted(draft(body).plan).scenarios[0].runbook[0]
-        #expect(first.action.with["instructions"]?.scalarText?.hasPrefix("REVIEW: Do not start") == true)
+    @Test func sharedSectionIsOfferedUntilItsUseIsAnswered() throws {
+        let body = "## Host loss\n1. Boot\n## Disk loss\n1. Swap\n## Verify\n1. Test"
+        let guessed = try draft(body)
+        #expect(guessed.plan.contains("Skip it where it does not apply"))
+        let question = try #require(guessed.questions.first)
+        #expect(try outline(of: draft(body, answers: [question: 2])) == "host-loss: boot test; disk-loss: swap test")
+        #expect(try outline(of: draft(body, answers: [question: 3])) == "host-loss: boot; disk-loss: swap")
     }
 
     private static let gaps: [(String, String)] = [
-        ("## Backups\n```sh\nmake unlock\n```\n## Host loss\n1. Boot", "below line 3 of the document were left out"),
-        ("## Before upgrades\n1. Stop\n## Procedure\n1. Load", "may prepare for something else"),
-        ("## Preparation\n1. Stop\n## Host loss\n1. Boot\n## Rollback\n1. Revert", "line 3 was not put before"),
-        ("## Host loss\n1. Boot\n## Risks\n| Problem | Action |\n|-|-|\n| Fire | Move |", "may lack steps"),
-        ("## Host loss\n1. Boot\n## Lost orders\nCompare the totals.", "a part of others"),
+        ("## Backups\n```sh\nmake unlock\n```\n## Host loss\n1. Boot", "\"Backups\" (line 3)"),
+        ("## Before upgrades\n1. Stop\n## Procedure\n1. Load", "Skip it where it does not apply"),
+        ("## Preparation\n1. Stop\n## Host loss\n1. Boot\n## Rollback\n1. Revert", "> 1. Stop"),
+        ("## Host loss\n1. Boot\n## Risks\n| Problem | Action |\n|-|-|\n| Fire | Move |", "\"Host loss\" (line 3)"),
+        ("## Backups\n```sh\nDAY=mon\n```\n## Host loss\n1. Load $DAY", "DAY=mon"),
+        ("## Host loss\n1. Boot\n2. Load\n\nNever boot both.", "> Never boot both."),
+        ("Ask Ada first.\n## Host loss\n1. Boot", "> Ask Ada first."),
+        ("## Scenario 1: Fire\n1. Leave\n## Scenario 2: Flood\n1. As in scenario 1", "> 1. Leave"),
+        ("## Host loss\n1. Boot\n## Disk loss\n1. See [above](#host-loss)", "> 1. Boot"),
     ]
 
     @Test(arguments: gaps) func firstStepNamesWhatMayBeMissingOrMisplaced(body: String, note: String) throws {

@@ -84,6 +84,8 @@ extension ObjectiveReader {
         plan: [StatedObjective], procedures: [[StatedObjective]]
     ) {
         let own: [[StatedObjective]] = procedures.map { procedure in
+            // What one of several ways states does not hold for the scenario.
+            let ways: [Range<Int>] = procedure.steps.filter(\.isChoice).flatMap(\.source)
             let lines: Set<Int> = procedure.lines.subtracting(introduction)
             let names: [String] = procedure.headings.compactMap { Names.slug($0.title) }
             return stated.compactMap { objective in
@@ -95,7 +97,12 @@ extension ObjectiveReader {
                         scope: .plain
                     )
                 }
-                return lines.contains(objective.line) ? objective : nil
+                guard lines.contains(objective.line) else { return nil }
+                var objective: StatedObjective = objective
+                if objective.scope != .other, ways.contains(where: { $0.contains(objective.line) }) {
+                    objective.scope = .qualified
+                }
+                return objective
             }
         }
         let owned: Set<Int> = Set(own.joined().map(\.line))

@@ -54,7 +54,7 @@ struct Phrase {
         (tokens, words) = (found, found.filter { !$0.allSatisfy(\.isNumber) })
     }
 
-    var isNumbered: Bool { tokens.first?.allSatisfy(\.isNumber) == true }
+    var isNumbered: Bool { tokens.first?.first?.isNumber == true }
 
     /// It begins with a known verb, or like "Unpack the archive".
     var isImperative: Bool {
@@ -92,7 +92,7 @@ struct Phrase {
     }
 
     var isPrecondition: Bool {
-        has("prereq* precondition* this_first") || consists(of: .before, .recovery, "you start* begin*")
+        has("prereq* precondition* this_first") || has(.before) && consists(of: .before, .recovery, "you start* begin*")
     }
 
     var forbids: Bool { has(.prohibition) && !has(.reminder) }

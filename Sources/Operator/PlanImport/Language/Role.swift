@@ -1,4 +1,4 @@
-/// What a heading says about its section. ``Layout`` decides from this and from the section's place what becomes of it.
+/// What a heading says about its section.
 enum Role {
     /// "Step 2: Restore".
     case step
@@ -33,7 +33,8 @@ enum Role {
     case unknown
 
     init(title: String) {
-        let phrase = Phrase(title.withoutAsides)
+        var phrase = Phrase(title.withoutAsides)
+        if phrase.enumeration?.noun == "section" { phrase = Phrase(phrase.tokens.dropFirst().joined(separator: " ")) }
         let isIncident: Bool = phrase.has(.incident) && !phrase.isImperative
         if phrase.isStep {
             self = .step
@@ -56,6 +57,7 @@ enum Role {
             return .alternative
         }
         if phrase.consists(of: .procedure) { return phrase.has(.collection) ? .recovery : .body }
+        if phrase.begins(with: "procedure issue problem*"), phrase.enumeration != nil { return .incident }
         if phrase.begins(with: .scenario),
             !phrase.has(.reference) && !phrase.has(.routine) || isIncident
                 || phrase.enumeration != nil
@@ -91,7 +93,7 @@ enum Role {
         if phrase.begins(with: .fallback) || phrase.has("failback") { return .fallback }
         if phrase.has(.recovery), !phrase.has("scripts tools") || phrase.has(.means) { return .recovery }
         if phrase.isImperative || phrase.has("cutover cut_over cleanup") { return .action }
-        return phrase.has(.routine) ? .routine : .unknown
+        return phrase.has(.routine) ? .routine : phrase.has(.steps) ? .body : .unknown
     }
 
     /// Whether it is by its nature only a part of a runbook.

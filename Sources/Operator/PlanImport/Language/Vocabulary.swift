@@ -73,7 +73,8 @@ extension Terms {
 
     /// Headings of sections that are no runbooks, whatever else they mention.
     static let reference: Terms = """
-        contents toc overview introduction purpose scope objective* targets goals contact* escalation roles
+        contents toc runbook_index understanding overview introduction purpose scope objective* targets goals
+        contact* escalation roles
         responsibilities team history changelog reference* related glossary definitions schedule architecture
         practices metrics criteria template* summary principles priorit* assumptions improv* future roadmap
         limitations gaps communication* who why lessons results notes design decisions rationale todo backlog
@@ -105,7 +106,7 @@ extension Terms {
         pas_faire 禁止
         """
 
-    static let outdated: Terms = "deprecated obsolete not_use"
+    static let checklist: Terms = "checklist* чеклист 清单 チェックリスト"
 
     static let every: Terms =
         "every all any each jede* alle allen cada todo* toda* cualquier qualquer chaque tout* tous ogni люб* всех"
@@ -128,10 +129,15 @@ extension Terms {
         """
     static let choice: Terms = """
         choose_one pick_one select_one do_one only_one one_of either options alternatives two_ways three_ways
-        depending whichever entweder eine_der optionen opciones opções una_de uma_das один_из варианты 任选 いずれか
+        fixes solutions workarounds depending whichever
+        entweder eine_der optionen opciones opções una_de uma_das один_из варианты 任选 いずれか
         """
     static let means: Terms = "from using via with without aus mit desde con depuis из"
-    static let extent: Terms = "specific single individual selective partial entire whole einzelne* parcial partielle"
+    static let instead: Terms = "alternativ* instead stattdessen"
+    static let then: Terms = """
+        then next now finally after afterwards once dann danach anschließend luego después depois puis ensuite enfin poi
+        затем 然后 最后 次に
+        """
     static let platform: Terms = """
         docker compose kubernetes k8s helm systemd linux windows macos ubuntu debian aws gcp azure console cli ui
         dashboard manual manually automatic automated local cloud bare metal staging production development
@@ -182,8 +188,11 @@ extension Terms {
     /// Verbs that begin a runbook, and make no sense as a procedure of their own.
     static let openingVerbs: Terms = """
         stop halt shut pause freeze fence isolate declare assess confirm identify locate find choose prepare provision
-        download fetch detener parar arrêter stoppen anhalten остановить 停止
+        list download fetch detener parar arrêter stoppen anhalten остановить 停止
         """
+
+    /// Verbs that end a runbook.
+    static let closingVerbs: Terms = "start resume reopen notify iniciar démarrer запустить 启动"
 
     static let verbs: Terms = """
         acknowledge activate add alert analyze announce apply ask assess assign attach attempt block boot bootstrap

@@ -6,6 +6,8 @@ struct Section {
     let role: Role
     var blocks: [Block] = []
     var children: [Section] = []
+    /// The strongest in it or in a subsection.
+    var evidence: Evidence = .nothing
 
     var title: String { heading?.title ?? "" }
     var line: Int { heading?.line ?? 0 }
@@ -21,7 +23,7 @@ struct Section {
         guard hasOneBody, var title = children.last, children.count == 1 || title.children.count > 1 else {
             return self
         }
-        title.blocks = blocks + title.blocks
+        (title.blocks, title.evidence) = (blocks + title.blocks, evidence)
         return title
     }
 
@@ -35,6 +37,19 @@ struct Section {
         }
         var rest: ArraySlice<Block> = runs.flatMap { Self.labelling($0, in: document) }[...]
         read(&rest)
+        weigh(in: document)
+    }
+
+    /// Blocks that have no heading of their own in the document.
+    init(text: [Block], evidence: Evidence, title: String? = nil) {
+        let line: Int = text.first?.line ?? 0
+        heading = title.map { Block(kind: .label, lines: line..<line, title: $0) }
+        (phrase, role, blocks, self.evidence) = (Phrase(""), .body, text, evidence)
+    }
+
+    private mutating func weigh(in document: Markdown) {
+        for index in children.indices { children[index].weigh(in: document) }
+        evidence = children.map(\.evidence).reduce(document.evidence(in: blocks), max)
     }
 
     private init(heading: Block?) {

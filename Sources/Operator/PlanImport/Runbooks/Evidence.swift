@@ -61,40 +61,47 @@ extension Markdown {
             >= words.count
     }
 
-    /// The rows of a table such as "Failure | What to do", and the items of a list of incidents: each is a procedure.
-    func entries(in section: Section) -> [Procedure] {
+    /// Whether a step or a command in the blocks recovers something, as opposed to preparing for that.
+    func restores(in blocks: [Block]) -> Bool {
+        blocks.contains { block in
+            (block.isItem || block.kind == .code)
+                && lines[block.lines].map { Phrase($0) }.contains { $0.has(.recovery) || $0.has(Self.restoring) }
+        }
+    }
+
+    private static let restoring: Terms = "promote load gunzip zcat mongorestore"
+
+    /// The items of a list of incidents: each is a procedure.
+    func cases(in section: Section) -> [Section] {
         let items: [Block] = section.blocks.filter(\.isItem)
         let titles: [String] = items.map { String($0.title.prefix { !":→—".contains($0) }) }
         let incidents: Int =
             section.role.isStage || section.phrase.consists(of: "summary conclusion")
             ? 0 : titles.count { Role(title: $0) == .incident }
         let areCases: Bool = section.role == .incident ? incidents == items.count : incidents * 2 > items.count
-        let listed: [Procedure] =
-            incidents < 2 || !areCases || !items.contains { advises($0) || hasCommands($0) }
-            ? []
-            : zip(items, titles).map { item, title in
-                var item: Block = item
-                item.kind = .numbered
-                return entry(title, at: item.line, StepReader.passages(of: [item], titled: title, in: self))
-            }
-        return listed
-            + section.blocks.compactMap { row in
-                guard let (failure, action) = row.remedy else { return nil }
-                var step: Instruction = passage(.step, of: [row], title: action)
-                step.text = fields(of: row)
-                return entry(failure, at: row.line, [step])
-            }
+        guard incidents > 1, areCases, items.count(where: { advises($0) || hasCommands($0) }) * 2 >= items.count,
+            !section.blocks.prefix(while: { !$0.isItem }).contains(where: hasCommands)
+        else { return [] }
+        let starts: [Int] = section.blocks.indices.filter { section.blocks[$0].isItem }
+        return zip(titles, zip(starts, starts.dropFirst() + [section.blocks.count])).map { title, range in
+            var blocks: [Block] = Array(section.blocks[range.0..<range.1])
+            blocks[0].kind = .numbered
+            return Section(text: blocks, evidence: .advice, title: title)
+        }
     }
+}
 
-    private func entry(_ title: String, at line: Int, _ passages: [Instruction]) -> Procedure {
-        Procedure(headings: [Block(kind: .label, lines: line..<line, title: title)], passages: passages)
+extension Section {
+    /// The rows of a table such as "Failure | What to do".
+    var remedies: [Section] {
+        blocks.compactMap { row in row.failure.map { Section(text: [row], evidence: .advice, title: $0) } }
     }
 }
 
 extension Block {
     /// The action in a row of a table such as "Step | Action | Owner".
     var stepInRow: String? {
-        guard case .row(let header, let cells) = kind, let first = header.first, remedy == nil else { return nil }
+        guard case .row(let header, let cells) = kind, let first = header.first, failure == nil else { return nil }
         let action: String? = zip(header, cells).dropFirst().first { Phrase($0.0).has(Self.actions) }?.1
         guard
             Phrase(first).consists(of: .step)
@@ -106,7 +113,7 @@ extension Block {
         return action ?? cells.first { $0.contains(where: \.isLetter) }
     }
 
-    fileprivate var remedy: (failure: String, action: String)? {
+    fileprivate var failure: String? {
         guard case .row(let header, let cells) = kind, !Phrase(header.first ?? "").consists(of: .step) else {
             return nil
         }
@@ -117,7 +124,7 @@ extension Block {
             }),
             !Phrase(action.text).words.isEmpty, !Phrase(action.text).begins(with: "see section min* hour*")
         else { return nil }
-        return (columns[failure].text, action.text)
+        return columns[failure].text
     }
 
     private static let actions: Terms = "step action task command aktion acción ação действие 操作 处理"

@@ -1,18 +1,6 @@
-/// A passage of a procedure, in the document's words.
+/// A manual step, in the document's words.
 struct Instruction {
-    enum Kind {
-        /// It becomes a manual step.
-        case step
-        /// It is shown with the next step.
-        case preface
-        /// It is shown with the previous step.
-        case remark
-        /// It describes the scenario.
-        case description
-    }
-
-    var kind: Kind
-    var title: String = ""
+    var title: String
     var line: Int
     var text: [String]
     var checklist: [String] = []
@@ -29,15 +17,12 @@ struct Instruction {
     /// Adds what follows it in the document.
     mutating func append(_ other: Instruction) {
         text += other.text
-        checklist += other.checklist
         source += other.source
         shown += other.shown
-        doubts += other.doubts
-        isChoice = isChoice || other.isChoice
     }
 }
 
-/// One way through a part of the document, which becomes a scenario.
+/// One contiguous part of the document, which becomes a scenario.
 struct Procedure {
     /// It decides which shared steps apply.
     enum Purpose {
@@ -48,67 +33,55 @@ struct Procedure {
         case routine
     }
 
-    /// The headings that name it, the outermost first.
-    var headings: [Block]
-    /// The title of the enclosing section, which tells equal titles apart.
-    var parent: String = ""
-    var purpose: Purpose = .recovery
-    var passages: [Instruction]
+    let section: Section
+    /// The sections around it, the outermost first.
+    let ancestors: [Section]
+    let purpose: Purpose
+    /// All of the section, in order. ``Surroundings`` adds to them.
+    var steps: [Instruction]
     var doubts: [Doubt] = []
 
-    var title: String { headings.last?.title ?? "Recovery" }
-    var line: Int { headings.last?.line ?? passages.first?.line ?? 0 }
-    /// Whether it comes from a row or an item, and so has no heading in the document.
-    var isEntry: Bool { headings.last?.lines.isEmpty == true }
-    var lines: Set<Int> { Set((headings.map(\.lines) + passages.flatMap(\.shown)).joined()) }
-    var description: [String] { passages.filter { $0.kind == .description }.flatMap(\.text) }
+    var title: String { section.heading?.title ?? "Recovery" }
+    var line: Int { section.line }
+    /// The title of the enclosing section, which tells equal titles apart.
+    var parent: String { ancestors.dropFirst().last { $0.line != line }?.title ?? "" }
+    var lines: Set<Int> { Set((headings.map(\.lines) + steps.flatMap(\.shown)).joined()) }
 
-    /// With their prefaces and remarks.
-    var steps: [Instruction] {
-        var (steps, pending): ([Instruction], [Instruction]) = ([], [])
-        for var passage in passages {
-            switch passage.kind {
-            case .description: break
-            case .remark where pending.isEmpty && !steps.isEmpty: steps[steps.count - 1].append(passage)
-            case .preface, .remark: pending.append(passage)
-            case .step:
-                passage.text = pending.flatMap(\.text) + passage.text
-                passage.doubts = pending.flatMap(\.doubts) + passage.doubts
-                steps.append(passage)
-                pending = []
-            }
-        }
-        for passage in pending where !steps.isEmpty { steps[steps.count - 1].append(passage) }
-        return steps
-    }
-}
-
-extension [Instruction] {
-    var hasSteps: Bool { contains { $0.kind == .step } }
-
-    /// With a doubt at the first step.
-    func noting(_ doubt: Doubt?) -> [Instruction] {
-        guard let doubt, let first = firstIndex(where: { $0.kind == .step }) else { return self }
-        var noted: [Instruction] = self
-        noted[first].doubts.append(doubt)
-        return noted
+    /// The headings that name it, the outermost first.
+    var headings: [Block] {
+        (ancestors.dropFirst().filter {
+            $0.line != line && !$0.phrase.consists(of: .collection, .procedure, .recovery, "disaster failure")
+        } + [section])
+        .compactMap(\.heading)
     }
 }
 
 extension Markdown {
-    /// The blocks as one passage. Only a step has commands.
-    func passage(_ kind: Instruction.Kind, of blocks: [Block], title: String = "", isChoice: Bool = false)
-        -> Instruction
-    {
-        let lines: [Range<Int>] = blocks.map(\.lines)
-        return Instruction(
-            kind: kind,
+    /// The blocks as they stand, without commands for a hook.
+    func passage(of blocks: [Block], title: String = "") -> Instruction {
+        Instruction(
             title: title,
             line: blocks.first?.line ?? 0,
             text: blocks.flatMap { text(of: $0) },
-            source: kind == .step ? lines : [],
-            shown: lines,
-            isChoice: isChoice
+            shown: blocks.map(\.lines)
         )
+    }
+
+    /// The sections as one step, in which the operator decides as a reader of the document would.
+    func choice(among sections: [Section], title: String) -> Instruction {
+        var step: Instruction = passage(of: sections.flatMap(\.allBlocks), title: title)
+        (step.source, step.isChoice) = (sections.flatMap(\.linesOutsideWarnings), true)
+        return step
+    }
+
+    /// The blocks as text to read rather than to carry out.
+    func quotation(of blocks: [Block]) -> [String] {
+        passage(of: blocks).text.stripped.map { $0.isEmpty ? ">" : "> " + $0 } + [""]
+    }
+}
+
+extension Section {
+    fileprivate var linesOutsideWarnings: [Range<Int>] {
+        role == .warning ? [] : blocks.map(\.lines) + children.flatMap(\.linesOutsideWarnings)
     }
 }

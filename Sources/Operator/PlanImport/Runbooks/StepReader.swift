@@ -1,242 +1,278 @@
-/// Cuts the blocks under one heading into steps, in order. All of their text ends up in a passage.
+/// Cuts a section into steps. It only chooses where to cut: all text is shown, in the document's order.
+///
+/// It cuts where the document states an order. What it does not cut, the operator reads as one step. A step repeats the
+/// headings and lead-ins above it, so that a condition in any language stays with all that it governs.
 struct StepReader {
     private let document: Markdown
-    private let title: String
-    /// Whether the text refers to steps by their numbers, which the operator must then see.
-    private let keepsNumbers: Bool
-    private var passages: [Instruction] = []
-    /// Text since the last step.
+    private let answers: Answers
+    private var steps: [Instruction] = []
+    /// Text for the next step.
     private var pending: [Block] = []
-    /// Whether the last step is one of several ways, such as "Option A".
-    private var isInBranch: Bool = false
-    /// Whether the last step is a whole code block outside any list.
-    private var followsListing: Bool = false
+    /// The headings and lead-ins above the current block.
+    private var path: [(line: Int, text: String)] = []
 
-    /// Without lists and commands, the result is one preface. In a section that `isStep`, only lists are cut.
-    static func passages(of blocks: [Block], titled title: String, isStep: Bool = false, in document: Markdown)
-        -> [Instruction]
-    {
-        var reader = StepReader(
-            document: document,
-            title: title,
-            keepsNumbers: document.says("step steps", in: blocks.filter(\.isItem))
-        )
-        if isStep, !blocks.contains(where: { $0.kind == .numbered || $0.kind == .task || $0.stepInRow != nil }) {
-            reader.pending = blocks
-        } else {
-            reader.read(blocks)
-        }
-        reader.flush()
-        return reader.passages
+    /// At least one. The section's own heading is left to the caller.
+    static func steps(of section: Section, in document: Markdown, answers: Answers) -> [Instruction] {
+        var reader = StepReader(document: document, answers: answers)
+        reader.read(contentOf: section)
+        if reader.steps.isEmpty { reader.add([], title: section.title, at: section.line) }
+        reader.attach([])
+        return reader.steps
     }
 
-    private mutating func read(_ blocks: [Block]) {
-        let lastNumbered: Int = blocks.last { $0.kind == .numbered }?.line ?? -1
-        var (rest, isInList): (ArraySlice<Block>, Bool) = (blocks[...], false)
-        while let block = rest.first {
-            let run: [Block] = block.isItem ? Array(rest.prefix { $0.kind == block.kind }) : [block]
-            rest = rest.dropFirst(run.count)
-            let isCode: Bool = block.kind == .code && document.hasCommands(block)
-            if block.isItem || isCode, isForbidden {
-                let warning: [Block] = pending.suffix(1) + run
-                pending.removeLast()
-                flush()
-                passages.append(document.passage(.remark, of: warning))
-            } else if block.number == 1, followsListing, lead?.instructs == false,
-                !run.contains(where: document.hasCommands)
-            {
-                // It may say what the commands do, which must not be done a second time.
-                pending += run
-            } else if block.kind == .numbered {
-                if block.number == 1, !document.areInstructions(run), lead?.phrase.begins(with: .circumstance) == true,
-                    block.line < lastNumbered,
-                    run.last?.line != lastNumbered
-                {
-                    pending += run
-                    continue
-                }
-                add(list: run)
-                isInList = true
-            } else if let action = block.stepInRow {
-                add(block, title: action, text: document.fields(of: block))
-            } else if isInList, block.line < lastNumbered || pending.isEmpty && block.kind == .code {
-                // What is not indented below its item.
-                pending.append(block)
-                if block.kind != .prose { flush() }
-            } else if block.kind == .task {
-                add(tasks: run)
-            } else if block.kind == .bullet, document.areInstructions(run) || run.allSatisfy(document.hasCommands),
-                lead?.phrase.begins(with: .circumstance) != true
-            {
-                add(list: run)
-            } else if isCode {
-                add(code: block)
-            } else {
-                pending += run
-            }
-        }
-    }
-
-    /// The sentence that introduces the next block.
-    private var lead: Sentence? {
-        pending.last.flatMap { $0.kind == .prose ? document.sentences(in: $0.lines).last : nil }
-    }
-
-    /// After "Never do this:".
-    private var isForbidden: Bool {
-        guard let lead, lead.spans.isEmpty, lead.phrase.forbids, !lead.phrase.has(.condition) else { return false }
-        return lead.text.endsWithColon && !lead.instructs || lead.phrase.words.count <= 3 && !lead.text.contains(".")
-    }
-
-    private mutating func add(list items: [Block]) {
-        let isOptional: Bool = passages.hasSteps && items[0].number ?? 1 == 1 && lead.map { $0.phrase.isBranch } == true
-        if lead?.phrase.has(.choice) ?? Phrase(title).has(.choice) || isOptional {
-            return add(
-                document.passage(.step, of: items, title: lead?.text ?? title, isChoice: true),
-                opening: lead?.phrase
-            )
-        }
-        for item in items {
-            guard hasNestedSteps(item) else {
-                add(
-                    item,
-                    title: item.title,
-                    text: document.text(of: item, keepsMarker: keepsNumbers && item.number != nil)
-                )
+    private mutating func read(contentOf section: Section) {
+        let question: ImportQuestion = Arrangement.question(about: section)
+        let answer = Arrangement(question, in: answers)
+        let stages: Set<Int> = Set(section.stages.map { section.children[$0].line })
+        let groups: [[Section]] = groups(in: section, stages: stages, answer: answer)
+        let start: Int = steps.count
+        for group in groups {
+            let work: [Section] = group.filter { $0.isWork || stages.contains($0.line) }
+            guard let first = work.first else {
+                pending += group.flatMap(\.allBlocks)
                 continue
             }
-            let head: [String] = document.text(of: item.head, keepsMarker: keepsNumbers)
-            if document.hasCommands(item.head) {
-                add(item.head, title: item.title, text: head)
-            } else {
-                flush()
-                passages.append(Instruction(kind: .preface, line: item.line, text: head, shown: [item.head.lines]))
+            let isAside: Bool = steps.count > start && [.reference, .routine, .unknown].contains(first.role)
+            if work.count > 1 || first.line != group[0].line || first.isOptional
+                || isAside && first.mark == nil && stages.isEmpty && answer == nil
+            {
+                var step: Instruction = document.choice(among: group, title: (work.count > 1 ? section : first).title)
+                if work.count > 1, answer == nil, !work[1].rivals(first) {
+                    let text: String = "These parts are one step, because they may be alternatives or a sequence."
+                    step.doubts = [Doubt(line: step.line, text: text, question: question)]
+                }
+                add(step)
+                continue
             }
-            passages += Self.passages(of: item.children, titled: item.title, in: document)
-            isInBranch = false
+            if let heading = first.heading {
+                let count: Int = steps.count
+                pending.append(heading)
+                under(heading) { $0.read(contentOf: first) }
+                if steps.count == count { add([], title: first.title, at: first.line) }
+            } else {
+                read(first.blocks, titled: section.title)
+            }
+            // A heading without text is for what follows it.
+            let remarks: ArraySlice<Section> = group.dropFirst().prefix { $0.evidence > .nothing }
+            attach(remarks.flatMap(\.allBlocks))
+            pending += group[remarks.endIndex...].flatMap(\.allBlocks)
         }
+    }
+
+    /// The section's own text and its subsections, divided where an order is stated. Only the first may lack work.
+    private func groups(in section: Section, stages: Set<Int>, answer: Arrangement?) -> [[Section]] {
+        let evidence: Evidence = document.evidence(in: section.blocks)
+        let isWork: Bool = evidence >= .list || evidence > .nothing && !section.children.contains(where: \.isWork)
+        let own = Section(text: section.blocks, evidence: isWork ? evidence : .nothing)
+        let marks: [String] = section.children.compactMap(\.mark)
+        let offersChoice: Bool =
+            section.phrase.has(.choice) || document.says(.choice, in: section.blocks.suffix(1).filter { !$0.isItem })
+        // Numbers that start again belong to several procedures, and a late prerequisite is not meant to come late.
+        let isLate: Bool = section.children.drop {
+            evidence < .steps && (!$0.isWork || $0.opens || $0.role == .circumstance)
+        }
+        .contains { $0.phrase.isPrecondition && $0.mark == nil }
+        if answer == nil, isLate || marks.count(where: { $0 == "1" }) > 1 { return [[own] + section.children] }
+        // Chapters are numbered too.
+        let countsSteps: Bool = section.children.contains { $0.mark != nil && ($0.role == .action || $0.role.isStage) }
+        var (groups, previous): ([[Section]], Section?) = ([[own]], isWork ? own : nil)
+        for child in section.children {
+            if child.isWork || stages.contains(child.line) {
+                let isNext: Bool? = previous.map { previous in
+                    if let answer { return answer == .sequence || previous.opens || child.closes }
+                    if child.rivals(previous) { return false }
+                    if offersChoice, child.role != .step, previous.heading != nil { return child.closes }
+                    let areCounted: Bool =
+                        countsSteps && child.mark != nil && (previous.mark != nil || previous.heading == nil)
+                        && ![previous, child].allSatisfy {
+                            $0.role == .recovery || $0.role == .incident || $0.phrase.isVariant
+                        }
+                    let areRemedies: Bool = child.mark == nil && child.role == .recovery && previous.role == .recovery
+                    return stages.contains(child.line) && !areRemedies || areCounted || child.follows(previous)
+                }
+                if isNext != false { groups.append([]) }
+                previous = child
+            }
+            groups[groups.count - 1].append(child)
+        }
+        return groups
+    }
+
+    /// The blocks under one heading or item.
+    private mutating func read(_ blocks: [Block], titled title: String) {
+        let items: [Int] = blocks.indices.filter { blocks[$0].kind == .numbered || blocks[$0].stepInRow != nil }
+        guard let first = items.first else { return read(unnumbered: blocks, titled: title) }
+        let lead: Block? = blocks[..<first].last.flatMap { $0.kind == .prose ? $0 : nil }
+        let sentence: Sentence? = lead.flatMap { document.sentences(in: $0.lines).last }
+        let phrase: Phrase = sentence?.phrase ?? Phrase("")
+        let numbers: [Int] = items.compactMap { blocks[$0].number }
+        let startsAgain: Bool = zip(numbers, numbers.dropFirst()).contains { $1 < $0 }
+        // A list after commands may say what they do, which must not be done a second time.
+        let mayExplain: Bool =
+            blocks[..<first].contains { $0.kind == .code && document.hasCommands($0) } && !phrase.begins(with: .then)
+            && (phrase.isBranch || phrase.has(.instead) || !blocks[first...].contains(where: document.hasCommands))
+        let isReplaced: Bool = blocks[(items.last ?? first)...].contains {
+            $0.kind == .prose && Phrase($0.title).begins(with: .otherwise)
+        }
+        let areCases: Bool =
+            items.count > 1 && items.count(where: { Role(title: blocks[$0].title) == .incident }) * 2 > items.count
+        let isChoice: Bool = startsAgain || areCases || isReplaced || phrase.has(.choice) || Phrase(title).has(.choice)
+        if phrase.forbids, !phrase.has(.condition), sentence?.text.endsWithColon == true || phrase.words.count <= 3 {
+            return add(document.passage(of: blocks, title: title))
+        }
+        if isChoice || mayExplain
+            || phrase.begins(with: .circumstance) && !document.areInstructions(items.map { blocks[$0] })
+        {
+            return add(blocks, title: title, isChoice: isChoice)
+        }
+        let introduction: Int = lead == nil ? first : first - 1
+        if blocks[..<introduction].contains(where: { $0.kind == .code && document.hasCommands($0) }) {
+            add(Array(blocks[..<introduction]), title: title)
+            pending += blocks[introduction..<first]
+        } else {
+            pending += blocks[..<first]
+        }
+        let governs: Bool = sentence?.text.endsWithColon == true || phrase.has(.condition)
+        let runs: [[Block]] = zip(items, items.dropFirst() + [blocks.count]).map { Array(blocks[$0..<$1]) }
+        under(governs ? lead : nil) { $0.read(items: runs) }
+    }
+
+    /// Each run is an item with the text up to the next one.
+    private mutating func read(items runs: [[Block]]) {
+        var groups: [[[Block]]] = []
+        for run in runs {
+            if groups.last?.last.map({ areAlternatives($0, run) }) != true { groups.append([]) }
+            groups[groups.count - 1].append(run)
+        }
+        for group in groups {
+            let (item, rest): (Block, [Block]) = (group[0][0], Array(group.joined().dropFirst()))
+            if group.count == 1, hasNestedSteps(item) {
+                if document.hasCommands(item.head) {
+                    add([item.head], title: item.title)
+                } else {
+                    pending.append(item.head)
+                }
+                under(item.head) { $0.read(item.children, titled: item.title) }
+                attach(rest)
+            } else {
+                add([item] + rest, title: item.stepInRow ?? item.title, isChoice: group.count > 1)
+            }
+        }
+    }
+
+    private func areAlternatives(_ first: [Block], _ second: [Block]) -> Bool {
+        let titles: [Phrase] = [Phrase(first[0].title), Phrase(second[0].title)]
+        // The same command with a further option may be its variant.
+        let commands: [String] = [first, second].compactMap {
+            document.listings(in: $0[0].lines).first?.commands.first { !$0.hasPrefix("#") }
+        }
+        let words: [Set<Substring>] = commands.map { Set($0.split(separator: " ")) }
+        return words.count == 2 && words[0].isStrictSubset(of: words[1]) || titles[1].begins(with: .otherwise)
+            || titles[1].has("alternativ*")
+            || titles.allSatisfy { $0.begins(with: .condition) || $0.begins(with: .option) || $0.hasTrailingCondition }
+            || Phrase(document.passage(of: first).text.stripped.last ?? "").tokens.last == "or"
     }
 
     /// What is nested below a condition, a choice or a prohibition must stay with it.
     private func hasNestedSteps(_ item: Block) -> Bool {
-        let nested: [Block] = item.children.filter(\.isItem)
-        guard
-            nested.contains(where: { $0.kind == .numbered })
-                || nested.count > 1 && nested.allSatisfy({ Phrase($0.title).isImperative && document.hasCommands($0) })
-        else { return false }
-        return !document.sentences(in: item.head.lines).map(\.phrase).contains {
-            $0.isBranch || $0.has(.condition) || $0.has(.choice) || $0.forbids
-        }
-    }
-
-    private mutating func add(tasks: [Block]) {
-        let texts: [[String]] = tasks.map { document.text(of: $0, keepsMarker: false).stripped }
-        guard texts.allSatisfy({ $0.count == 1 }), !tasks.contains(where: document.hasCommands) else {
-            return add(list: tasks)
-        }
-        add(
-            Instruction(
-                kind: .step,
-                title: title,
-                line: tasks[0].line,
-                text: [],
-                checklist: texts.flatMap(\.self),
-                shown: tasks.map(\.lines)
-            ),
-            opening: nil
-        )
-    }
-
-    private mutating func add(code block: Block) {
-        let listing: Listing? = document.listings(in: block.lines).first
-        let starts: [Int] = lead?.phrase.isBranch == true ? [] : listing?.numberedLines ?? []
-        guard !starts.isEmpty else {
-            let name: String = lead.flatMap { $0.phrase.isImperative ? $0.text : nil } ?? listing?.comment ?? title
-            var step: Instruction = document.passage(.step, of: [block], title: name)
-            step.source = pending.suffix(1).map(\.lines) + step.source
-            let first: Phrase? = pending.last.map { Phrase($0.title) }
-            defer { followsListing = true }
-            // Nothing says that it is the next step rather than another way, so the operator reads both together.
-            if followsListing, name == title, passages.last?.kind == .step, first?.isBranch != true,
-                lead?.phrase.isBranch != true
-            {
-                pending.append(block)
-                return flush()
+        item.children.contains { $0.kind == .numbered }
+            && !document.sentences(in: item.head.lines).map(\.phrase).contains {
+                $0.isBranch || $0.has(.condition) || $0.has(.choice) || $0.forbids
             }
+    }
+
+    private mutating func read(unnumbered blocks: [Block], titled title: String) {
+        let tasks: [Block] = Array(blocks.drop { $0.kind == .prose })
+        let texts: [[String]] = tasks.map { document.text(of: $0, keepsMarker: false).stripped }
+        if let first = tasks.first, tasks.allSatisfy({ $0.kind == .task && !document.hasCommands($0) }),
+            texts.allSatisfy({ $0.count == 1 })
+        {
+            pending += blocks.dropLast(tasks.count)
+            let items: [String] = texts.flatMap(\.self)
             return add(
-                step,
-                opening: first?.isBranch == true ? first : lead?.phrase ?? listing?.comment.map { Phrase($0) }
+                Instruction(title: title, line: first.line, text: [], checklist: items, shown: tasks.map(\.lines))
             )
         }
-        let cuts: [Int] = [block.line] + starts.dropFirst() + [block.lines.upperBound]
-        for (index, start) in starts.enumerated() {
-            let part = Block(kind: .code, lines: cuts[index]..<cuts[index + 1])
-            add(part, title: document.lines[start], text: document.text(of: part))
+        var (runs, hasCommands, isPreparation): ([[Block]], Bool, Bool) = ([[]], false, false)
+        let isLinear: Bool = !blocks.contains { $0.kind == .prose && Phrase($0.title).begins(with: .otherwise) }
+        var isInBranch: Bool = false
+        for (block, next) in zip(blocks, blocks.dropFirst().map(\.kind) + [.prose]) {
+            if block.kind == .prose, next == .code {
+                let lead = Phrase(block.title)
+                let isNext: Bool =
+                    isPreparation || [Terms.then, .verification, .closingVerbs].contains(where: lead.begins)
+                isInBranch = isInBranch || lead.isBranch
+                if hasCommands, isLinear, isNext, !isInBranch { runs.append([]) }
+                isPreparation = lead.begins(with: .openingVerbs)
+            }
+            hasCommands = hasCommands || block.kind == .code
+            runs[runs.count - 1].append(block)
         }
+        for run in runs { read(run: run, titled: runs.count > 1 ? run[0].title : title) }
     }
 
-    private mutating func add(_ block: Block, title: String, text: [String]) {
-        let step = Instruction(
-            kind: .step,
-            title: title.isEmpty ? self.title : title,
-            line: block.line,
-            text: text,
-            source: [block.lines],
-            shown: [block.lines],
-            isNumbered: block.kind == .numbered
-        )
-        let opening = Phrase(title)
-        // In a list, "On the standby, …" says where, not whether.
-        add(step, opening: opening.isVariant && !opening.begins(with: .option) ? nil : opening)
+    /// A single listing is cut at comments such as "# 2. Restore".
+    private mutating func read(run: [Block], titled title: String) {
+        let code: [Int] = run.indices.filter { run[$0].kind == .code }
+        guard code.count == 1, let index = code.first,
+            let starts = document.listings(in: run[index].lines).first?.numberedLines, !starts.isEmpty,
+            !Phrase(title).has(.choice),
+            ![Terms.prohibition, .choice].contains(where: { document.says($0, in: run[..<index].suffix(1)) })
+        else { return add(run, title: title) }
+        pending += run[..<index]
+        let cuts: [Int] = [run[index].line] + starts.dropFirst() + [run[index].lines.upperBound]
+        let parts: [[Block]] = starts.indices.map {
+            [Block(kind: .code, lines: cuts[$0]..<cuts[$0 + 1], title: document.lines[starts[$0]])]
+        }
+        under(run[..<index].last.flatMap { $0.title.endsWithColon ? $0 : nil }) { $0.read(items: parts) }
+        attach(Array(run[(index + 1)...]))
     }
 
-    /// Alternatives never follow each other: they join one step, in which the operator chooses.
-    private mutating func add(_ step: Instruction, opening: Phrase?) {
-        let isBranch: Bool = opening?.isBranch == true || opening?.hasTrailingCondition == true
-        defer { (isInBranch, followsListing) = (isBranch, false) }
-        let followsOr: Bool = pending.count == 1 && lead?.phrase.consists(of: .otherwise) == true
-        if let last = passages.last, last.kind == .step,
-            isBranch && isInBranch || followsOr || opening?.begins(with: .otherwise) == true
-                || Phrase(last.text.stripped.last ?? "").tokens.last == "or"
-        {
-            flush()
-            passages[passages.count - 1].append(step)
-            passages[passages.count - 1].isChoice = true
-            return
+    private mutating func under(_ lead: Block?, _ read: (inout StepReader) -> Void) {
+        if let lead {
+            let text: String = document.text(of: lead).stripped.map(\.stripped).joined(separator: " ")
+            path.append((lead.line, "[\(text.count > Self.maxLead ? "…" : "")\(text.suffix(Self.maxLead))]"))
         }
-        let introduces: Bool =
-            pending.last?.kind == .tableHeader || step.source.first == pending.last?.lines
-            || lead.map { !$0.text.stripped.hasSuffix(".") && $0.spans.isEmpty } == true
-        let introduction: Block? = introduces ? pending.popLast() : nil
-        flush()
-        if let introduction { passages.append(document.passage(.preface, of: [introduction])) }
-        passages.append(step)
+        read(&self)
+        if lead != nil { path.removeLast() }
     }
 
-    /// Text after a step belongs to it, so that a warning is never shown too late.
-    private mutating func flush() {
-        guard !pending.isEmpty else { return }
-        if passages.last?.kind == .step, passages.last?.checklist.isEmpty == true {
-            passages[passages.count - 1].append(document.passage(.step, of: pending))
-        } else {
-            passages.append(document.passage(passages.hasSteps ? .remark : .preface, of: pending))
+    private mutating func add(_ blocks: [Block], title: String, at line: Int = 0, isChoice: Bool = false) {
+        var step: Instruction = document.passage(of: blocks, title: title)
+        if let row = blocks.first, row.isInTable {
+            step.text = document.fields(of: row) + document.passage(of: Array(blocks.dropFirst())).text
         }
+        (step.line, step.source) = (blocks.first?.line ?? line, step.shown)
+        step.isChoice = isChoice
+        step.isNumbered = blocks.first?.kind == .numbered && !path.contains { Phrase($0.text).has(.condition) }
+        add(step)
+    }
+
+    private mutating func add(_ step: Instruction) {
+        var step: Instruction = step
+        let above: [String] = path.filter { $0.line < pending.first?.line ?? .max }.map(\.text)
+        step.text = above + document.passage(of: pending).text + step.text
+        step.shown += pending.map(\.lines)
+        steps.append(step)
+        pending = []
+    }
+
+    /// In characters. The first step below a longer lead-in has all of it.
+    private static let maxLead: Int = 400
+
+    /// Text after a step belongs to it, so that a warning is not shown too late. A checklist ends its step.
+    private mutating func attach(_ blocks: [Block]) {
+        pending += blocks
+        guard let first = pending.first else { return }
+        guard steps.last?.checklist.isEmpty == true else { return add([], title: first.title, at: first.line) }
+        steps[steps.count - 1].append(document.passage(of: pending))
         pending = []
     }
 }
 
 extension Phrase {
-    /// Such as "Kubernetes", "From a snapshot" or "Option B".
-    var isVariant: Bool {
-        consists(of: .platform) || begins(with: .means) || words.first == "for"
-            || begins(with: .option) && enumeration != nil
-    }
-
     /// Japanese and Korean put "if" at the end of its clause.
     fileprivate var hasTrailingCondition: Bool {
         words.contains { $0.first?.isEastAsian == true && Terms.condition.matches($0) }
     }
-
-    /// Whether what it introduces applies only sometimes.
-    var isBranch: Bool { isVariant || begins(with: .condition) || begins(with: .otherwise) }
 }

@@ -1,15 +1,17 @@
 /// Makes unique identifiers from titles.
 struct Names {
     var taken: Set<String> = []
+    /// The last number that each name was given.
+    var numbers: [String: Int] = [:]
 
     /// The first free name that one of the titles gives, or else a numbered one.
     mutating func make(from titles: String..., fallback: String) -> String {
         let candidates: [String] = titles.compactMap(Self.slug)
         let base: String = candidates.first ?? fallback
-        var (name, number): (String, Int) = (candidates.first { !taken.contains($0) } ?? base, 1)
+        var name: String = candidates.first { !taken.contains($0) } ?? base
         while !taken.insert(name).inserted {
-            number += 1
-            name = "\(base)-\(number)"
+            numbers[base, default: 1] += 1
+            name = "\(base)-\(numbers[base, default: 1])"
         }
         return name
     }

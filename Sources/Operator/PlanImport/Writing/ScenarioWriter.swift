@@ -26,19 +26,17 @@ struct ScenarioWriter {
     /// Other commands take scenarios with these names for moves between regions.
     private static let moves: Set<String> = ["failover", "failback", "switchover"]
 
-    /// `notes` are shown in the first step.
-    mutating func add(_ procedure: Procedure, objectives: [String], notes: [String]) {
+    mutating func add(_ procedure: Procedure, objectives: [String]) {
         let (id, steps): (String, [Instruction]) = (name(procedure), procedure.steps)
         var summary = ImportSummary.Scenario(id: id, line: procedure.line + 1, steps: steps.count)
         var (stepNames, runbook, needs): (Names, [String], [String]) = (Names(), [], [])
         var isInSession: Bool = false
         let unsettled: [Doubt] = steps.flatMap(\.doubts) + procedure.doubts
-        let opening: [String] = unsettled.isEmpty ? [] : [Self.warning] + procedure.doubts.map(\.note)
         let firstGuess: Int = steps.firstIndex { !$0.doubts.isEmpty || !procedure.doubts.isEmpty } ?? steps.count
         for (index, step) in steps.enumerated() {
             let name: String = stepNames.make(from: step.title, fallback: "step-\(index + 1)")
             let script = Script(of: step, in: document, isEnglish: isEnglish)
-            let warning: [String] = index == 0 ? opening + notes : []
+            let warning: [String] = index == 0 ? procedure.doubts.map(\.note) : []
             var body: [String] = needs + ["timeout: 1d", "uses: manual"]
             body += parameters(of: step, warning: warning).under("with")
             if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
@@ -68,8 +66,11 @@ struct ScenarioWriter {
             heading.lines.isEmpty
                 ? heading.title : document.text(of: heading, keepsMarker: false).stripped.joined(separator: " ")
         }
+        let circumstances: [Block] = procedure.section.children.filter { $0.role == .circumstance && !$0.isWork }
+            .flatMap(\.allBlocks)
         let head: [String] =
-            [titles.joined(separator: " / ")].text(of: "title") + procedure.description.text(of: "description")
+            [titles.joined(separator: " / ")].text(of: "title")
+            + document.passage(of: circumstances).text.text(of: "description")
         scenarios +=
             (head + objectives + runbook.under("runbook")).under(id) + [""]
         doubts += unsettled
@@ -78,7 +79,7 @@ struct ScenarioWriter {
 
     private mutating func name(_ procedure: Procedure) -> String {
         let own: String = Names.slug(procedure.title) ?? ""
-        let parent: String = Names.slug(procedure.headings.dropLast().last?.title ?? procedure.parent) ?? ""
+        let parent: String = Names.slug(procedure.parent) ?? ""
         let phrase = Phrase(procedure.title)
         let first: String =
             if parent.isEmpty { own } else if Phrase(own).consists(of: .procedure) {
@@ -92,10 +93,6 @@ struct ScenarioWriter {
 
     /// An agent has at most 256, including its built-in steps. Further commands are only shown.
     private static let maxHooks: Int = 200
-
-    /// A doubt about a later step must be known before the first is carried out.
-    private static let warning: String =
-        "REVIEW: Do not start before you have compared this scenario with the document. The import had to guess its steps."
 
     private func parameters(of step: Instruction, warning: [String]) -> [String] {
         let text: [String] =

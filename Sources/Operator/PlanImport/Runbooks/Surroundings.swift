@@ -1,0 +1,275 @@
+/// Gives a procedure what a reader of the document would see around it.
+///
+/// Another section becomes orders only if the document or its owner says that it applies. Otherwise the operator decides:
+/// it is offered as one step, quoted, or at least named before the first step.
+struct Surroundings {
+    /// In bytes, for all scenarios together: a plan has at most 1 MiB. What does not fit is named.
+    private static let maxRepeated: Int = 300 << 10
+    /// In bytes. More background would hide the steps.
+    private static let maxQuoted: Int = 4000
+    private static let maxNamed: Int = 15
+
+    private let document: Markdown
+    private let answers: Answers
+    private let procedures: [Procedure]
+    private let references: References
+    /// In bytes, for each scenario.
+    private let budget: Int
+    /// The first lines of the blocks that are in a procedure.
+    private let taken: Set<Int>
+    /// By the line of the first of them.
+    private var neighbours: [Int?: [Neighbour]] = [:]
+
+    /// A section next to a procedure, or next to one of its ancestors.
+    private struct Neighbour {
+        enum Treatment {
+            /// A step before, or after, the procedure.
+            case before, after
+            /// A step on the side of the procedure on which it stands.
+            case inPlace
+            /// It is quoted.
+            case warning, background
+            case named
+        }
+
+        let section: Section
+        let treatment: Treatment
+        /// Whether the document or its owner says that it applies to every procedure.
+        let isStated: Bool
+        let size: Int
+    }
+
+    init(of procedures: [Procedure], in top: Section, of document: Markdown, answers: Answers) {
+        (self.document, self.answers, self.procedures) = (document, answers, procedures)
+        budget = (Self.maxRepeated - document.size(of: document.blocks) / 2) / procedures.count
+        references = References(in: top, of: document)
+        taken = Set(procedures.flatMap(\.section.content).map(\.line))
+        for parent in procedures.flatMap(\.ancestors) where neighbours[parent.children.first?.line] == nil {
+            neighbours[parent.children.first?.line] = parent.children.compactMap(neighbour)
+        }
+    }
+
+    private func neighbour(_ section: Section) -> Neighbour? {
+        let answer = SectionUse(SectionUse.question(about: section), in: answers)
+        let (blocks, role): ([Block], Role) = (section.allBlocks, section.role)
+        let treatment: Neighbour.Treatment
+        if answer == .omitted || section.phrase.has("of_contents toc")
+            || section.evidence == .nothing && role != .warning && !section.isLabel
+        {
+            return nil
+        } else if blocks.contains(where: { taken.contains($0.line) }) {
+            treatment = .named
+        } else if answer == nil, section.isLooseStage {
+            treatment = .inPlace
+        } else if answer == .before || answer == nil && section.opens {
+            treatment = .before
+        } else if answer == .after || section.closes {
+            treatment = .after
+        } else if role == .warning || section.evidence < .commands && blocks.contains(where: document.warns) {
+            treatment = .warning
+        } else if ![.reference, .routine, .drill].contains(role)
+            || section.phrase.has("principles priorit* notes assumptions")
+        {
+            treatment = .background
+        } else if section.evidence >= .advice {
+            treatment = .named
+        } else {
+            return nil
+        }
+        let isStated: Bool = answer != nil || Phrase(section.title).isUniversal
+        return Neighbour(section: section, treatment: treatment, isStated: isStated, size: document.size(of: blocks))
+    }
+
+    func completing(_ procedure: Procedure) -> Procedure {
+        var frame = Frame(budget: budget)
+        let own: Set<Int> = Set(procedure.section.content.map(\.line))
+        let (start, path): (Int, Set<Int>) = (
+            own.min() ?? procedure.line, Set((procedure.ancestors + [procedure.section]).compactMap(\.heading?.line))
+        )
+        var background: [Neighbour] = []
+        for parent in procedure.ancestors {
+            introduce(parent, besides: own, to: &frame)
+            let peers: [Procedure] = procedures.filter {
+                $0.purpose == .recovery && $0.ancestors.contains { $0.line == parent.line }
+            }
+            let isOnly: Bool = peers.count == 1 && procedure.purpose == .recovery
+            var after: [Instruction] = []
+            for other in neighbours[parent.children.first?.line] ?? []
+            where !own.contains(other.section.line) && !path.contains(other.section.line) {
+                let (section, isAbove): (Section, Bool) = (other.section, other.section.line < start)
+                // One incident is no part of another.
+                if other.treatment == .named, section.role == .incident, procedure.section.role == .incident {
+                    continue
+                }
+                let isFirst: Bool = other.treatment == .inPlace ? isAbove : other.treatment == .before
+                let isInPlace: Bool = isAbove == isFirst
+                let applies: Bool =
+                    other.isStated && procedure.purpose != .routine
+                    || (isInPlace || section.phrase.isPrecondition) && (procedure.purpose == .recovery || peers.isEmpty)
+                guard [.before, .after, .inPlace].contains(other.treatment), applies, frame.affords(other.size) else {
+                    background.append(other)
+                    continue
+                }
+                let steps: [Instruction] = steps(
+                    of: section,
+                    isSure: other.isStated || isOnly && isInPlace && section.isPlainStage
+                )
+                if isFirst { frame.before += steps } else { after += steps }
+            }
+            frame.after = after + frame.after
+        }
+        var completed: Procedure = procedure
+        for index in completed.steps.indices {
+            for target in references.targets(of: completed.steps[index])
+            where !own.contains(target.line) && !path.contains(target.line) && frame.cited.insert(target.line).inserted
+            {
+                let size: Int = document.size(of: target.allBlocks)
+                completed.steps[index].text += ["", "For reference, see \(target.citation) in the document."]
+                guard size <= Self.maxQuoted, frame.affords(size) else { continue }
+                completed.steps[index].text += document.quotation(of: target.allBlocks)
+            }
+        }
+        quote(background, near: start, to: &frame)
+        for blocks in lateWarnings(in: procedure) + references.settings(for: procedure)
+        where frame.affords(document.size(of: blocks)) {
+            frame.quoted.append(blocks)
+        }
+        completed.steps = briefing(frame, at: procedure.line) + frame.before + completed.steps + frame.after
+        return completed
+    }
+
+    /// What is collected around one procedure.
+    private struct Frame {
+        var budget: Int
+        var before: [Instruction] = []
+        var after: [Instruction] = []
+        var quoted: [[Block]] = []
+        var named: [Section] = []
+        var cited: Set<Int> = []
+
+        mutating func affords(_ size: Int) -> Bool {
+            guard size <= budget else { return false }
+            budget -= size
+            return true
+        }
+    }
+
+    /// The text between a heading and its first subsection.
+    private func introduce(_ parent: Section, besides own: Set<Int>, to frame: inout Frame) {
+        var text: Section = parent
+        (text.blocks, text.children) = (parent.blocks.filter { !own.contains($0.line) }, [])
+        // The other rows of a table of failures are no introduction.
+        if text.blocks.count < parent.blocks.count {
+            text.blocks.removeAll { taken.contains($0.line) || $0.kind == .tableHeader }
+        }
+        guard text.blocks.contains(where: { $0.lines.contains(where: document.hasText) }) else { return }
+        guard frame.affords(document.size(of: text.blocks)) else { return frame.named.append(parent) }
+        if document.evidence(in: text.blocks) >= .commands, !text.blocks.contains(where: { taken.contains($0.line) }) {
+            frame.before.append(document.choice(among: [text], title: text.title))
+        } else {
+            frame.quoted.append(text.ownBlocks)
+        }
+    }
+
+    private func steps(of section: Section, isSure: Bool) -> [Instruction] {
+        if isSure {
+            var parent = Section(text: [], evidence: .nothing)
+            parent.children = [section]
+            return StepReader.steps(of: parent, in: document, answers: answers)
+        }
+        var step: Instruction = document.choice(among: [section], title: section.title)
+        let text: String =
+            "\"\(section.title)\" is a separate section. Skip it where it does not apply, or is done already."
+        step.doubts = [Doubt(line: section.line, text: text, question: SectionUse.question(about: section))]
+        return [step]
+    }
+
+    /// Warnings come first, then the nearest sections.
+    private func quote(_ others: [Neighbour], near line: Int, to frame: inout Frame) {
+        var room: Int = Self.maxQuoted
+        let rank: (Neighbour) -> (Int, Int) = { ($0.treatment == .warning ? 0 : 1, abs($0.section.line - line)) }
+        for other in others.sorted(by: { rank($0) < rank($1) }) {
+            let isNeeded: Bool = other.section.role == .warning || other.treatment == .before
+            if other.treatment != .named, isNeeded || other.size <= room, frame.affords(other.size) {
+                room -= other.size
+                frame.quoted.append(other.section.allBlocks)
+            } else {
+                frame.named.append(other.section)
+            }
+        }
+    }
+
+    /// A reader sees a warning below the steps before starting. An operator would see it too late.
+    private func lateWarnings(in procedure: Procedure) -> [[Block]] {
+        guard let second = procedure.steps.dropFirst().first?.line else { return [] }
+        return procedure.section.descendants.flatMap { section -> [[Block]] in
+            if section.line > procedure.steps[0].line, section.role == .warning {
+                return [section.allBlocks]
+            }
+            let tail: [Block] = section.blocks.reversed().prefix { $0.kind != .numbered }.reversed()
+            let isLate: Bool =
+                tail.count < section.blocks.count && tail.contains { $0.line > second && document.warns($0) }
+            return isLate ? [(section.heading.map { [$0] } ?? []) + tail] : []
+        }
+    }
+
+    /// The first step, unless there is nothing to say.
+    private func briefing(_ frame: Frame, at line: Int) -> [Instruction] {
+        var step = Instruction(title: "Read first", line: line, text: [])
+        for blocks in frame.quoted.sorted(by: { $0[0].line < $1[0].line }) {
+            step.text.append("From line \(blocks[0].line + 1):")
+            step.text += document.quotation(of: blocks)
+        }
+        if !frame.named.isEmpty {
+            step.text.append("Not in this scenario. Check in the document whether you need one of these, and when:")
+            step.text += frame.named.prefix(Self.maxNamed).sorted { $0.line < $1.line }.map { "- \($0.citation)" }
+            if frame.named.count > Self.maxNamed { step.text.append("- \(frame.named.count - Self.maxNamed) more") }
+        }
+        guard !step.text.isEmpty else { return [] }
+        step.text = ["Read this context before you start. The procedure begins with the next step.", ""] + step.text
+        return [step]
+    }
+}
+
+extension Section {
+    fileprivate var citation: String { "\"\(title.prefix(100))\" (line \(line + 1))" }
+    fileprivate var content: [Block] { blocks + children.flatMap(\.allBlocks) }
+
+    /// Whether it says what to do in an incident, but not when.
+    fileprivate var isLooseStage: Bool {
+        role == .circumstance
+            ? evidence >= .commands && !phrase.has("prevent* expected")
+            : (role == .action || role == .body) && isWork && !phrase.has("backup* details")
+    }
+
+    /// Whether its heading names no other occasion, as "Before an upgrade" does.
+    fileprivate var isPlainStage: Bool {
+        phrase.isPrecondition
+            || phrase.consists(
+                of: .before,
+                .after,
+                .preparation,
+                .verification,
+                .procedure,
+                .recovery,
+                .checklist,
+                "immediate safety checks tasks"
+            )
+    }
+}
+
+extension Markdown {
+    /// About as many bytes as the blocks take in a draft, where each line is indented.
+    fileprivate func size(of blocks: [Block]) -> Int {
+        blocks.reduce(0) { lines[$1.lines].reduce($0) { $0 + $1.utf8.count + 16 } }
+    }
+
+    fileprivate func warns(_ block: Block) -> Bool {
+        !block.isInTable
+            && sentences(in: block.lines).contains { sentence in
+                let phrase: Phrase = sentence.phrase
+                return phrase.forbids || [Terms.warning, .before, "important*"].contains(where: phrase.begins)
+                    || sentence.text.unicodeScalars.contains("⚠")
+            }
+    }
+}
