@@ -5,7 +5,7 @@ import Domain
 /// A condition is one or more terms joined by `and` and `or`; there are no parentheses, and `and` binds more tightly than
 /// `or`, so that `a and b or c` means "both a and b, or else c". A term is one of
 ///
-/// - `PATH`: the value exists and is neither empty, `false`, `no` nor `0`;
+/// - `PATH`: the value exists and is neither empty, `false`, `no` nor `0`, in any case;
 /// - `not PATH`: the contrary;
 /// - `PATH == "TEXT"`, `PATH != "TEXT"`: the value is, or is not, exactly the text. A value that is missing is an empty
 ///   text.
@@ -51,7 +51,7 @@ extension Condition.Term {
         }
     }
 
-    private static func isTrue(_ value: String) -> Bool { !["", "false", "no", "0"].contains(value) }
+    private static func isTrue(_ value: String) -> Bool { !["", "false", "no", "0"].contains(value.lowercased()) }
 }
 
 /// Why the text of a condition cannot be read.

@@ -7,7 +7,7 @@ import Testing
     static let scope: TemplateScope = {
         var scope = TemplateTests.step
         scope.endings = ["a": .succeeded, "b": .failed, "c": .skipped]
-        scope.outputs = ["a": ["yes": "42", "empty": "", "off": "false", "host": "db"]]
+        scope.outputs = ["a": ["yes": "42", "empty": "", "off": "false", "host": "db", "python": "False"]]
         return scope
     }()
 
@@ -22,6 +22,7 @@ import Testing
         ("steps.a.outputs.yes", true),
         ("steps.a.outputs.empty", false),
         ("steps.a.outputs.off", false),
+        ("steps.a.outputs.python", false),
         ("steps.a.outputs.missing", false),
         (#"steps.a.outputs.missing == """#, true),
         (#"target == "west""#, true),
