@@ -23,7 +23,8 @@ hooks:
       postgres pg_restore --create --clean --if-exists <"$set/blog.dump"
       # Only uploads/ is restored: this directory also holds the plan, and the journal in .holdfast.
       tar -xf "$set/uploads.tar" -C "$files" uploads
-      echo "::output recovery_point=$(date --utc --reference "$set/blog.dump" +%FT%TZ)"
+      point=$(date --utc --reference "$set/blog.dump" +%FT%TZ)
+      echo "::output recovery_point=$point"
   stop-web:
     command: [docker, compose, stop, web]
   keep-current:
