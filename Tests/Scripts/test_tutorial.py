@@ -1,8 +1,11 @@
 """How the output in tutorials is compared and captured."""
 
+import tempfile
 import unittest
+from pathlib import Path
 
-from testbed.support.tutorial import captured, missing
+from testbed.support.programs import Failure
+from testbed.support.tutorial import Page, captured, missing
 
 
 class OutputTests(unittest.TestCase):
@@ -24,3 +27,26 @@ class OutputTests(unittest.TestCase):
         output = "starting\nshop-1 has passed (2s)\n"
         self.assertEqual(captured("…\nshop-1 passed (1s)\n", output), "…\nshop-1 has passed (2s)\n")
         self.assertEqual(captured("", output), output)
+
+
+class PageTests(unittest.TestCase):
+    TEXT = "```\nprepare\n```\n\n```\ncheck printapp\n```\n\n```text\n…\nprintapp is guarded\n```\n"
+
+    def setUp(self):
+        self.file = Path(self.enterContext(tempfile.TemporaryDirectory()), "page.md")
+        self.file.write_text(self.TEXT)
+        self.page = Page(str(self.file), {"printapp": "shop"})
+        self.page.rewrites = False
+
+    def test_output_is_compared_with_the_names_of_the_page(self):
+        self.page.expect_output("check shop", "done\nshop is guarded\n")
+        self.assertRaisesRegex(Failure, "out of date", self.page.expect_output, "check", "shop is watched\n")
+        self.assertEqual(self.file.read_text(), self.TEXT)
+
+    def test_a_command_without_shown_output_fails(self):
+        self.assertRaisesRegex(Failure, "shows the output", self.page.expect_output, "prepare", "")
+
+    def test_rewrite_changes_only_the_output(self):
+        self.page.rewrites = True
+        self.page.expect_output("check", "done\nshop is watched\n")
+        self.assertEqual(self.file.read_text(), self.TEXT.replace("guarded", "watched"))

@@ -55,14 +55,47 @@ def merged(document: str, addition: str) -> str:
     return document
 
 
-class Tutorial:
-    def __init__(self, name: str, host: Host, directory: str = ".", replacing: dict[str, str] | None = None) -> None:
+class Page:
+    """The output that a tutorial shows. A suite that runs the commands in its own way passes their output to `expect_output`."""
+
+    def __init__(self, name: str, replacing: dict[str, str] | None = None) -> None:
         """`replacing` maps examples of the page to what the testbed has in their place."""
         self.page: Path = DEPLOY / "guide/start" / name
-        self.host: Host = host
-        self.directory: str = directory
         self.replacing: dict[str, str] = replacing or {}
         self.rewrites: bool = os.environ.get("REWRITE") == "1"
+
+    def expect_output(self, command: str, output: str) -> None:
+        """`command` is the beginning of a code block, with the names of the page or those of the testbed."""
+        text: str = self.page.read_text()
+        blocks: list[re.Match[str]] = [block for block in BLOCK.finditer(text)
+                                       if block[3] is not None and block[2].startswith(self.as_example(command))]
+        expect(len(blocks) == 1, f"{self.page.name} shows the output of `{command}` once")
+        updated: str = self.compared(blocks[0], self.as_example(output))
+        if self.rewrites:
+            self.page.write_text(text.replace(blocks[0][0], updated))
+
+    def as_example(self, text: str) -> str:
+        for example, real in self.replacing.items():
+            text = text.replace(real, example)
+        return text
+
+    def compared(self, block: re.Match[str], output: str) -> str:
+        """Returns the block with this output. Except in a rewrite, it fails if the block shows anything else."""
+        _, code, shown = block.groups()
+        if shown is None:
+            return block[0]
+        if not self.rewrites and (lines := missing(shown, output)):
+            raise Failure("\n".join([f"{self.page.name} is out of date (REWRITE=1 updates it). It shows:", *lines, "but the output is:", output]))
+        return f"```\n{code}```\n\n```text\n{captured(shown, output)}```\n"
+
+
+class Tutorial(Page):
+    """Also runs the commands, exactly as they are written."""
+
+    def __init__(self, name: str, host: Host, directory: str = ".", replacing: dict[str, str] | None = None) -> None:
+        super().__init__(name, replacing)
+        self.host: Host = host
+        self.directory: str = directory
 
     def follow(self, *steps: int) -> None:
         """Runs the sections with these numbers."""
@@ -82,11 +115,8 @@ class Tutorial:
         if language == "yaml":
             self.write(code)
             return block[0]
-        expected: str = shown or ""
-        output: str = "".join(self.type(command, expected) for command in code.replace("\\\n", "").splitlines())
-        if not self.rewrites and (lines := missing(expected, output)):
-            raise Failure("\n".join([f"{self.page.name} is out of date (REWRITE=1 updates it). It shows:", *lines, "but the output is:", output]))
-        return block[0] if shown is None else f"```\n{block[2]}```\n\n```text\n{captured(shown, output)}```\n"
+        output: str = "".join(self.type(command, shown or "") for command in code.replace("\\\n", "").splitlines())
+        return self.compared(block, output)
 
     def write(self, code: str) -> None:
         comment, text = code.split("\n", 1)
@@ -100,9 +130,7 @@ class Tutorial:
         end: float = time.monotonic() + (SETTLING_SECONDS if REPEATED.fullmatch(command) else 0)
         while True:
             answer: Answer = self.host.type(f"exec 2>&1; cd {self.directory} && {command}")
-            output: str = answer.text
-            for example, real in self.replacing.items():
-                output = output.replace(real, example)
+            output: str = self.as_example(answer.text)
             if time.monotonic() >= end or answer.code == DONE and not missing(expected, output):
                 answer.must_be(DONE)
                 return output

@@ -21,7 +21,8 @@ def passes(binaries: str, name: str) -> bool:
     print(f"== {name}", flush=True)
     with tempfile.TemporaryDirectory(prefix="holdfast-stacks-") as work:
         path = f"{work}:{binaries}:/usr/sbin:/usr/bin:/sbin:/bin"
-        environment = ENVIRONMENT | {"HOME": work, "PATH": path, "PYTHONPATH": os.environ["PYTHONPATH"]}
+        inherited = {key: os.environ[key] for key in ("PYTHONPATH", "REWRITE") if key in os.environ}
+        environment = ENVIRONMENT | inherited | {"HOME": work, "PATH": path}
         command = [*APART, str(BUILD / "python/bin/python3"), "-Bm", f"testbed.suites.stacks.{SCENARIOS[name]}", binaries, name]
         return subprocess.run(command, stdin=subprocess.DEVNULL, cwd=work, env=environment, check=False).returncode == 0
 

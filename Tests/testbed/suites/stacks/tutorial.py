@@ -23,7 +23,9 @@ from testbed.support import claims
 from testbed.support.answer import DONE, FAILED, USAGE, expect
 from testbed.support.claims import prove
 from testbed.support.programs import Failure, Program, run
+from testbed.support.tutorial import Page
 
+PAGE: Page = Page("aws.md", {"printapp": "shop", "10.1.255.": "10.1.0.", "10.2.255.": "10.2.0."})
 PLAN: str = """version: 1
 application: shop
 objectives: {rto: 1h, rpo: 15m}
@@ -95,20 +97,21 @@ class Team:
         servers.start_standby()
         self.wait_for_write(self.home)
 
-    def follow_check(self) -> None:
-        """Types only what `holdfast check` names."""
-        typed: list[str] = []
+    def follow_check(self) -> dict[str, str]:
+        """Types only what `holdfast check` names, and returns the output of each command."""
+        typed: dict[str, str] = {}
 
         def progress() -> object:
             view = self.desk.type("holdfast check --output json").view
             return None if view["obstacles"] or view.get("next") in typed else view
 
         while command := claims.wait_for("the next step", progress, seconds=300, pause=1).get("next"):
-            typed.append(command)
             if command.endswith(" connect"):
                 self.tunnels = Program(command.split(), self.logs / "connect.log", self.work)
+                typed[command] = ""
             else:
-                self.desk.do(command)
+                typed[command] = self.desk.do(f"exec 2>&1; {command}")
+        return typed
 
     def stack(self, arguments: str) -> str:
         return self.desk.do(f"acme/aws/stack {arguments}")
@@ -116,8 +119,10 @@ class Team:
     def host(self, address: str) -> Machine:
         return self.instances.at(address)[1]
 
-    def wait_until_ready(self) -> None:
-        wait_for("readiness", lambda: self.desk.type("holdfast check").code == DONE)
+    def wait_until_ready(self) -> str:
+        """Returns the output of `holdfast check`."""
+        return claims.wait_for("readiness", lambda: (answer := self.desk.type("holdfast check")).code == DONE and answer.text,
+                               seconds=300, pause=1)
 
     @staticmethod
     def wait_for_write(host: Machine) -> None:
@@ -139,14 +144,19 @@ def the_printed_commands_guard_the_shop(team: Team) -> None:
     team.desk.write("shop.yaml", PLAN)
     team.desk.write("agent.yaml", AGENT)
     team.desk.write("owner.dsn", "host=10.1.0.40 dbname=shop user=postgres password={{owner}}\n")
-    team.desk.do(f"holdfast init acme --from shop.yaml --aws automatic --agent {EAST}=agent.yaml --agent {WEST}=agent.yaml "
-                 f"--network {application_network(EAST, 1)} --network {application_network(WEST, 2)} --network {WITNESS}=10.3.0.0/27")
+    PAGE.expect_output("holdfast init", team.desk.do(
+        f"holdfast init acme --from shop.yaml --aws automatic --agent {EAST}=agent.yaml --agent {WEST}=agent.yaml "
+        f"--network {application_network(EAST, 1)} --network {application_network(WEST, 2)} --network {WITNESS}=10.3.0.0/27"))
+    PAGE.expect_output("holdfast render-stack", team.desk.type("holdfast render-stack --dir acme 2>&1").must_be(FAILED).text)
     for host in team.home, team.away:
         team.desk.write(f"acme/files/{host.site.name}/main.dsn", f"host={host.address} dbname=shop user=holdfast password=secret\n")
     began = time.monotonic()
-    team.follow_check()
+    typed = team.follow_check()
     team.wait_for_write(team.home)
     print(f"   writes waited {[round(one, 1) for one in pauses(team.home, began)]} s", flush=True)
+    for command in "acme/aws/stack deploy", "acme/aws/stack fence install shop 10.1.0.5 owner.dsn":
+        PAGE.expect_output(command, typed[command])
+    PAGE.expect_output("holdfast check", team.wait_until_ready())
 
 
 def a_crashed_host_comes_back_with_its_state(team: Team) -> None:
