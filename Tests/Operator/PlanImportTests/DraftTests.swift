@@ -66,7 +66,7 @@ struct DraftTests {
         ),
         ("## Host loss\n| Step | Action |\n|-|-|\n| 1 | Order |\n| 2 | Boot |", "host-loss: order boot"),
         ("## Risks\n| Scenario | Response |\n|-|-|\n| Fire | Leave |", "fire: fire"),
-        ("## 🔥 Caída\r\n1. Größe prüfen\r\n## 恢复\r\n1. 停止", "caida: grosse-prufen; scenario-2: step-1"),
+        ("## 🔥 Caída\r\n1. Größe prüfen\r\n## 恢复\r\n1. 停止", "caida: grosse-prufen; scenario-2: step-2"),
         ("## Failover\n- [ ] One\n- [ ] Two", "manual-failover: failover"),
         ("We hope for the best.", "recovery: follow-document"),
     ])
