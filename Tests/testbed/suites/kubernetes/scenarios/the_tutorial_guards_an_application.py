@@ -166,7 +166,7 @@ def uninstalling_out_of_order_is_refused(testbed):
 
 def planned_moves_lose_nothing(testbed):
     with testbed.shop.load() as load:
-        for line, target in zip(guide.commands(guide.TUTORIAL, "Try it"), [testbed.west, testbed.east], strict=True):
+        for line, target in zip(guide.commands(guide.TUTORIAL, "6. "), [testbed.west, testbed.east], strict=True):
             type_in(testbed, line)
             load.wait_for_write(target.name)
             expect_served_by(testbed, target)
