@@ -6,8 +6,8 @@ import Runbook
 ///
 /// A draft may be incomplete, but must not mislead. ``Source`` cleans the text, ``Section`` outlines it, and
 /// ``ProcedureSearch`` chooses the parts that become scenarios. ``StepReader`` cuts each into steps without dropping or
-/// moving text, and ``Surroundings`` adds its context. Each guess is a ``Doubt``, which is noted at its place unless the
-/// owner has answered its question. ``SectionMap`` accounts for every line.
+/// moving text, and ``Surroundings`` adds its context. Each guess is a ``Doubt``, which is noted at its place unless
+/// the owner has answered its question. ``SectionMap`` accounts for every line.
 package struct Draft {
     package private(set) var plan: String = ""
     /// `nil` if there are neither commands nor backups.

@@ -3,7 +3,8 @@ import PlanImport
 import TestSupport
 import Testing
 
-/// Whatever the import makes of a heading, these hold. Each § becomes a word with a number that rises through the document.
+/// Whatever the import makes of a heading, these hold. Each § becomes a word with a number that rises through the
+/// document.
 struct FidelityTests {
     private static let headings = [
         "Step 1: §", "Step 2: §", "2. Load §", "Verify §", "Before you begin §", "Rollback §", "Symptoms §", "Notes §",
@@ -29,6 +30,37 @@ struct FidelityTests {
         let titles = text.fields(separatedBy: "\n").filter { $0.hasPrefix("## ") }.flatMap(numbers)
         let shown = try #require(try scenarios(of: text).last).joined().flatMap(numbers)
         #expect(Set(titles).isSubset(of: shown), "\(text)")
+    }
+
+    @Test(arguments: [bodies[1], bodies[5], "The key § is needed."]) func everySectionIsShownOrNamed(body: String)
+        throws
+    {
+        let others = Self.headings + Array(repeating: "Backup file §", count: 18)
+        let text = numbered(others.map { "## \($0)\n\(body)\n\n" }.joined() + "## Host loss\n1. Boot")
+        let titles = text.fields(separatedBy: "\n").filter { $0.hasPrefix("## ") }.flatMap(numbers)
+        for scenario in try scenarios(of: text) {
+            #expect(Set(titles).subtracting(scenario.joined().flatMap(numbers)) == [])
+        }
+    }
+
+    @Test(arguments: [
+        "## Failover\n### 2.1 Steps\n1. Stop\n### 2.2 Toolbox\n```sh\nmake wipe\n```",
+        "## Host loss\n### Steps\n1. Stop\n### Commands\n```sh\nmake wipe\n```",
+        "## Recovery aids\n1. Eraser: `wipe.py`\n2. Loader: `fill.py`",
+    ])
+    func textWithoutAStatedPlaceIsNoOrder(body: String) throws {
+        let step = try #require(try scenarios(of: body).joined().last).joined()
+        #expect(step.contains("wipe") && step.contains("REVIEW") && step.contains("only what applies"))
+    }
+
+    @Test(arguments: [
+        "## Procedures\n### Pre-recovery\n- [ ] q1q\n### Execution\n1. Run\n### Post-recovery\n- [ ] q3q",
+        "## Failover\n### Before any recovery\n- [ ] q1q\n### Steps\n1. Run\n### After any recovery\n- [ ] q3q",
+    ])
+    func sharedChecklistsOfAnotherChapterAreOffered(chapter: String) throws {
+        let steps = try #require(try scenarios(of: "## Host loss\n1. Run q2q\n\(chapter)").first).suffix(3)
+        #expect(steps.map { $0.flatMap(numbers) } == [[1], [2], [3]])
+        #expect(steps.map { $0.joined().contains("Skip it") } == [true, false, true])
     }
 
     @Test(arguments: bodies) func everyStepShowsTheHeadingAboveIt(body: String) throws {

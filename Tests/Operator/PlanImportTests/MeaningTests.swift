@@ -87,6 +87,8 @@ struct MeaningTests {
             "host-loss: enable-banner boot disable-banner"
         ),
         ("## Alku\n1. Yksi\n## Loppu\n2. Kaksi", "shop-dr-plan: yksi kaksi"),
+        ("## Host loss\n1. For a VM, boot\n2. For metal, order\n3. Test", "host-loss: for-vm test"),
+        ("## Host loss\n1. Boot\n## Document status\n- Edition: 2\n- Review: May\n- Owner: Ada", "host-loss: boot"),
         ("## Fire\n## Step 1: Run\n## Flood\n## Step 1: Swim", "fire: run; flood: swim"),
         ("## Host loss\n1. Load the dump\n## Audience\n1. The staff\n2. The board", "host-loss: load-dump"),
         ("## Host loss\n1. Boot\n### What not to do\n1. Delete it", "host-loss: boot"),
@@ -163,6 +165,14 @@ struct MeaningTests {
     func hookFailsUnlessStructureShowsItIsLiteral(body: String) throws {
         let commands = try #require(try draft("## Host loss\n\(body)").commands)
         #expect(commands.ranges(of: "exit 1").count == commands.ranges(of: "timeout:").count)
+    }
+
+    @Test(arguments: [
+        "RTO: 2-4 hours", "RTO: 30 min to 4h", "RTO/RPO: 2-4h / 1h", "| Part | RTO |\n|-|-|\n| Web | 2–4h |",
+    ])
+    func upperEndOfARangeIsNoted(body: String) throws {
+        let summary = try draft(body).summary
+        #expect(summary.objectives["rto"] == "4h" && summary.doubts.count { $0.text.contains("range") } == 1)
     }
 
     @Test func sharedSectionIsOfferedUntilItsUseIsAnswered() throws {

@@ -51,6 +51,9 @@ struct ObjectiveChoice {
                 )
             } else {
                 taken.append((kind, value, chosen.line))
+                guard chosen.isUpperEnd, answer == nil else { continue }
+                let text: String = "The \(kind.rawValue) of \(owner) is a range. Its upper end, \(value.text), is set."
+                doubts.append(Doubt(line: chosen.line, text: text, question: question))
             }
         }
     }
@@ -89,16 +92,12 @@ extension ObjectiveReader {
             let lines: Set<Int> = procedure.lines.subtracting(introduction)
             let names: [String] = procedure.headings.compactMap { Names.slug($0.title) }
             return stated.compactMap { objective in
+                var objective: StatedObjective = objective
                 if case .subject(let subject) = objective.scope, let name = Names.slug(subject), names.contains(name) {
-                    return StatedObjective(
-                        kind: objective.kind,
-                        value: objective.value,
-                        line: objective.line,
-                        scope: .plain
-                    )
+                    objective.scope = .plain
+                    return objective
                 }
                 guard lines.contains(objective.line) else { return nil }
-                var objective: StatedObjective = objective
                 if objective.scope != .other, ways.contains(where: { $0.contains(objective.line) }) {
                     objective.scope = .qualified
                 }

@@ -3,6 +3,7 @@ struct StatedDuration {
     private(set) var value: Duration
     /// Its tokens.
     private(set) var range: Range<Int>
+    private(set) var isUpperEnd: Bool = false
 
     /// Words, numbers with their separators, and the punctuation that affects their meaning.
     static func tokens(of text: String) -> [String] {
@@ -41,6 +42,7 @@ struct StatedDuration {
                 continue
             }
             last.value = isSum ? last.value + next.value : next.value
+            last.isUpperEnd = last.isUpperEnd || next.isUpperEnd || !isSum
             last.range = last.range.lowerBound..<index
             found.append(last)
         }
@@ -55,7 +57,8 @@ struct StatedDuration {
         if rest.first.map(Self.spans.contains) == true, let other = rest.dropFirst().first.flatMap(Self.number) {
             // "twenty-four", or "2-4".
             guard other > number || Self.numerals[tokens[start]] != nil else { return nil }
-            number = other > number ? other : number + other
+            isUpperEnd = other > number
+            number = isUpperEnd ? other : number + other
             rest = rest.dropFirst(2)
         }
         if rest.first == "-" || number == 0.5 && ["a", "an"].contains(rest.first) { rest.removeFirst() }

@@ -25,6 +25,8 @@ struct StatedObjective {
     let value: Duration?
     let line: Int
     var scope: Scope
+    /// Whether the document gives a range that ends with the value.
+    var isUpperEnd: Bool = false
 }
 
 /// Finds the objectives in sentences, lists, headings and tables, in the order of the document.
@@ -115,7 +117,13 @@ struct ObjectiveReader {
             let used: Set<Int> = Set((mentions.map(\.range) + durations.map(\.range)).joined())
             let isPlain: Bool = tokens.indices.allSatisfy { used.contains($0) || isNeutral(tokens[$0]) }
             return zip(mentions, durations).map {
-                StatedObjective(kind: $0.kind, value: $1.value, line: line, scope: isPlain ? .plain : .qualified)
+                StatedObjective(
+                    kind: $0.kind,
+                    value: $1.value,
+                    line: line,
+                    scope: isPlain ? .plain : .qualified,
+                    isUpperEnd: $1.isUpperEnd
+                )
             }
         }
         var prefix: [String] = Array(tokens[..<first.range.lowerBound].drop { $0.first?.isNumber == true })
@@ -153,7 +161,9 @@ struct ObjectiveReader {
             && !after.contains { Self.others.matches($0) || Self.reservations.matches($0) }
         let scope: StatedObjective.Scope =
             before.contains(where: Self.others.matches) && durations.count == 1 ? .other : isPlain ? .plain : .qualified
-        return durations.map(\.value).unique.map { StatedObjective(kind: kind, value: $0, line: line, scope: scope) }
+        return durations.map(\.value).unique.map {
+            StatedObjective(kind: kind, value: $0, line: line, scope: scope, isUpperEnd: first.isUpperEnd)
+        }
     }
 
     private func inRow(_ header: [String], _ cells: [String], at line: Int, topic: Kind?) -> [StatedObjective] {

@@ -47,8 +47,8 @@ struct Script {
         }
     }
 
-    /// Whether it is one command of lower-case words, options and paths. Any number, capital or address may be an example,
-    /// a second command may be an alternative, and a comment after the first may stand for a step.
+    /// Whether it is one command of lower-case words, options and paths. Any number, capital or address may be an
+    /// example, a second command may be an alternative, and a comment after the first may stand for a step.
     var isPlain: Bool {
         let rest: ArraySlice<String> = lines.drop { $0.stripped.hasPrefix("#") }
         guard rest.count == 1, let command = rest.first, !command.contains("://") else { return false }
@@ -155,7 +155,8 @@ struct Script {
         return found.compactMap(\.self)
     }
 
-    /// Whether a statement stands where the shell expects a command, before any string or here-document that spans lines.
+    /// Whether a statement stands where the shell expects a command, before any string or here-document that spans
+    /// lines.
     private static func hasBareSQL(_ code: [String]) -> Bool {
         code.prefix { line in
             !line.contains("<<") && "\"'".allSatisfy { quote in line.count { $0 == quote }.isMultiple(of: 2) }

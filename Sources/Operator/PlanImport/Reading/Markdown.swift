@@ -105,7 +105,8 @@ struct Markdown {
         return zip(header, cells).map { "\($0): \($1)" }
     }
 
-    /// A block reaches to the next one: the parser has no nodes for link definitions, and no position for some paragraphs.
+    /// A block reaches to the next one: the parser has no nodes for link definitions, and no position for some
+    /// paragraphs.
     private static func tiling(_ blocks: [Block], _ range: Range<Int>) -> [Block] {
         var ordered: [Block] = []
         for block in blocks where range.contains(block.line) && block.line >= ordered.last?.line ?? 0 {

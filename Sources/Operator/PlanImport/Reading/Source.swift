@@ -1,8 +1,8 @@
 import Domain
 import Runbook
 
-/// The lines of a document as plain Markdown: without what exports from wikis add, without characters that YAML forbids,
-/// and without secrets, since a plan is journalled and shown. Each line keeps its number.
+/// The lines of a document as plain Markdown: without what exports from wikis add, without characters that YAML
+/// forbids, and without secrets, since a plan is journalled and shown. Each line keeps its number.
 package struct Source {
     /// In bytes, without images. The draft is larger than its document, and a plan has at most 1 MiB.
     package static let maxSize: Int = 512 << 10

@@ -30,6 +30,16 @@ extension Markdown {
         return count > 0 && count * 2 >= items.count
     }
 
+    /// Whether the items only pair labels with names in code, such as files, and none says what to do.
+    func isInventory(_ items: [Block]) -> Bool {
+        items.count > 1
+            && items.allSatisfy { item in
+                sentences(in: item.lines).first?.spans.isEmpty == false
+                    && lines[item.line].prefix { $0 != "`" }.contains(where: ":：—–".contains)
+                    && !advises(item) && !hasCommands(item)
+            }
+    }
+
     func hasCommands(_ block: Block) -> Bool {
         listings(in: block.lines).contains(where: \.isActionable)
             || sentences(in: block.lines).contains { $0.spans.contains(where: \.isCommand) }

@@ -32,6 +32,17 @@ extension Section {
             || role == .fallback || Phrase(title).has(.condition)
     }
 
+    /// Whether nothing but its position says that it follows the steps above it. "4.3" numbers a chapter, not a step.
+    func isAside(in parent: Section, stages: Set<Int>) -> Bool {
+        if let mark, !mark.contains(".") || parent.role == .step { return false }
+        let followsSteps: Bool = parent.children.contains { $0.line < line && $0.role == .body }
+        if stages.contains(line), mark == nil || !followsSteps { return false }
+        let mayRepeat: Bool =
+            role == .body && evidence == .commands
+            && parent.children.contains { $0.line < line && !$0.opens && $0.evidence == .steps }
+        return mayRepeat || [.reference, .routine, .unknown].contains(role)
+    }
+
     /// Whether it only makes sense before other steps.
     var opens: Bool { role == .opening || role == .action && phrase.begins(with: .openingVerbs) }
     /// Whether it only makes sense after other steps.

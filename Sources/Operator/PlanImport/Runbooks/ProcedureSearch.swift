@@ -10,7 +10,8 @@ enum SectionUse: String, Reading {
     }
 }
 
-/// Chooses the parts of the outline that become scenarios, from the top down. They never overlap, and each is taken whole.
+/// Chooses the parts of the outline that become scenarios, from the top down. They never overlap, and each is taken
+/// whole.
 struct ProcedureSearch {
     /// Each repeats the shared steps, so this bounds the draft. Long plans have a few dozen.
     private static let maxProcedures: Int = 200

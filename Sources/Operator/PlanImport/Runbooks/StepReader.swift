@@ -32,13 +32,15 @@ struct StepReader {
                 pending += group.flatMap(\.allBlocks)
                 continue
             }
-            let isAside: Bool = steps.count > start && [.reference, .routine, .unknown].contains(first.role)
-            if work.count > 1 || first.line != group[0].line || first.isOptional
-                || isAside && first.mark == nil && stages.isEmpty && answer == nil
-            {
+            let isAside: Bool =
+                steps.count > start && answer == nil && first.isAside(in: section, stages: stages)
+            if work.count > 1 || first.line != group[0].line || first.isOptional || isAside {
                 var step: Instruction = document.choice(among: group, title: (work.count > 1 ? section : first).title)
                 if work.count > 1, answer == nil, !work[1].rivals(first) {
                     let text: String = "These parts are one step, because they may be alternatives or a sequence."
+                    step.doubts = [Doubt(line: step.line, text: text, question: question)]
+                } else if isAside {
+                    let text: String = "The document does not say when this part applies. It may be no step."
                     step.doubts = [Doubt(line: step.line, text: text, question: question)]
                 }
                 add(step)
@@ -120,6 +122,11 @@ struct StepReader {
         if phrase.forbids, !phrase.has(.condition), sentence?.text.endsWithColon == true || phrase.words.count <= 3 {
             return add(document.passage(of: blocks, title: title))
         }
+        if document.isInventory(items.map { blocks[$0] }) {
+            add(blocks, title: title, isChoice: true)
+            let text: String = "This list names things, not actions. Its numbers may state no order."
+            return steps[steps.count - 1].doubts.append(Doubt(line: blocks[first].line, text: text))
+        }
         if isChoice || mayExplain
             || phrase.begins(with: .circumstance) && !document.areInstructions(items.map { blocks[$0] })
         {
@@ -168,7 +175,7 @@ struct StepReader {
         }
         let words: [Set<Substring>] = commands.map { Set($0.split(separator: " ")) }
         return words.count == 2 && words[0].isStrictSubset(of: words[1]) || titles[1].begins(with: .otherwise)
-            || titles[1].has("alternativ*")
+            || titles[1].has("alternativ*") || titles.allSatisfy({ $0.words.first == "for" })
             || titles.allSatisfy { $0.begins(with: .condition) || $0.begins(with: .option) || $0.hasTrailingCondition }
             || Phrase(document.passage(of: first).text.stripped.last ?? "").tokens.last == "or"
     }

@@ -1,13 +1,14 @@
 /// Gives a procedure what a reader of the document would see around it.
 ///
-/// Another section becomes orders only if the document or its owner says that it applies. Otherwise the operator decides:
-/// it is offered as one step, quoted, or at least named before the first step.
+/// Another section becomes orders only if the document or its owner says that it applies. Otherwise the operator
+/// decides: it is offered as one step, quoted, or at least named before the first step.
 struct Surroundings {
     /// In bytes, for all scenarios together: a plan has at most 1 MiB. What does not fit is named.
     private static let maxRepeated: Int = 300 << 10
     /// In bytes. More background would hide the steps.
     private static let maxQuoted: Int = 4000
-    private static let maxNamed: Int = 15
+    /// So many sections are named by title even if the budget is spent.
+    private static let minNamed: Int = 15
 
     private let document: Markdown
     private let answers: Answers
@@ -37,6 +38,8 @@ struct Surroundings {
         /// Whether the document or its owner says that it applies to every procedure.
         let isStated: Bool
         let size: Int
+        /// For a shared checklist, the line of the neighbour inside which it stands.
+        var container: Int?
     }
 
     init(of procedures: [Procedure], in top: Section, of document: Markdown, answers: Answers) {
@@ -45,7 +48,24 @@ struct Surroundings {
         references = References(in: top, of: document)
         taken = Set(procedures.flatMap(\.section.content).map(\.line))
         for parent in procedures.flatMap(\.ancestors) where neighbours[parent.children.first?.line] == nil {
-            neighbours[parent.children.first?.line] = parent.children.compactMap(neighbour)
+            neighbours[parent.children.first?.line] = parent.children.flatMap { child in
+                (neighbour(child).map { [$0] } ?? []) + checklists(in: child)
+            }
+        }
+    }
+
+    private func checklists(in container: Section) -> [Neighbour] {
+        guard SectionUse(SectionUse.question(about: container), in: answers) == nil else { return [] }
+        return container.sharedChecklists(isGeneral: true).compactMap { section in
+            let answer = SectionUse(SectionUse.question(about: section), in: answers)
+            guard answer != .omitted, answer != .procedure else { return nil }
+            return Neighbour(
+                section: section,
+                treatment: answer == .before || answer == nil && section.opens ? .before : .after,
+                isStated: answer != nil,
+                size: document.size(of: section.allBlocks),
+                container: container.line
+            )
         }
     }
 
@@ -53,13 +73,14 @@ struct Surroundings {
         let answer = SectionUse(SectionUse.question(about: section), in: answers)
         let (blocks, role): ([Block], Role) = (section.allBlocks, section.role)
         let treatment: Neighbour.Treatment
-        if answer == .omitted || section.phrase.has("of_contents toc")
+        if answer == .omitted
+            || section.phrase.has("of_contents toc") && section.children.isEmpty && section.evidence < .commands
             || section.evidence == .nothing && role != .warning && !section.isLabel
         {
             return nil
         } else if blocks.contains(where: { taken.contains($0.line) }) {
             treatment = .named
-        } else if answer == nil, section.isLooseStage {
+        } else if answer == nil, section.isLooseStage, !document.isRecord(section.content) {
             treatment = .inPlace
         } else if answer == .before || answer == nil && section.opens {
             treatment = .before
@@ -71,7 +92,7 @@ struct Surroundings {
             || section.phrase.has("principles priorit* notes assumptions")
         {
             treatment = .background
-        } else if section.evidence >= .advice {
+        } else if section.evidence >= .advice || section.descendants.contains(where: \.mayInstruct) {
             treatment = .named
         } else {
             return nil
@@ -97,14 +118,22 @@ struct Surroundings {
             for other in neighbours[parent.children.first?.line] ?? []
             where !own.contains(other.section.line) && !path.contains(other.section.line) {
                 let (section, isAbove): (Section, Bool) = (other.section, other.section.line < start)
+                if let container = other.container {
+                    let shown: [Range<Int>] = (frame.before + after).flatMap(\.shown)
+                    guard procedure.purpose == .recovery, !path.contains(container),
+                        !shown.contains(where: { $0.contains(section.line) })
+                    else { continue }
+                }
                 // One incident is no part of another.
-                if other.treatment == .named, section.role == .incident, procedure.section.role == .incident {
+                if section.role == .incident, procedure.section.role == .incident,
+                    section.content.allSatisfy({ taken.contains($0.line) }), other.treatment == .named
+                {
                     continue
                 }
                 let isFirst: Bool = other.treatment == .inPlace ? isAbove : other.treatment == .before
                 let isInPlace: Bool = isAbove == isFirst
                 let applies: Bool =
-                    other.isStated && procedure.purpose != .routine
+                    other.container != nil || other.isStated && procedure.purpose != .routine
                     || (isInPlace || section.phrase.isPrecondition) && (procedure.purpose == .recovery || peers.isEmpty)
                 guard [.before, .after, .inPlace].contains(other.treatment), applies, frame.affords(other.size) else {
                     background.append(other)
@@ -112,7 +141,7 @@ struct Surroundings {
                 }
                 let steps: [Instruction] = steps(
                     of: section,
-                    isSure: other.isStated || isOnly && isInPlace && section.isPlainStage
+                    isSure: other.isStated || other.container == nil && isOnly && isInPlace && section.isPlainStage
                 )
                 if isFirst { frame.before += steps } else { after += steps }
             }
@@ -222,8 +251,17 @@ struct Surroundings {
         }
         if !frame.named.isEmpty {
             step.text.append("Not in this scenario. Check in the document whether you need one of these, and when:")
-            step.text += frame.named.prefix(Self.maxNamed).sorted { $0.line < $1.line }.map { "- \($0.citation)" }
-            if frame.named.count > Self.maxNamed { step.text.append("- \(frame.named.count - Self.maxNamed) more") }
+            var room: Int = frame.budget
+            let fitting: Int = frame.named.prefix {
+                room -= $0.citation.utf8.count + 16
+                return room >= 0
+            }.count
+            let count: Int = max(fitting, Self.minNamed)
+            step.text += frame.named.prefix(count).sorted { $0.line < $1.line }.map { "- \($0.citation)" }
+            let rest: [Int] = frame.named.dropFirst(count).map { $0.line + 1 }
+            if let first = rest.min(), let last = rest.max() {
+                step.text.append("- \(rest.count) more, which begin on lines \(first) to \(last)")
+            }
         }
         guard !step.text.isEmpty else { return [] }
         step.text = ["Read this context before you start. The procedure begins with the next step.", ""] + step.text
@@ -234,6 +272,24 @@ struct Surroundings {
 extension Section {
     fileprivate var citation: String { "\"\(title.prefix(100))\" (line \(line + 1))" }
     fileprivate var content: [Block] { blocks + children.flatMap(\.allBlocks) }
+
+    /// Prose can instruct without any verb that the import knows.
+    fileprivate var mayInstruct: Bool { role != .reference && blocks.contains { !$0.isInTable } }
+
+    /// The subsections for before or after any recovery: they say so, or no heading above them names a particular one.
+    fileprivate func sharedChecklists(isGeneral: Bool) -> [Section] {
+        guard ![.incident, .alternative, .condition, .fallback, .drill, .warning].contains(role) else { return [] }
+        let isGeneral: Bool =
+            isGeneral && phrase.consists(of: .collection, .procedure, .checklist, .common, "disaster dr appendix")
+            && [Terms.collection, .checklist, .common, "appendix"].contains(where: phrase.has)
+        return children.flatMap { child -> [Section] in
+            let isTimed: Bool = child.isPlainStage && (child.phrase.has(.before) || child.phrase.has(.after))
+            let isShared: Bool =
+                (child.opens || child.closes) && child.isWork
+                && (child.phrase.isUniversal && !child.phrase.has(.common) || isGeneral && isTimed)
+            return isShared ? [child] : child.sharedChecklists(isGeneral: isGeneral)
+        }
+    }
 
     /// Whether it says what to do in an incident, but not when.
     fileprivate var isLooseStage: Bool {
@@ -262,6 +318,12 @@ extension Markdown {
     /// About as many bytes as the blocks take in a draft, where each line is indented.
     fileprivate func size(of blocks: [Block]) -> Int {
         blocks.reduce(0) { lines[$1.lines].reduce($0) { $0 + $1.utf8.count + 16 } }
+    }
+
+    /// Whether the blocks only list fields, such as "Owner: Ada".
+    fileprivate func isRecord(_ blocks: [Block]) -> Bool {
+        blocks.count(where: advises) * 2 < blocks.count
+            && blocks.allSatisfy { $0.kind == .bullet && lines[$0.line].contains(":") && !hasCommands($0) }
     }
 
     fileprivate func warns(_ block: Block) -> Bool {

@@ -7,8 +7,8 @@ package struct Dumps: Sendable {
     package static let drill: String = "restore-test"
 
     private let directory: String
-    /// A pattern for each series of dumps, that of production's newest first. They keep logs and checksums from counting
-    /// as backups.
+    /// A pattern for each series of dumps, that of production's newest first. They keep logs and checksums from
+    /// counting as backups.
     let series: [String]
 
     /// `entries` are the names in the directory, the newest first.

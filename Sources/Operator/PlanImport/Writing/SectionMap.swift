@@ -35,7 +35,8 @@ struct SectionMap {
         }
     }
 
-    /// What is not placed, with the doubts about it. Headings and table headers whose content is placed are kept, but not listed.
+    /// What is not placed, with the doubts about it. Headings and table headers whose content is placed are kept, but
+    /// not listed.
     func rest(doubts: [Doubt]) -> (comments: [String], passages: [ImportSummary.Passage]) {
         var (comments, passages, isContinued): ([String], [ImportSummary.Passage], Bool) = ([], [], false)
         let (placed, notes): (Set<Int>, [Int: [Doubt]]) = (placed, Dictionary(grouping: doubts, by: \.line))
