@@ -74,7 +74,8 @@ enum SecretWords {
 
     static func isLabel(_ cell: String) -> Bool {
         let words: [Substring] = cell.prefix(before: "(").split { !$0.isLetter }
-        return words.count <= 3 && isName(words.joined(separator: "_")) && !isAmbiguous(words.joined(separator: "_"))
+        let isShort: Bool = words.count <= 3 || cell.split(separator: " ").count == 1
+        return isShort && isName(words.joined(separator: "_")) && !isAmbiguous(words.joined(separator: "_"))
     }
 
     /// Checks pass, and a secret is often an object with a name. These count only in an assignment.
@@ -99,11 +100,23 @@ enum SecretWords {
         return isSetApart || word.count >= 6 && word.contains(anyOf: "0123456789!#%^&*+")
     }
 
+    /// Whether it is one word that no language has, such as `open_sesame` or `p@ssword`, and names no other secret.
+    static func isCoined(_ word: String) -> Bool {
+        word.dropFirst().dropLast().contains { "_@".contains($0) } && !word.contains(anyOf: "/") && !isName(word)
+    }
+
+    /// Whether the value of this HTTP header, named in lower case, is a credential.
+    static func isHeader(_ name: String) -> Bool {
+        isName(name) || name.hasSuffix("-auth") || name.hasSuffix("-application-key") || name == "x-functions-key"
+    }
+
     private static let endings: [String] = [
         "password", "passwd", "passphrase", "_pass", "_pwd", "_pw", "secret", "token", "apikey", "api_key", "accesskey",
         "access_key", "secretkey", "secret_key", "accountkey", "account_key", "encryption_key", "secret_key_base",
         "secret_string", "requirepass", "masterauth", "rediscli_auth", "sshpass", "passwort", "kennwort", "de_passe",
         "contraseña", "senha", "wachtwoord", "hasło", "lösenord", "пароль", "密码", "パスワード", "비밀번호",
+        "passcode", "storepass", "keypass", "authkey", "auth_key", "_app_key", "license_key", "subscription_key",
+        "integration_key", "unseal_key", "recovery_key", "_psk",
     ]
     private static let exceptions: [String] = [
         "_no_pass", "_ask_", "1password", "nopasswd", "proxy_pass", "cgi_pass", "existingsecret", "_next_token",

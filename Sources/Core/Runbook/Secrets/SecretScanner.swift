@@ -25,6 +25,8 @@ struct SecretScanner {
                 program = nil
             }
             if Self.passwordOptions[text(word)] != nil { program = text(word) }
+            found.append(value(ofHeader: word, after: words.last))
+            found.append(value(ofSetting: word))
             found.append(value(announcedBy: word, after: words.last))
             words.append(word)
         }
@@ -62,12 +64,12 @@ struct SecretScanner {
         case .separate(let option)?:
             guard has(option, at: word.lowerBound) else { return nil }
             return argument(at: skipping(" =", from: word.lowerBound + option.count)).flatMap(unlessPorts)
-        case .afterUser(let options)?:
+        case .afterUser(let options, let separator)?:
             guard
                 let option = options.first(where: { $0 == text(word) || $0.count == 2 && has($0, at: word.lowerBound) })
             else { return nil }
             let pair: Range<Int> = token(at: skipping(" =", from: word.lowerBound + option.count))
-            return scalars[pair].firstIndex(of: ":").flatMap { literal($0 + 1..<pair.upperBound) }
+            return scalars[pair].firstIndex(of: separator).flatMap { literal($0 + 1..<pair.upperBound) }
         case .afterSlash?:
             guard has("/", at: word.upperBound) else { return nil }
             return literal(word.upperBound + 1..<end(from: word.upperBound + 1, before: "@ `"))
@@ -83,7 +85,7 @@ struct SecretScanner {
     private enum PasswordOption {
         case attached(String)
         case separate(String)
-        case afterUser([String])
+        case afterUser([String], separator: Unicode.Scalar)
         case afterSlash
     }
 
@@ -91,10 +93,11 @@ struct SecretScanner {
         let table: [(String, PasswordOption)] = [
             ("mysql mysqldump mysqladmin mysqlbinlog mysqlcheck mysqlimport mysqlsh", .attached("-p")),
             ("mariadb mariadb-dump mariadb-admin mariabackup xtrabackup 7z unrar", .attached("-p")),
-            ("sshpass mongo mongosh mongodump mongorestore mongoimport cqlsh login", .separate("-p")),
+            ("sshpass mongo mongosh mongodump mongorestore mongoimport cqlsh rabbitmqadmin login", .separate("-p")),
             ("sqlcmd bcp ipmitool zip unzip", .separate("-P")), ("redis-cli valkey-cli", .separate("-a")),
             ("ldapsearch ldapadd ldapmodify", .separate("-w")), ("sqlplus rman expdp impdp", .afterSlash),
-            ("curl etcdctl", .afterUser(["-u", "--user", "--proxy-user"])),
+            ("curl etcdctl", .afterUser(["-u", "--user", "--proxy-user"], separator: ":")),
+            ("smbclient", .afterUser(["-U", "--user"], separator: "%")), ("lftp", .afterUser(["-u"], separator: ",")),
         ]
         return table.reduce(into: [:]) { options, row in
             for program in row.0.fields(separatedBy: " ") { options[program] = row.1 }
@@ -102,6 +105,50 @@ struct SecretScanner {
     }()
 
     // MARK: By name
+
+    /// In an HTTP header, even an ordinary word is the secret.
+    private func value(ofHeader word: Range<Int>, after previous: Range<Int>?) -> Range<Int>? {
+        guard has(":", at: word.upperBound) else { return nil }
+        let name: String = text(word).lowercased()
+        let isOption: Bool = ["-H", "--header"].contains(previous.map(text) ?? "")
+        guard isOption || name.hasPrefix("x-") && isQuote(at: word.lowerBound - 1) else { return nil }
+        var start: Int = skipping(" ", from: word.upperBound + 1)
+        if name == "cookie" {
+            let sign: Int = end(from: start, while: Self.isInName)
+            guard has("=", at: sign), text(start..<sign).lowercased().contains("sess") else { return nil }
+            start = sign + 1
+        } else if name.hasSuffix("authorization") {
+            let scheme: Int = end(from: start, while: Self.isInName)
+            if has(" ", at: scheme), isQuote(at: word.lowerBound - 1) { start = skipping(" ", from: scheme) }
+            // Parameters, as in `Token token=…`, are judged by their own names.
+            let sign: Int = end(from: start, while: Self.isInName)
+            if has("=", at: sign), SecretWords.isName(text(start..<sign)) { return nil }
+        } else if !SecretWords.isHeader(name) {
+            return nil
+        }
+        let value: Range<Int> = start..<end(from: start, before: " \t\"'`;\\")
+        return scalars[value].contains("$") ? nil : literal(value)
+    }
+
+    /// `<password>x</password>`, `define('DB_PASSWORD', 'x')` and `requirepass x`.
+    private func value(ofSetting word: Range<Int>) -> Range<Int>? {
+        if has("<", at: word.lowerBound - 1), has(">", at: word.upperBound), SecretWords.isName(text(word)) {
+            let close: Int = end(from: word.upperBound, before: "<")
+            return has("</\(text(word))", at: close) ? literal(word.upperBound + 1..<close) : nil
+        }
+        if isQuote(at: word.upperBound), has(",", at: word.upperBound + 1), SecretWords.isName(text(word)) {
+            let start: Int = skipping(" ", from: word.upperBound + 2)
+            let isDefined: Bool = ["define(", "define( "].contains { has($0, at: word.lowerBound - 1 - $0.count) }
+            return isDefined && isQuote(at: start) ? argument(at: start) : nil
+        }
+        guard has(" ", at: word.upperBound), Self.directives.contains(text(word)),
+            word.lowerBound == skipping(" \t", from: 0)
+                || ["set ", "SET "].contains(where: { has($0, at: word.lowerBound - 4) })
+        else { return nil }
+        return credential(at: skipping(" ", from: word.upperBound), mayBeAnyWord: true)
+    }
+
+    private static let directives: Set<String> = ["requirepass", "masterauth", "auth_pass", "aws_secret_access_key"]
 
     private func value(announcedBy word: Range<Int>, after previous: Range<Int>?) -> Range<Int>? {
         let name: String = text(word).lowercased()
@@ -133,7 +180,11 @@ struct SecretScanner {
         if isAny(of: ":：", at: sign) {
             // An ARN has `:secret:NAME`.
             guard !has(":", at: word.lowerBound - 1) else { return nil }
-            return credential(at: skipping(" \t*", from: sign + 1), mayBeAnyWord: !isAmbiguous)
+            return credential(
+                at: skipping(" \t*", from: sign + 1),
+                mayBeAnyWord: !isAmbiguous,
+                mayBeCoined: !isAmbiguous
+            )
         }
         guard !isAmbiguous, next > word.upperBound else { return nil }
         return value(inSentenceAt: next)
@@ -150,7 +201,8 @@ struct SecretScanner {
             let isVerb: Bool = Self.copulas.contains(text(word).prefix(before: ":"))
             if isFirst, !isVerb, !has("(", at: start), !["for", "of", "für"].contains(text(word)) { return nil }
             if isVerb || scalars[word].contains(":") {
-                return credential(at: index, mayBeAnyWord: isQuote(at: index) && text(word) != "to")
+                let isStated: Bool = text(word) != "to"
+                return credential(at: index, mayBeAnyWord: isStated && isQuote(at: index), mayBeCoined: isStated)
             }
         }
         return nil
@@ -159,11 +211,13 @@ struct SecretScanner {
     private static let copulas: Set<String> = ["is", "to", "-", "–", "ist", "lautet", "est", "es", "é"]
     private static let maxWordsBeforeValue: Int = 6
 
-    private func credential(at start: Int, mayBeAnyWord: Bool = false) -> Range<Int>? {
+    private func credential(at start: Int, mayBeAnyWord: Bool = false, mayBeCoined: Bool = false) -> Range<Int>? {
         var value: Range<Int> = token(at: start, endingBefore: " \t\"'`")
-        let isSetApart: Bool = isQuote(at: start) || skipping(" \t\"'`", from: value.upperBound) == scalars.count
+        let rest: Int = skipping(" \t\"'`", from: value.upperBound)
+        let isSetApart: Bool = isQuote(at: start) || rest == scalars.count || has("# ", at: rest)
         while !isQuote(at: start), !value.isEmpty, isAny(of: ".,;:)*", at: value.upperBound - 1) { value.removeLast() }
-        return SecretWords.isCredential(text(value), isSetApart: mayBeAnyWord && isSetApart) ? value : nil
+        let standsOut: Bool = mayBeAnyWord && isSetApart || mayBeCoined && SecretWords.isCoined(text(value))
+        return SecretWords.isCredential(text(value), isSetApart: standsOut) ? value : nil
     }
 
     /// In a shell, a backtick begins a command.

@@ -32,7 +32,17 @@ import Testing
         Log in (password «hunter2»), API key: «abc-123».
         Das Passwort lautet «Geheim1!»⏎Mot de passe : «bonjour»
         | Host | Password | User |⏎|---|---|---|⏎| db | `«hunter»` | root |⏎| web | in the vault | root |
-        | Root password | «hunter2» |
+        | Root password | «hunter2» |⏎| `SHOP_DB_ROOT_PASSWORD` | «hunter» |⏎| Unseal key | «hunter» |
+        curl -H "X-Api-Key: «open_sesame»" --header='PRIVATE-TOKEN:«hunter»' -H X-Auth-Key:«hunter» https://example.com
+        curl -H "Authorization: GenieKey «hunter»" -H 'Authorization: «hunter»' -H "Cookie: session=«hunter»; a=b" x
+        curl -H "Authorization: Token token=«hunter»" x⏎Send `X-Vault-Token: «hunter»` with it.
+        smbclient -U ada%«hunter» //nas/a; lftp -u ada,«hunter» nas; keytool -storepass «hunter» -list
+        <password>«hunter»</password> define( 'DB_PASSWORD', '«hunter»' );⏎requirepass «hunter»⏎password: «hunter» # old
+        The password is «open_sesame» on both. API key: «open_sesame» (live). The passcode is «p@ssword».
+        curl -H "X-Api-Key: $KEY" -H 'X-Api-Key: '"$KEY" -H "Idempotency-Key: once" -H "Cookie: lang=en" x
+        curl -H "Authorization: Token token=$T" -H "Authorization: Bearer <token>" -H "Authorization: $A" x
+        Send the password to app_user. The token is ci_token in the vault. Password: ask #ops⏎login <password> <host>
+        -H Authorization:⏎-H Cookie:⏎-H "X-Api-Key: ⏎<password>⏎define('PASSWORD',⏎requirepass is unset
         psql postgres://app:$PW@db postgres://app:<password>@db postgres://app:{{inputs.pw}}@db
         ssh://git@host:22/a https://example.com:8443/@ada postgres://app@db:5432/shop
         PGPASSWORD="$PW" TOKEN=$(cat f) PASSWORD_FILE=x A=${PASSWORD:?unset} SECRET=`cat f` PASSWORD= psql
