@@ -257,8 +257,8 @@ let node: [Target] = [
     library(
         "Node/Hooks",
         [
-            "AgentFile", "CDriverScripts", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "FileDriver",
-            "HTTP", "Host", "ParameterDriver", "Ports", "ServiceDriver", logging,
+            "AgentFile", "CDriverScripts", "ConfigurationFile", "Cryptography", "Domain", "Driver", "DriverFactory",
+            "FileDriver", "HTTP", "Host", "ParameterDriver", "Ports", "ServiceDriver", logging,
         ],
         small
     ),

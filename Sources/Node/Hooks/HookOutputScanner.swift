@@ -30,21 +30,26 @@ final class HookOutputScanner: Sendable {
     var printed: [String] { state.withLock { $0.end }.lines }
 
     func scan(_ piece: some Sequence<UInt8>) {
-        send(state.withLock { state in state.lines.cut(piece).compactMap { take($0, &state) } })
+        send(state.withLock { state in state.lines.cut(piece).map { take($0, &state) } })
     }
 
     /// Takes the rest of the output as a line of its own.
     func finish() {
-        send(state.withLock { state in state.lines.rest().flatMap { take($0, &state) }.map { [$0] } ?? [] })
+        send(state.withLock { state in state.lines.rest().map { [take($0, &state)] } ?? [] })
     }
 
     /// Takes a line, and returns the part to pass on.
-    private func take(_ printed: String, _ state: inout State) -> String? {
+    private func take(_ printed: String, _ state: inout State) -> String {
         let line: String = secrets.shown(printed)
         state.reason.read(line)
-        state.end.add(line)
+        let warning: String? = state.collector.warning(about: printed)
         state.collector.read(printed)
-        guard state.passedOn <= Self.maxForwardedBytes else { return nil }
+        return (warning.map { keep($0, &state) } ?? "") + keep(line, &state)
+    }
+
+    private func keep(_ line: String, _ state: inout State) -> String {
+        state.end.add(line)
+        guard state.passedOn <= Self.maxForwardedBytes else { return "" }
         state.passedOn += line.utf8.count + 1
         return state.passedOn <= Self.maxForwardedBytes ? line + "\n" : "… the rest of the output is not passed on\n"
     }

@@ -1,3 +1,4 @@
+import Cryptography
 import Domain
 import Host
 
@@ -8,6 +9,8 @@ struct OutputCollector {
     private(set) var outputs: [String: String] = [:]
     private var sizes: [String: Int] = [:]
     private var newestKey: String = ""
+    /// The output that the previous line has set.
+    private var previous: (name: String, value: String)?
     private let secrets: SecretMask
 
     init(secrets: SecretMask) { self.secrets = secrets }
@@ -15,15 +18,36 @@ struct OutputCollector {
     /// Of a longer line, only the beginning is needed to reject it.
     static let maxLineLength: Int = HookValues.maxOutputBytes + 1024
 
+    /// A warning if the line, which is not read yet, seems to continue the value before it.
+    ///
+    /// Only its form tells the rest of a value from a log line, which is too little to fail a step.
+    func warning(about line: String) -> String? {
+        guard let (name, value) = previous, !line.hasPrefix("::"), Self.seemsToContinue(value, with: line.trimmed)
+        else { return nil }
+        return "warning: the output \(name) seems to have several lines, and only the first is passed on; "
+            + "join them, or encode them with base64 -w0"
+    }
+
+    /// Recognises indented JSON, PEM, wrapped base64, and lists of addresses or IDs.
+    private static func seemsToContinue(_ value: String, with line: String) -> Bool {
+        if value == "{" || value == "[" || value.hasPrefix("-----BEGIN ") && !value.contains("-----END ") {
+            return true
+        }
+        guard !line.isEmpty, !line.contains(anyOf: " ") else { return false }
+        if value.utf8.count == Base64.lineLength, Base64.decode(value + line) != nil { return true }
+        let punctuation: (String) -> String = { text in text.filter { !$0.isLetter && !$0.isNumber } }
+        return value != line && value.contains(where: \.isNumber) && line.contains(where: \.isNumber)
+            && punctuation(value) == punctuation(line)
+    }
+
     /// Takes a line as it was printed.
     mutating func read(_ line: String) {
+        previous = nil
         guard let parts = Self.assignment(in: line)?.fields(separatedBy: "=", maxSplits: 1), parts.count == 2 else {
-            return rejectOutdatedValue(after: line)
+            return rejectMisplacedValue(in: line)
         }
         let name: String = parts[0].asShown.trimmed
-        guard (1...Self.maxNameLength).contains(name.utf8.count), !name.utf8.contains(UInt8(ascii: "\t")),
-            !name.hasPrefix(HookValues.rejection()), secrets.hide(in: name) == name
-        else { return }
+        guard isValid(name: name) else { return }
         outputs[name] = nil
         outputs[HookValues.rejection(of: name)] = nil
         sizes[name] = nil
@@ -37,6 +61,7 @@ struct OutputCollector {
         newestKey = defect == nil ? name : HookValues.rejection(of: name)
         outputs[newestKey] = defect ?? value
         if defect == nil { sizes[name] = size }
+        if defect == nil, !isSummary { previous = (name, value) }
         guard sizes.values.reduce(0, +) > HookValues.maxOutputBytes,
             let largest = sizes.max(by: { ($0.value, $1.key) < ($1.value, $0.key) })?.key
         else { return }
@@ -46,9 +71,14 @@ struct OutputCollector {
         outputs[newestKey] = Self.tooLong
     }
 
-    /// After text without a final newline, a new value is not at the start of its line. The old one must not pass for it.
-    private mutating func rejectOutdatedValue(after line: String) {
-        guard !sizes.isEmpty, line.utf8.contains(UInt8(ascii: ":")) else { return }
+    private func isValid(name: String) -> Bool {
+        (1...Self.maxNameLength).contains(name.utf8.count) && !name.utf8.contains(UInt8(ascii: "\t"))
+            && !name.hasPrefix(HookValues.rejection()) && secrets.hide(in: name) == name
+    }
+
+    /// After text without a final newline, a value is not at the start of its line. The step must not succeed without it.
+    private mutating func rejectMisplacedValue(in line: String) {
+        guard line.utf8.contains(UInt8(ascii: ":")) else { return }
         let halves: [String] = line.asShown.parts(around: Self.mark, maxSplits: 1)
         // `set -x` and make show the command that prints an output.
         guard halves.count == 2, !halves[0].hasPrefix("+"),
@@ -56,11 +86,12 @@ struct OutputCollector {
         else { return }
         let parts: [String] = halves[1].parts(around: "=", maxSplits: 1).map(\.trimmed)
         let name: String = parts[0]
-        guard parts.count == 2, name != "summary", sizes[name] != nil, outputs[name] != parts[1] else { return }
+        guard parts.count == 2, name != "summary", isValid(name: name), outputs[name] != parts[1] else { return }
         outputs[name] = nil
         sizes[name] = nil
+        guard outputs.count < HookValues.maxOutputs else { return }
         newestKey = HookValues.rejection(of: name)
-        outputs[newestKey] = "was printed again in the middle of a line; print a newline before ::output"
+        outputs[newestKey] = "was printed in the middle of a line; print a newline before ::output"
     }
 
     private func defect(of value: String) -> String? {

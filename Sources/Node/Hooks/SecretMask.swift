@@ -1,3 +1,4 @@
+import Cryptography
 import Domain
 import Host
 
@@ -9,12 +10,31 @@ struct SecretMask: Sendable {
     init(_ secrets: [String]) {
         // A shell drops the blanks around an unquoted value, and collapses those inside it.
         let forms: [String] = secrets.map(\.trimmed).flatMap {
-            [$0, $0.split(separator: " ").joined(separator: " ")]
+            [$0, $0.split(separator: " ").joined(separator: " ")] + Self.base64Forms(of: $0)
         }
         values = Set(forms).filter { !$0.isEmpty }.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }.map(
             SecretPattern.init
         )
     }
+
+    /// The base64 digits that depend on the secret alone. They differ with its offset in the encoded text, such as the
+    /// `user:password` of HTTP's basic authentication.
+    private static func base64Forms(of secret: String) -> [String] {
+        let aligned: [String] = (0..<3).map { (offset: Int) -> String in
+            let bytes: [UInt8] = [UInt8](repeating: 0, count: offset) + Array(secret.utf8)
+            let (start, end): (Int, Int) = ((offset * 8 + 5) / 6, bytes.count * 8 / 6)
+            return String(Base64.encode(bytes).prefix(end).dropFirst(start))
+        }
+        let wrapped: [String] = stride(from: 0, to: aligned[0].count, by: Base64.lineLength).map {
+            String(aligned[0].dropFirst($0).prefix(Base64.lineLength))
+        }
+        return (aligned + wrapped).filter { $0.count >= minEncodedLength }.flatMap {
+            [$0, $0.escaping(["+": "-", "/": "_"])]
+        }
+    }
+
+    /// Six bytes give as many at any offset. Fewer digits would turn up in other text by chance.
+    private static let minEncodedLength: Int = 7
 
     func hide(in text: String) -> String { values.isEmpty ? text : joined(visibleParts(of: text)) }
 
@@ -32,6 +52,11 @@ struct SecretMask: Sendable {
     }
 
     private func joined(_ parts: [String]) -> String { parts.joined(separator: ScenarioInput.secretMark) }
+}
+
+extension Base64 {
+    /// Where base64(1) wraps its output.
+    static let lineLength: Int = 76
 }
 
 extension String {

@@ -39,7 +39,7 @@ struct HookOutputTests {
             ("::output a=1\r2", "control"), ("::output a=1\0", "control"), ("::output a=\u{1B}[1m1", "control"),
             ("::output a=M?nchen", "UTF-8"), (others(64) + "::output a=1", "64 outputs"),
             ("::output a=me:hunter@db", "secret"), ("::output a=1\nok::output a=2", "middle"),
-            ("::output a=1\nWaiting... ::output a=2", "middle"),
+            ("::output a=1\nWaiting... ::output a=2", "middle"), ("ok::output a=1", "middle"),
         ]
         for (printed, reason) in cases {
             let outputs = scan(printed.utf8.map { $0 == UInt8(ascii: "?") ? 0xFC : $0 }).outputs
@@ -64,6 +64,31 @@ struct HookOutputTests {
             "%24a%27b%20%20%5C%C3%A9%26", "$a'b++%5c%c3%a9%26", #"$a&apos;b  \é&amp;"#, #"$a\'b  \\\xc3\xa9&"#,
         ]
         for form in forms { #expect(mask.shown("x=\(form) $a'b") == "x=<secret> $a'b") }
+    }
+
+    @Test func base64OfASecretIsHiddenAtEveryOffset() {
+        let mask = SecretMask(["hunter", "??????", "abc", text(57) + "yyyyyy"])
+        let cases: [(String, String)] = [
+            ("aHVudGVyCg==", "<secret>Cg=="), ("Basic YWRhOmh1bnRlcg==", "Basic YWRhOm<secret>g=="),
+            ("YTpodW50ZXI=", "YTp<secret>I="), ("Pz8/Pz8/ Pz8_Pz8_ Pz8%2FPz8%2F", "<secret> <secret> <secret>"),
+            (String(repeating: "eHh4", count: 19), "<secret>"), ("eXl5eXl5", "<secret>"), ("YWJj", "YWJj"),
+        ]
+        for (printed, shown) in cases { #expect(mask.shown(printed) == shown) }
+        #expect(scan("::output a=aHVudGVyCg==".utf8).outputs["a"] == nil)
+    }
+
+    @Test func valueThatSeemsToHaveSeveralLinesGetsOneWarning() {
+        let several = [
+            "{\n  \"a\": 1\n}", "-----BEGIN CERTIFICATE-----\nMIIB", "\(text(76))\nCg==", "i-0a1\ni-0b2",
+            "192.0.2.1\n192.0.2.20\n192.0.2.3",
+        ]
+        let single = ["{}\nok", "12\ndone", "db1\ndb1", "db1\n\ndb2", "1\n2 rows", "1\n50%", "[\n::output b=]"]
+        for value in several + single {
+            let scanner = scan("::output a=\(value)".utf8)
+            let warnings = scanner.printed.filter { $0.hasPrefix("warning: the output a ") }
+            #expect(warnings.count == (several.contains(value) ? 1 : 0), "\(value)")
+            #expect(scanner.outputs["a"] == value.prefix(before: "\n"))
+        }
     }
 
     @Test func parametersBeyondALimitAreRefusedByName() {
