@@ -56,6 +56,7 @@ struct ExecutionFollower {
     /// - Throws: also if the execution failed.
     func report(_ id: ExecutionID, isInProgress: Bool = false) async throws(CommandFailure) {
         let view = try await follow(id, isInProgress: isInProgress)
+        UnseenRun(of: view.application, in: environment)?.forget(view)
         if isSilent { environment.terminal.write(try JSONText.text(of: view) + "\n") }
         if let failure = view.failure(isSilent: isSilent, in: environment) { throw failure.alreadyShown }
     }

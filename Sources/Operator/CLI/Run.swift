@@ -179,6 +179,14 @@ extension OutputOptions {
         isVerbose: Bool,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) {
+        let follower = ExecutionFollower(cluster, isSilent: output == .json, isVerbose: isVerbose, in: environment)
+        let unseen: UnseenRun? = RunRequest(command).flatMap { UnseenRun(of: $0.application, in: environment) }
+        if follow, let earlier = try await unseen?.execution(repeatedBy: command, on: cluster, at: environment.now) {
+            environment.warn(
+                "this command has already started \(earlier.id) and was interrupted, so it only shows that run; to start another, repeat it afterwards"
+            )
+            return try await follower.report(earlier.id, isInProgress: true)
+        }
         let answer: OperatorAnswer
         do throws(CommandFailure) {
             answer = try await cluster.send(
@@ -196,8 +204,9 @@ extension OutputOptions {
             return try confirm(answer, in: environment)
         }
         if output == .text { environment.print(StyledText(answer.message)) }
-        try await ExecutionFollower(cluster, isSilent: output == .json, isVerbose: isVerbose, in: environment).report(
-            begun.id
-        )
+        do throws(CommandFailure) { try await follower.report(begun.id) } catch {
+            if !error.isShown { unseen?.remember(begun, startedBy: command) }
+            throw error
+        }
     }
 }

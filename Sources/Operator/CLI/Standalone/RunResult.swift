@@ -25,7 +25,7 @@ struct RunResult {
 
     /// Whether it has ended so recently that the same command is a retry, and not the response to another outage.
     func isRecent(_ execution: Execution) -> Bool {
-        execution.state.endedAt.map { session.environment.now - $0 < .seconds(3600) } ?? false
+        execution.state.endedAt.map { session.environment.now - $0 < UnseenRun.retryWindow } ?? false
     }
 
     func forgetPending() { try? FileManager.default.removeItem(atPath: session.paths.pending) }
