@@ -45,6 +45,16 @@ struct FollowTests {
         try golden.check(text, against: "follow.txt")
     }
 
+    @Test func undoingAStepIsNotShownAsItsSecondAttempt() {
+        var step = Samples.steps[0]
+        (step.state, step.attempt) = (.succeeded, 1)
+        var log = FollowLog(isInProgress: false)
+        _ = log.take(Samples.execution(steps: [step]), [])
+        (step.attempt, step.compensation) = (2, .running)
+        #expect(log.take(Samples.execution(steps: [step]), []).map(\.plain) == ["↩ promote undo running"])
+        #expect(!step.details.plain.contains("attempt"))
+    }
+
     @Test func outputOfFinishedStepsIsLeftOutWhereTheExecutionIsUnderWay() {
         var steps = Samples.steps
         (steps[0].state, steps[0].attempt) = (.succeeded, 1)

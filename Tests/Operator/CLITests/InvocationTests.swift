@@ -61,6 +61,11 @@ struct InvocationTests {
         }
     }
 
+    @Test func mistakeInAFileIsCalledAnErrorOnlyOnce() async throws {
+        let controller = FakeController { _ in OperatorAnswer(.failed, "a.yaml:3: error: unknown key") }
+        #expect(try await Bench([controller]).runAsOperator(["ready"]).error == "error: a.yaml:3: unknown key\n")
+    }
+
     @Test func lostOutputDoesNotFailACommandThatHasTakenEffect() async throws {
         let controller = FakeController { _ in OperatorAnswer(.done, "see holdfast status") }
         let bench = try Bench([controller], terminal: { FakeTerminal(outputFailure: "No space left on device") })

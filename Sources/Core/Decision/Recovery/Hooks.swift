@@ -62,15 +62,24 @@ extension Recovery {
         }
         guard hooks.agent(of: status.key) == agent else { return }
         hooks.forget(status.key)
-        end(status.key, status.state.tryResult(on: agent))
+        end(status.key, status.state.tryResult(on: agent) { cause(ofExitCode: $0, status.key) })
     }
+
+    /// An agent reports a hook that it was told to stop as ended by SIGTERM, and does not know why it was told.
+    private func cause(ofExitCode code: Int, _ key: HookKey) -> String {
+        guard code == Self.exitCodeOfSIGTERM, let timeout = cluster.executions[key.execution]?.exceededTimeout(of: key)
+        else { return "exit code \(code)" }
+        return "timed out after \(timeout.text)"
+    }
+
+    private static var exitCodeOfSIGTERM: Int { 143 }
 
     private mutating func conclude(_ inspection: HookDispatcher.Inspection, with status: HookStatus) {
         let (key, agent) = (status.key, inspection.agent)
         switch status.state {
         case .succeeded(let outputs): finish(key, .done(outputs: outputs, summary: "done by \(agent)"))
         case .failed(let code, let summary):
-            finish(key, .failed(reason: "exit code \(code) on \(agent): \(summary)"))
+            finish(key, .failed(reason: "\(cause(ofExitCode: code, key)) on \(agent): \(summary)"))
         case .running:
             hooks.inspections[key] = nil
             if let hook = hookRequest(inspection.request, purpose: .run) { hooks.noteSent(hook, to: agent) }
@@ -170,13 +179,13 @@ extension HookRequest {
 
 extension HookStatus.State {
     /// The result of an attempt, as this status shows it.
-    fileprivate func tryResult(on agent: AgentID) -> Execution.TryResult {
+    fileprivate func tryResult(on agent: AgentID, cause: (_ exitCode: Int) -> String) -> Execution.TryResult {
         switch self {
         // The agent was asked after a hello, which may be that of a new process. If a hook outlives its agent, its end is never reported.
         case .running: .outcomeUnknown(reason: "it was still running on \(agent)")
         case .notStarted: .outcomeUnknown(reason: "\(agent) does not know this request")
         case .succeeded(let outputs): .succeeded(outputs: outputs, summary: outputs["summary"] ?? "")
-        case .failed(let code, let summary): .failed(reason: "exit code \(code) on \(agent): \(summary)")
+        case .failed(let code, let summary): .failed(reason: "\(cause(code)) on \(agent): \(summary)")
         case .timedOut: .outcomeUnknown(reason: "killed at its time limit on \(agent)")
         case .refused(let refusal): .refused(reason: "\(refusal.message) (agent \(agent))")
         case .interrupted: .outcomeUnknown(reason: "\(agent) was restarted before the hook ended")

@@ -72,6 +72,11 @@ package struct Execution: Hashable, Sendable {
         return pass.outcome
     }
 
+    /// The timeout of an attempt in progress, if it was told to stop for exceeding that.
+    package func exceededTimeout(of key: HookKey) -> Duration? {
+        watches[key.step].flatMap { $0.request.key == key && $0.doubt == .tookTooLong ? $0.request.timeout : nil }
+    }
+
     package var id: ExecutionID { state.header.id }
 
     /// How it ended; `nil` while it is open.

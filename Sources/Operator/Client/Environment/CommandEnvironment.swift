@@ -69,6 +69,9 @@ package struct CommandEnvironment: Sendable {
     package func complain(_ word: String, _ message: String, _ ink: Ink) {
         let line = StyledText(word, ink) + StyledText(": ")
         let isColoured = isColourWanted && terminal.isErrorInteractive
+        // A mistake in a configuration file comes as `FILE:LINE: error: …`.
+        let isRepeated: Bool = message.prefix(before: "\n").contains(": \(word): ")
+        let message: String = isRepeated ? message.replacing(": \(word): ", with: ": ", maxReplacements: 1) : message
         // A message may have several lines, such as the findings of a plan.
         let rest = message.split(separator: "\n", omittingEmptySubsequences: false).map {
             StyledText($0).completed(for: context).plain

@@ -43,7 +43,7 @@ struct RunbookBars {
             return step.reason ?? "not begun"
         }
         let state = [.succeeded, .running].contains(step.state) ? nil : step.state.text.plain
-        return [state, step.attempt > 1 ? "attempt \(step.attempt)" : nil, step.took.map(TimeText.short)].compactMap(
+        return [state, step.wasRetried ? "attempt \(step.attempt)" : nil, step.took.map(TimeText.short)].compactMap(
             \.self
         )
         .joined(separator: ", ")

@@ -125,10 +125,14 @@ package struct IncidentReport {
         let steps = executions.flatMap { execution in
             execution.steps.map { (name: "\($0.id) of \(execution.id)", step: $0) }
         }
-        let failed = steps.filter { $0.step.attempt > 1 || [.failed, .inDoubt].contains($0.step.state) }.map {
+        let failed = steps.filter {
+            $0.step.wasRetried || $0.step.attempt > 2 || [.failed, .inDoubt].contains($0.step.state)
+        }.map {
             name,
             step -> Document.Prose in
-            [.text("\(name): \(step.state.text.plain)\(step.attempt > 1 ? " after \(step.attempt) attempts" : "")")]
+            let undo: String = step.compensation == nil ? "" : ", including those to undo it"
+            let attempts: String = step.attempt > 1 ? " after \(step.attempt) attempts\(undo)" : ""
+            return [.text("\(name): \(step.state.text.plain)\(attempts)")]
         }
         let slowest = steps.max { $0.step.took ?? .zero < $1.step.took ?? .zero }.flatMap { name, step in
             step.took.map { took -> Document.Prose in [.text("\(name) took longest: \(took.roundedText)")] }

@@ -152,7 +152,7 @@ extension ExecutionReport {
 
     /// What a step is for, and how it went.
     func notes(on step: Step, _ view: StepView) -> [String] {
-        let attempts: String? = view.attempt > 1 && view.compensation == nil ? "\(view.attempt) attempts" : nil
+        let attempts: String? = view.wasRetried ? "\(view.attempt) attempts" : nil
         let notes: [String?] = [step.summary, view.reason, attempts, view.undoing?.plain]
         return notes.compactMap { $0 }.filter { !$0.isEmpty }
     }

@@ -190,11 +190,14 @@ extension StepView.State {
 }
 
 extension StepView {
+    /// Whether it is known to have needed several attempts. Once it is undone, `attempt` counts those of the undo too.
+    package var wasRetried: Bool { attempt > 1 && compensation == nil }
+
     /// The details after a step's name and state: attempts, duration, reason, and the command that answers its
     /// question.
     package var details: StyledText {
         var details: [StyledText] = []
-        if attempt > 1 { details.append(StyledText("attempt \(attempt)")) }
+        if wasRetried { details.append(StyledText("attempt \(attempt)")) }
         if let took, took >= .milliseconds(100) { details.append(StyledText(TimeText.short(took), .faint)) }
         if let reason, !reason.isEmpty { details.append(StyledText(reason)) }
         let answer = question.map { "holdfast approve \($0)" }

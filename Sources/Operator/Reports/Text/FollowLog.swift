@@ -68,7 +68,9 @@ package struct FollowLog: Hashable, Sendable {
         )
         known[step.id.rawValue] = now
         var lines: [StyledText] = []
-        let isNews = before.map { ($0.state, $0.attempt, $0.question) != (now.state, now.attempt, now.question) }
+        let isNews: Bool? = before.map {
+            $0.state != now.state || $0.question != now.question || $0.attempt != now.attempt && now.compensation == nil
+        }
         if isNews ?? (now.state != .waiting) {
             let text: StyledText = (isVerbose ? step : condensed(step)).details
             let details: StyledText = text.isEmpty ? text : StyledText(": ") + text

@@ -64,6 +64,21 @@ import Testing
         )
     }
 
+    @Test(arguments: [(143, true, "timed out after 3s"), (143, false, "exit code 143"), (1, true, "exit code 1")])
+    func hookStoppedAtItsTimeoutIsReportedAsTimedOut(code: Int, isLate: Bool, cause: String) throws {
+        let load = "load: {runbook: [{id: l, uses: hook, with: {hook: load}, timeout: 3s}]}"
+        let cluster = try PlanSections(checks: [PlanSections.backups], scenarios: [load]).running(hooks: ["load"])
+        for agent in cluster.agents.values {
+            (agent.openHook, agent.hookEnding) = (isLate ? .running : nil, .failed(exitCode: code, summary: "x"))
+        }
+        _ = cluster.ask(RunRequest("load", application: "app", reason: "x", dryRun: false).command)
+        cluster.run(for: .seconds(4))
+        for agent in cluster.agents.values { agent.openHook = nil }
+        cluster.run(for: .seconds(4))
+        let page = try #require(cluster.pages.first { $0.title.contains("needs an operator") })
+        #expect(page.details.first?.contains("\(cause) on a1: x") == true, "\(page)")
+    }
+
     @Test func pageAboutAFailedHookNamesItsHost() throws {
         let cluster = Cluster.healthy()
         for id in ["b1", "b2"] as [AgentID] {
