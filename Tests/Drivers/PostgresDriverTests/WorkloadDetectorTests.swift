@@ -379,6 +379,28 @@ struct WorkloadDetectorTests {
         #expect(story.run().contains { $0.symptom.impact == .outage } == pages)
     }
 
+    @Test(arguments: [true, false]) func refusedReplicationRoleIsNoOutage(hadSession: Bool) {
+        let story = Story("expired password") {
+            $0.refuse("rejoin", disconnects: false)
+        } always: {
+            ($0.sample.roles["rejoin"], $0.sample.replicationRoles) = (0, ["rejoin"])
+            $0.idle()
+            $0.sample.pools[0].client = .init(role: "rejoin", database: "postgres")
+            if !hadSession { $0.sample.pools = [] }
+        }
+        #expect(!story.run().contains { $0.symptom.impact == .outage })
+    }
+
+    @Test func refusedWriterPagesEvenIfItMayReplicate() {
+        let story = Story("application with REPLICATION") {
+            $0.idle()
+            $0.refuse()
+        } always: {
+            $0.sample.replicationRoles = ["shop"]
+        }
+        #expect(story.run().contains { $0.symptom.impact == .outage })
+    }
+
     @Test(arguments: [true, false]) func lockedRowIsAnOutageOnlyIfWritesStop(writesStop: Bool) {
         let story = Story("row") {
             if writesStop { $0.idle() }

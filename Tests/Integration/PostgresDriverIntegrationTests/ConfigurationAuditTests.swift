@@ -105,6 +105,45 @@ import Testing
         #expect(await reports("would not start again", isDefect: true))
     }
 
+    @Test func brokenProgramRefusesAMoveOnlyFromItsHost() async throws {
+        let (host, server) = (try ServerHost(), try PostgresServer())
+        let installed = try host.operation(on: server).definition.programs.path
+        let definition = try host.operation(on: server, programs: server.directory).definition
+        let audit = ConfigurationAudit(
+            ConfiguredDatabase(
+                DatabaseDefinition(dsnVariable: "DSN", server: definition),
+                named: "main",
+                environment: ["DSN": server.place()]
+            )
+        )
+        func install(_ name: String, _ script: String? = nil) throws {
+            try write("#!/bin/sh\n" + (script ?? "exec \(installed)/\(name) $1"), to: name, of: server)
+            #expect(chmod("\(server.directory)/\(name)", 0o755) == 0)
+        }
+        func seen(_ figure: ReplicationFigure) -> Observation {
+            audit.annotate(
+                Observation(outcome: .passed, summary: "", took: .zero, figures: [figure.rawValue: 1]),
+                in: "a"
+            )
+        }
+        func refuses(for name: String) async -> Bool {
+            await eventually {
+                await audit.refresh()
+                return seen(.end).figure(.misconfigured) == 1 && seen(.end).notes?.first?.contains(name) == true
+            }
+        }
+        try install("pg_controldata")
+        #expect(await refuses(for: "pg_waldump"))
+        try install("pg_waldump", "echo 'pg_waldump (PostgreSQL) 10.1'")
+        #expect(await refuses(for: "(PostgreSQL) 10.1"))
+        try install("pg_waldump")
+        await audit.refresh()
+        #expect(seen(.end).figure(.misconfigured) == nil)
+        try install("pg_controldata", "")
+        #expect(await refuses(for: "pg_controldata"))
+        #expect(seen(.received).figure(.misconfigured) == nil && seen(.received).notes != nil)
+    }
+
     @Test func auditThatFailsIsNotedAndRefusesNoMove() async throws {
         let (host, server) = (try ServerHost(), try PostgresServer())
         let audit = ConfigurationAudit(

@@ -84,6 +84,65 @@ import Testing
         #expect(host.printed.text.hasPrefix("it cannot read its files"))
     }
 
+    /// Commits several pages into a new segment, and returns its path.
+    private func commitInNewSegment() throws -> String {
+        try server.execute("SELECT pg_switch_wal()", "INSERT INTO orders SELECT generate_series(1, 999)")
+        let name = try server.execute("SELECT pg_walfile_name(pg_current_wal_flush_lsn())")
+        return "\(server.directory)/pg_wal/\(name)"
+    }
+
+    @Test(arguments: ["removed", "emptied", "zeroed"]) func primaryThatLostFlushedWALIsNotRestarted(how: String)
+        async throws
+    {
+        let path = try commitInNewSegment()
+        #expect(
+            try await eventually {
+                try server.execute("INSERT INTO orders VALUES (8)")
+                return await round(.postgresReplication).logPosition(.end)?.bytes.isMultiple(of: 8192) == false
+            }
+        )
+        try crash()
+        let size = try Data(contentsOf: URL(fileURLWithPath: path)).count
+        switch how {
+        case "removed": #expect(unlink(path) == 0)
+        case "emptied": #expect(truncate(path, 0) == 0)
+        default: #expect(truncate(path, 8192) == 0 && truncate(path, size) == 0)
+        }
+        try #require(await eventually { await round().serverFault == .lost || !host.printed.text.isEmpty })
+        try #require(await round().summary.contains("a start would drop commits"))
+        await round(.postgresReplication)
+        let halted = await round(.postgresReplication)
+        #expect(halted.figure(.halted) != nil && halted.figure(.finalEnd) == nil)
+        #expect(!halted.summary.contains("on its host"))
+    }
+
+    @Test func intactOrObsoleteWALPreventsNoRestart() async throws {
+        _ = try commitInNewSegment()
+        let commit = try #require(LogPosition(try server.execute("SELECT pg_current_wal_flush_lsn()"))).bytes
+        try server.execute("SELECT pg_switch_wal()")
+        #expect(await eventually { await round(.postgresReplication).figure(.end) != nil })
+        try crash()
+        let files = ServerFiles(try host.operation(on: server).definition)
+        let size = try await files.control().segmentBytes
+        let boundary: UInt64 = (commit / size + 1) * size
+        let ends: [(UInt64, Int)] = [(commit, 1), (boundary, 1), (boundary - 8192, 1), (8, 1), (commit, 2)]
+        for (end, timeline) in ends {
+            let damaged = await FlushedWAL(end: LogPosition(bytes: end), timeline: timeline).damagedSegment(in: files)
+            #expect(damaged == nil, "\(end) on \(timeline)")
+        }
+        #expect(await eventually { await round().notes?.first?.contains("restarted it") == true })
+        #expect(try server.execute("SELECT count(*) FROM orders") == "1000")
+    }
+
+    @Test func standbySignalIsNamedUnlessAFenceWroteIt() async throws {
+        try crash()
+        try "".write(toFile: server.directory + "/standby.signal", atomically: false, encoding: .utf8)
+        #expect(await eventually { await round().summary.contains("standby.signal") })
+        #expect(unlink(server.directory + "/standby.signal") == 0)
+        try await DatabaseFence(try host.operation(on: server), stops: true).run()
+        #expect(await round().summary.contains("standby.signal") == false)
+    }
+
     @Test func missingDataDirectoryIsNamed() async throws {
         try crash()
         #expect(rename(server.directory, server.directory + ".gone") == 0)

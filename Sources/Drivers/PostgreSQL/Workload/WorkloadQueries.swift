@@ -25,7 +25,10 @@ extension WorkloadSample {
         pools = rows["pool", default: []].map(Pool.init)
         overrides = rows["override", default: []].map(Setting.init)
         prepared = rows["prepared"]?.first.map { ($0.name("name"), $0.duration("age") ?? .zero) }
-        for row in rows["role", default: []] { roles[row.name("name")] = row.integer("most") }
+        for row in rows["role", default: []] {
+            roles[row.name("name")] = row.integer("most")
+            if row.flag("replicates") { replicationRoles.insert(row.name("name")) }
+        }
         for row in rows["database", default: []] {
             transactionIDAge = max(transactionIDAge, row.integer("xid_age") ?? 0)
             databases[row.name("name")] = Database(
@@ -142,7 +145,7 @@ extension WorkloadSample {
             CASE WHEN NOT datallowconn THEN 0 WHEN datconnlimit >= 0 THEN datconnlimit END AS most
         FROM pg_database WHERE NOT datistemplate AND datname <> 'rdsadmin' AND current_setting('track_counts')::boolean
         ORDER BY changed DESC LIMIT \(maxRows);
-        SELECT 'role' AS kind, rolname AS name,
+        SELECT 'role' AS kind, rolname AS name, rolreplication AND NOT rolsuper AS replicates,
             CASE WHEN NOT rolcanlogin OR rolvaliduntil < now() THEN 0 WHEN rolsuper THEN -1 ELSE rolconnlimit END AS most
         FROM pg_roles WHERE NOT starts_with(rolname, 'pg_') ORDER BY oid LIMIT \(maxRows);
         SELECT 'override' AS kind, split_part(c, '=', 1) AS name, substr(c, strpos(c, '=') + 1) AS value,

@@ -111,6 +111,8 @@ package struct WorkloadSample: Sendable {
     package var databases: [String: Database] = [:]
     /// The connection limit of each role: 0 if it may not log in, and -1 if it has none.
     package var roles: [String: Int] = [:]
+    /// Those with `REPLICATION` that are not superusers. Standbys and their agents log in with them.
+    package var replicationRoles: Set<String> = []
     /// The oldest prepared transaction.
     package var prepared: (name: String, age: Duration)?
     /// `nil` if it is not meant to archive.

@@ -24,6 +24,8 @@ final class ConfigurationAudit: Sendable {
 
     private let database: ConfiguredDatabase
     private let findings = Mutex(Findings())
+    private let programs: ProgramAudit = ProgramAudit()
+    private let programDefect: Mutex<String?> = Mutex(nil)
     /// The recent clients of its source. An application without a pool is not in every sample.
     private let clients = Mutex<[ClientLogin: Client]>([:])
     private let tableScan = Mutex<(at: Instant, warning: String?)?>(nil)
@@ -32,7 +34,9 @@ final class ConfigurationAudit: Sendable {
 
     /// Repeats the audit, which may take longer than a check. If the server does not answer, the last findings stay.
     func refresh() async {
-        guard database.definition.server != nil, let place = try? database.place() else { return }
+        guard let server = database.definition.server, let place = try? database.place() else { return }
+        let defect: String? = await programs.defect(of: server)
+        programDefect.withLock { $0 = defect }
         do {
             let found: Findings = try await DedicatedThread.run { try self.audit(at: place) }
             findings.withLock { $0 = found }
@@ -43,7 +47,11 @@ final class ConfigurationAudit: Sendable {
 
     /// The observation with the findings as its first notes.
     func annotate(_ observation: Observation, in region: RegionID) -> Observation {
-        let found: Findings = findings.withLock { $0 }
+        var found: Findings = findings.withLock { $0 }
+        if let defect = programDefect.withLock({ $0 }) {
+            // A standby can still take over.
+            if observation.figure(.end) == nil { found.warnings.append(defect) } else { found.defects.append(defect) }
+        }
         let texts: [String] = found.defects + [found.failure].compactMap(\.self) + found.warnings
         guard !texts.isEmpty, !observation.figures.isEmpty else { return observation }
         var result: Observation = observation

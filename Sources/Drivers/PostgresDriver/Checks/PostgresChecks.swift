@@ -87,7 +87,7 @@ package struct PostgresChecks: Sendable {
             }
             guard !failure.isOurs else { return Observation(outcome: .notRun, summary: failure.message, took: took) }
             let stopped = sampler.commandToStart.map {
-                let cause: String? = sampler.missingData.map { ", and \($0) has no data: check its volume" }
+                let cause: String? = sampler.obstacleToStart.map { ", and \($0)" }
                 return "its server does not run\(cause ?? ""); on its host: \($0)"
             }
             return Observation(outcome: .failed, summary: stopped ?? failure.message, took: took)

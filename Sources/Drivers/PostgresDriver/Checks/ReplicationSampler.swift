@@ -51,10 +51,13 @@ final class ReplicationSampler: Sendable {
         return server.start.words.map(ShellText.word).joined(separator: " ")
     }
 
-    /// The data directory of this host's server, if it holds no cluster.
-    var missingData: String? {
-        guard let data = database.definition.server?.data.path else { return nil }
-        return access("\(data)/PG_VERSION", F_OK) != 0 && errno == ENOENT ? data : nil
+    /// Why a start would not bring this host's server back as it was.
+    var obstacleToStart: String? {
+        guard let server = database.definition.server else { return nil }
+        let data: String = server.data.path
+        if access("\(data)/PG_VERSION", F_OK) != 0, errno == ENOENT { return "\(data) has no data: check its volume" }
+        return ServerFiles(server).hasStraySignal
+            ? "\(data)/standby.signal would make this primary start read-only" : nil
     }
 
     /// Whether the server archives its WAL. A standby does not run its command, so the agent on its host looks for the program.

@@ -95,9 +95,13 @@ extension OwnerPrograms {
 
     /// Their major version, such as 15; `nil` if that is unknown.
     func version(in directory: String) async -> Int? {
-        // `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`
         let (_, message) = await end(of: ["\(directory)/pg_controldata", "--version"])
-        return message.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
+        return Self.majorVersion(in: message)
+    }
+
+    /// Reads `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`.
+    static func majorVersion(in message: String) -> Int? {
+        message.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
     }
 }
 

@@ -119,6 +119,14 @@ private struct ControlHeader {
 }
 
 extension ServerFiles {
+    /// Whether it last ran as a primary, and would start as a standby although it was neither fenced nor restored.
+    var hasStraySignal: Bool {
+        guard (try? exists("\(data)/standby.signal")) == true, (try? exists("\(data)/backup_label")) == false else {
+            return false
+        }
+        return (try? isFenced) == false && ControlHeader(at: controlFile)?.isStandby == false
+    }
+
     /// Whether a step works on the files. The lock file may outlast it.
     fileprivate var isLocked: Bool {
         guard (try? exists("\(aside)/lock")) == true else { return false }

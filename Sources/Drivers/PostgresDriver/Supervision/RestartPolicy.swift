@@ -35,6 +35,9 @@ struct RestartPolicy: Sendable {
     /// Its postmaster has already made the attempts that a restart would.
     mutating func noteCrashLoop() { outage.attempts = max(outage.attempts, Self.maxAttempts) }
 
+    /// A restart would lose commits.
+    mutating func noteLoss() { outage.fault = .lost }
+
     /// Takes one sample, in which a hung server counts as crashed.
     ///
     /// - Returns: whether to restart it now.

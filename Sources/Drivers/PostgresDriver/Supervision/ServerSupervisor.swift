@@ -34,6 +34,14 @@ package final class ServerSupervisor: Sendable {
         /// The mark of the halt for which the end of the WAL is to be read.
         var unreadHalt: UInt64?
         var finalWAL: (halt: UInt64, figures: [ReplicationFigure: Double])?
+        var flushed: FlushedWAL?
+        /// Set while a start would drop commits.
+        var walDamage: String?
+
+        /// Its WAL may rightly end elsewhere after a restore, a rejoin or an administrator's work.
+        mutating func forgetWAL(ifReleased local: LocalServer) {
+            if local.condition == .notPrimary || local.condition == .stopped { (flushed, walDamage) = (nil, nil) }
+        }
 
         /// A wrong path in agent.yaml, or another process namespace, hides a server that runs.
         func canSee(_ local: LocalServer) -> Bool {
@@ -76,6 +84,7 @@ package final class ServerSupervisor: Sendable {
         let isSilent: Bool = observation.outcome == .failed && !hasAnswered
         if isSilent { state.withLock { $0.hasTimedOut = observation.took > check.timeout / 2 } }
         if check.uses.kind?.readsReplication == true {
+            if hasAnswered { state.withLock { $0.flushed = FlushedWAL(observation) } }
             return isSilent ? await addingHalt(to: observation) : observation
         }
         return state.withLock { state in
@@ -97,6 +106,7 @@ package final class ServerSupervisor: Sendable {
             if state.policy.noteAnswer(at: clock.instant) { state.restartedAt = clock.wall }
             (state.isVisible, state.hangs, state.startFailure, state.finalWAL) = (isVisible, HangDetector(), nil, nil)
             (state.crashes, state.unreadableSince) = (CrashLoopDetector(), nil)
+            if state.walDamage.take() != nil { state.flushed = nil }
         }
     }
 
@@ -122,7 +132,8 @@ package final class ServerSupervisor: Sendable {
                 "it is shutting down, and waits for these processes: \(state.shutdownWaitsFor.joined(separator: ", "))"
             case .stopped: "it was shut down, so it is not restarted; \(observation.summary)"
             case .lost:
-                "its server has failed, and restarting it did not help: \(state.startFailure ?? "it exits again, and its log says why")"
+                state.walDamage
+                    ?? "its server has failed, and restarting it did not help: \(state.startFailure ?? "it exits again, and its log says why")"
             }
         return result
     }
@@ -133,6 +144,7 @@ package final class ServerSupervisor: Sendable {
         let local: LocalServer = await DedicatedThread.run { LocalServer(self.files) }
         var figures: [ReplicationFigure: Double] = local.isStandby ? [.standby: 1] : [:]
         state.withLock { state in
+            state.forgetWAL(ifReleased: local)
             guard let mark = local.haltMark, state.canSee(local) else { return }
             if let known = state.finalWAL, known.halt == mark {
                 figures = known.figures
@@ -142,6 +154,7 @@ package final class ServerSupervisor: Sendable {
             figures[.halted] = Double(mark)
         }
         var result: Observation = observation
+        if let damage = state.withLock({ $0.walDamage }) { result.summary = damage }
         result.took += clock.instant - began
         for (figure, value) in figures { result.figures[figure.rawValue] = value }
         return result
@@ -200,15 +213,32 @@ package final class ServerSupervisor: Sendable {
         let stall: String = state.withLock {
             $0.unreadableSince.take() == nil ? "it hangs" : "it cannot read its files"
         }
-        report(isLooping ? Self.crashLoop : local.postmaster == nil ? "it has crashed" : stall)
+        let isDamaged: Bool = await findWALDamage()
+        if isDamaged {
+            state.withLock { $0.policy.noteLoss() }
+        } else {
+            report(isLooping ? Self.crashLoop : local.postmaster == nil ? "it has crashed" : stall)
+        }
         do throws(PortError) {
             // The sessions of a dead postmaster would keep a new one from starting.
             try await ServerProcesses(data: files.data).kill(local.processes)
-            if restarts, mayRestart() { try await files.start() }
+            if restarts, !isDamaged, mayRestart() { try await files.start() }
         } catch {
             // A start that has definitely failed need not wait for the next check.
             state.withLock { ($0.startFailure, $0.isRestartDue) = (error.message, true) }
         }
+    }
+
+    /// - Returns: whether WAL that the server had flushed is provably gone.
+    private func findWALDamage() async -> Bool {
+        guard let flushed = state.withLock({ $0.flushed }) else { return false }
+        state.withLock { $0.readingSince = clock.instant }
+        let segment: String? = await flushed.damagedSegment(in: files)
+        let damage: String? = segment.map {
+            "its WAL segment \($0) is missing or damaged: a start would drop commits that a standby may have"
+        }
+        state.withLock { ($0.walDamage, $0.readingSince) = (damage, nil) }
+        return damage != nil
     }
 
     private func sample() async -> LocalServer {
@@ -217,6 +247,7 @@ package final class ServerSupervisor: Sendable {
         let local: LocalServer = await DedicatedThread.run { LocalServer(self.files) }
         state.withLock { state in
             state.crashes.sample(local)
+            state.forgetWAL(ifReleased: local)
             state.shutdownWaitsFor = local.shutdownWaitsFor
         }
         return local
@@ -259,7 +290,8 @@ package final class ServerSupervisor: Sendable {
 
     private func readFinalWAL(of halt: UInt64) async {
         var figures: [ReplicationFigure: Double] = [:]
-        if let control = try? await files.control(), let end = await files.walEnd(control) {
+        // The end of damaged WAL would understate the loss.
+        if await !findWALDamage(), let control = try? await files.control(), let end = await files.walEnd(control) {
             figures = [.finalEnd: Double(end.bytes), .timeline: Double(control.timeline)]
         }
         state.withLock { ($0.finalWAL, $0.unreadHalt) = ((halt, figures), nil) }

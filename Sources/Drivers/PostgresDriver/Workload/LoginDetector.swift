@@ -30,12 +30,15 @@ struct LoginDetector: Sendable {
     /// - Parameters:
     ///   - log: new entries.
     ///   - known: the last sample before them.
-    /// - Returns: the refusals, without the agents' own.
+    /// - Returns: the refusals, without those of agents and standbys.
     func refusals(in log: [LogEntry], after known: WorkloadSample) -> [RefusedLogin] {
         log.compactMap { entry in
             guard entry.mayBeRefusedLogin, !known.sessions.contains(where: { $0.pid == entry.pid }) else { return nil }
             let names: [String] = entry.role.map { [$0] } ?? entry.quotedNames
-            let role: String? = names.first { roles[$0] != nil || known.roles[$0] != nil && $0 != known.observer.role }
+            let role: String? = names.first { name in
+                let isOwn: Bool = name == known.observer.role || known.replicationRoles.contains(name)
+                return roles[name] != nil || known.roles[name] != nil && !isOwn
+            }
             return role.map { RefusedLogin(role: $0, entry: entry) }
         }
     }
@@ -48,6 +51,12 @@ struct LoginDetector: Sendable {
         // Short sessions are rarely sampled, so their absence would prove nothing.
         for (name, own) in pools
         where own.contains(where: { $0.oldestAge > .seconds(2) }) && roles.count < Self.maxRoles {
+            // `pg_rewind` has an ordinary session. An application whose role may also replicate is known by its writes.
+            if roles[name] == nil, sample.replicationRoles.contains(name),
+                !writes.writers.keys.contains(where: { $0.role == name })
+            {
+                continue
+            }
             roles[name, default: Role(seenAt: now)].seenAt = now
         }
         count(refusals, at: now)
