@@ -8,6 +8,7 @@ import Ports
 protocol AWSWork: ServiceWork {
     /// Begins each error message, such as `stack shop`.
     var title: String { get }
+    var context: StepContext { get }
 
     func perform() async throws(AWSFailure)
     func inspect() async throws(AWSFailure) -> Bool?
@@ -15,16 +16,27 @@ protocol AWSWork: ServiceWork {
 }
 
 extension AWSWork {
-    func run() async throws(PortError) { try await named(perform) }
+    /// Starts again, as a retry would, while AWS responds with a transient error. An unreachable endpoint fails the step.
+    func run() async throws(PortError) {
+        try await named { () async throws(AWSFailure) in
+            let failure: AWSFailure? = try await context.retrying { () async throws(AWSFailure) -> AWSFailure? in
+                do throws(AWSFailure) { try await perform() } catch {
+                    guard error.code == nil else { throw error }
+                    return error
+                }
+                return nil
+            }
+            if let failure { throw failure }
+        }
+    }
     func isDone() async throws(PortError) -> Bool? { try await named(inspect) }
     func rehearse() async throws(PortError) { try await named(preflight) }
 
     private func named<Value>(_ work: () async throws(AWSFailure) -> Value) async throws(PortError) -> Value {
         do throws(AWSFailure) { return try await work() } catch {
-            var failure: AWSFailure = error
             // AWS's reasons may have several lines.
-            failure.message = error.message.split(whereSeparator: \.isNewline).joined(separator: " ")
-            throw PortError(failure, about: title)
+            let message: String = error.message.split(whereSeparator: \.isNewline).joined(separator: " ")
+            throw PortError(AWSFailure(message, isTransient: error.isTransient), about: title)
         }
     }
 }

@@ -167,9 +167,7 @@ struct ManifestWriting: AWSWork {
     /// Another run writes what the bucket has then.
     func inspect() -> Bool? { nil }
 
-    func preflight() async throws(AWSFailure) {
-        try await content.checkAccess()
-    }
+    func preflight() async throws(AWSFailure) { try await content.checkAccess() }
 }
 
 /// What has become of the objects of a manifest.

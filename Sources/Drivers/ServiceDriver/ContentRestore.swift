@@ -7,7 +7,7 @@ import Ports
 /// the one before has left.
 struct ContentRestore: AWSWork {
     private let client: ContentClient
-    private let context: StepContext
+    let context: StepContext
     private let manifest: ContentManifest
     private let acls: ObjectACLs
     /// When the objects were right; `nil` if the manifest says which were.
@@ -59,9 +59,7 @@ struct ContentRestore: AWSWork {
         return isDone
     }
 
-    func preflight() async throws(AWSFailure) {
-        try await client.requireVersions()
-    }
+    func preflight() async throws(AWSFailure) { try await client.requireVersions() }
 
     // MARK: Finding
 

@@ -29,7 +29,7 @@ struct DistributionClient: Sendable {
 struct Invalidation: AWSWork {
     private let client: DistributionClient
     private let others: [DistributionClient]
-    private let context: StepContext
+    let context: StepContext
 
     init(
         of id: String,
@@ -141,7 +141,7 @@ struct Invalidation: AWSWork {
 struct AliasMove: AWSWork {
     private let client: DistributionClient
     private let records: AliasRecords?
-    private let context: StepContext
+    let context: StepContext
 
     init(
         to definition: ServiceDefinition.DistributionDefinition,

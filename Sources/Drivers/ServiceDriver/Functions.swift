@@ -49,18 +49,14 @@ struct FunctionRestart: AWSWork {
         return try isSettled(settings)
     }
 
-    func preflight() async throws(AWSFailure) {
-        _ = try Self.variables(of: try await settings())
-    }
+    func preflight() async throws(AWSFailure) { _ = try Self.variables(of: try await settings()) }
 
     private func mark() async throws(AWSFailure) {
         var tries = 0
         while true {
             let settings = try await settings()
             var variables = try Self.variables(of: settings)
-            guard variables.updateValue(context.mark, forKey: Self.variable) != context.mark else {
-                return
-            }
+            guard variables.updateValue(context.mark, forKey: Self.variable) != context.mark else { return }
             do throws(AWSFailure) {
                 let _: LambdaFunction.Settings = try await client.ask { $0.setting(variables, since: settings) }
                 return

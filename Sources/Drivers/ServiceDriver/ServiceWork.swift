@@ -29,11 +29,8 @@ extension ServiceWork {
 }
 
 extension ServiceDefinition {
-    /// - Parameters:
-    ///   - action: what is to be done.
-    ///   - context: on whose behalf, and how.
-    ///   - services: all of agent.yaml, among which a name may have moved.
-    /// - Returns: the work, ready to be done.
+    /// The work for an action. `services` are all those of agent.yaml, among which a name may have moved.
+    ///
     /// - Throws: ``PortError/Code/rejected`` when this service does not have that action.
     package func work(
         _ action: ServiceAction,
@@ -43,9 +40,7 @@ extension ServiceDefinition {
         guard actions.contains(action) else {
             throw PortError(.rejected, "\(context.subject): \(remedy(for: action))")
         }
-        if let kubernetes {
-            return KubernetesStep(kubernetes.own, at: kubernetes.shared, by: context).work(action)
-        }
+        if let kubernetes { return KubernetesStep(kubernetes.own, at: kubernetes.shared, by: context).work(action) }
         if let lambda {
             let client = FunctionClient(of: lambda.own.function, at: lambda.shared)
             guard let alias = lambda.own.alias else { return FunctionRestart(client: client, context: context) }

@@ -30,6 +30,15 @@ def each_change_is_deployed_once(t, *faults):
 
 
 @case()
+def throttling_before_the_change_is_awaited(t):
+    define(t)
+    # More than a single call retries.
+    t.aws.faults = ["throttled ValidateTemplate"] * 4
+    t.service("deploy", "app", says="Rate exceeded")
+    assert t.stack.status == "CREATE_COMPLETE"
+
+
+@case()
 def a_failure_names_its_root_cause_and_can_be_retried(t):
     define(t)
     for host, message in ("a", "in ROLLBACK_COMPLETE: Queue: create denied"), ("b", "UPDATE_ROLLBACK_COMPLETE: Queue: update denied"):
