@@ -36,6 +36,8 @@ struct Script {
     /// Whether the text so far ends in a prohibition, which then covers what follows.
     private var isForbidding: Bool = false
     private var sentenceCount: Int = 0
+    /// Whether words follow a command in its sentence. They may say where or how to run it.
+    private var isQualified: Bool = false
 
     /// An operator types all steps into one shell, but each hook has its own.
     var changesSession: Bool {
@@ -52,7 +54,7 @@ struct Script {
     var isPlain: Bool {
         let rest: ArraySlice<String> = lines.drop { $0.stripped.hasPrefix("#") }
         guard rest.count == 1, let command = rest.first, !command.contains("://") else { return false }
-        return command.allSatisfy { $0.isASCII && $0.isLowercase || " -_./:=".contains($0) }
+        return !isQualified && command.allSatisfy { $0.isASCII && $0.isLowercase || " -_./:=".contains($0) }
     }
 
     init(of step: Instruction, in document: Markdown, isEnglish: Bool) {
@@ -109,6 +111,7 @@ struct Script {
             let isInOrder: Bool =
                 commands.count == 1 && lines.isEmpty || phrase.has("then and") && !phrase.has("after before first but")
             if !isOrdered || !isInOrder || phrase.has(.negation) { obstacles.append(.context) }
+            if sentence.text.reversed().prefix(while: { $0 != "`" }).contains(where: \.isLetter) { isQualified = true }
             lines += commands.map { String($0.trimmingPrefix("$ ")) }
         }
     }
