@@ -161,7 +161,6 @@ struct MeaningTests {
         "1. Run:\n   ```sh\n   make wipe\n   # fill it again\n   ```",
         "```sh\n# 1. Enter\nenter standby\n# 2. Promote\npromote\n```",
         "### Alku\n1. Run `make a`\n### Loppu\n1. Run `make b`", "1. Run `make deploy` against the other region",
-        "1. Run `make up node=db-3`\n2. Run `make wipe`",
     ])
     func hookFailsUnlessStructureShowsItIsLiteral(body: String) throws {
         let commands = try #require(try draft("## Host loss\n\(body)").commands)

@@ -31,8 +31,6 @@ struct ScenarioWriter {
         var summary = ImportSummary.Scenario(id: id, line: procedure.line + 1, steps: steps.count)
         var (stepNames, runbook, needs): (Names, [String], [String]) = (Names(), [], [])
         var isInSession: Bool = false
-        // What an earlier hook still lacks, such as its host, may hold for the later ones too.
-        var followsUnproven: Bool = false
         let unsettled: [Doubt] = steps.flatMap(\.doubts) + procedure.doubts
         let firstGuess: Int = steps.firstIndex { !$0.doubts.isEmpty || !procedure.doubts.isEmpty } ?? steps.count
         for (index, step) in steps.enumerated() {
@@ -44,9 +42,8 @@ struct ScenarioWriter {
             if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
             if !script.lines.isEmpty, hookNames.taken.count < Self.maxHooks {
                 var obstacles: [Script.Obstacle] = script.obstacles + (isInSession ? [.session] : [])
-                let isProven: Bool = step.isNumbered && script.isPlain && index < firstGuess && !followsUnproven
+                let isProven: Bool = step.isNumbered && script.isPlain && index < firstGuess
                 if obstacles.isEmpty, !isProven { obstacles = [.unproven] }
-                followsUnproven = !obstacles.isEmpty
                 let remedies: [String] = obstacles.map(\.remedy)
                 let hook: String = addHook(script.lines, remedies: remedies, named: name, in: id, at: step.line)
                 body += [
