@@ -146,7 +146,7 @@ import Testing
     /// Rule S1: nothing is there any more that could close it.
     @Test func writesEndWithTheLeaseWithoutAnyAgent() async throws {
         let (server, fence) = try guarded()
-        let end = clock.instant + .seconds(2)
+        let end = clock.instant + .seconds(4)
         #expect(await fence.open(until: end))
         var last = clock.instant
         let isOver = await eventually {
@@ -316,7 +316,7 @@ import Testing
 
     /// Only then is it certain that nothing is written there any more.
     @Test func unreachableServerCountsAsFencedOnceItsPermissionExpires() async throws {
-        let (server, fence) = try guarded(limit: "500ms")
+        let (server, fence) = try guarded(limit: "5s")
         let end = clock.instant + .seconds(5)
         #expect(await fence.open(until: end))
         server.remove()

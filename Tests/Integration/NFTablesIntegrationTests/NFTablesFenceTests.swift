@@ -197,10 +197,11 @@ import Testing
     @Test func renewalsCarryAConnectionOverTheDeadlineWithoutABlip() async throws {
         try await withServer { hosts, _ throws in
             let fence = fence(hosts)
-            let first = soon(Self.short)
-            #expect(await fence.open(until: first))
+            #expect(await fence.open(until: soon()))
             try await Background.with(talk(hosts)) { client in
                 #expect(await client.line("talking") != nil)
+                let first = soon(Self.short)
+                #expect(await fence.open(until: first))
                 for _ in 0..<50 { #expect(await fence.extend(until: soon()) == .inTime) }
                 try await clock.sleep(until: first)
                 #expect(await goesOn(client))
@@ -327,7 +328,7 @@ import Testing
     @Test func aRenewalSaysThatThePermissionHadRunOut() async throws {
         try await withServer { hosts, _ throws in
             let fence = fence(hosts, limit: .seconds(1))
-            let deadline = soon(.seconds(2))
+            let deadline = soon(Self.short)
             #expect(await fence.open(until: deadline))
             #expect(try await isClosed(hosts, after: deadline))
             #expect(await fence.extend(until: soon()) == .afterLapse)

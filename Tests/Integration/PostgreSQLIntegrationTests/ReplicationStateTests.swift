@@ -58,6 +58,8 @@ import Testing
         #expect(try #require(try primary(server)?.fork) == history.end(of: 1))
 
         let worker = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"
+        // It starts only after the promotion has returned.
+        #expect(try await eventually { try server.execute(worker) != "" })
         kill(try #require(Int32(try server.execute(worker))), SIGKILL)
         #expect(await eventually { (try? primary(server)?.fork == nil) == true })
     }

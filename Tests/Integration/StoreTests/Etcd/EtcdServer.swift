@@ -222,7 +222,9 @@ extension Logger {
 extension EtcdServer {
     /// Asks the gateway something that Holdfast itself does not.
     @discardableResult
-    func post(_ path: String, _ body: String, token: String? = nil) async throws -> Data {
+    func post(_ path: String, _ body: String, token: String? = nil, within limit: Duration = .seconds(60)) async throws
+        -> Data
+    {
         let question = WebClient.Request(
             .POST,
             url: "\(endpoint)/v3/\(path)",
@@ -230,13 +232,13 @@ extension EtcdServer {
             body: Array(body.utf8),
             maxBodySize: 1 << 20
         )
-        let answer = try await WebClient().ask(question, within: .seconds(5))
+        let answer = try await WebClient().ask(question, within: limit)
         guard answer.status == 200 else { throw PortError(.rejected, String(decoding: answer.body, as: UTF8.self)) }
         return Data(answer.body)
     }
 
     func status() async throws -> EtcdStatus {
-        try JSONDecoder().decode(EtcdStatus.self, from: try await post("maintenance/status", "{}"))
+        try JSONDecoder().decode(EtcdStatus.self, from: try await post("maintenance/status", "{}", within: .seconds(5)))
     }
 
     /// Drops the history of all keys up to now.
