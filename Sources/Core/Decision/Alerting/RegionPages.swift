@@ -24,13 +24,17 @@ extension Alerting {
         )
     }
 
-    /// A region that is healthy again ends its incident, once nothing is under way for the application.
+    /// A region that is healthy again ends its incident, once it takes writes and nothing is under way for the application.
     mutating func settle(_ pair: JudgedPair) {
         let subject = IncidentSubject.region(pair.region, pair.application)
         guard let open = cluster.openIncident(about: subject), !hasOutageInPause(open, of: pair.application),
-            cluster.applications[pair.application]?.openProposal == nil,
+            let state = cluster.applications[pair.application], state.openProposal == nil,
             !cluster.isBeingRecovered(pair.application),
-            monitoring.unknownEpochs(of: pair.application).isEmpty
+            monitoring.unknownEpochs(of: pair.application).isEmpty,
+            // A primary that has come back as a standby passes its checks.
+            !monitoring.symptoms(of: state, in: pair.region).contains(where: {
+                $0.isFromTestWrite && $0.symptom.impact == .outage
+            })
         else { return }
         settle(subject, "\(pair.region) is healthy again")
     }

@@ -219,6 +219,20 @@ import Testing
         #expect(try cluster.firstIncident().timeline.contains { $0.text.contains("3 sessions wait") })
     }
 
+    @Test func regionThatPassesItsChecksKeepsItsIncidentUntilItTakesWrites() throws {
+        var plan = Plan.example()
+        plan.checks[1].isCritical = true
+        let cluster = Cluster.healthy(plan)
+        cluster.unready = ["a"]
+        cluster.introduce("a1") { $0.databases = [.init(name: "main", application: "app", takesWrites: false)] }
+        cluster.run(for: .seconds(15))
+        cluster.unready = []
+        cluster.run(for: .seconds(15))
+        #expect(try cluster.firstIncident().resolvedAt == nil)
+        cluster.observe([], on: "a1", for: 3)
+        #expect(try cluster.firstIncident().resolvedAt != nil)
+    }
+
     @Test func stoppedReplicationIsNamedOnceWithItsCause() throws {
         let cluster = Cluster.withPostgres()
         cluster.logs["b"]?[.stopped] = 1
@@ -226,6 +240,16 @@ import Testing
         let title = "app: b is not replicating from a: no slot"
         #expect(cluster.shown.map(\.title) == ["Customers can use \(title)"])
         #expect(try cluster.firstIncident().title == title)
+    }
+
+    @Test func replicationToAFailedRegionIsNotBlamedOnTheDatabase() throws {
+        let cluster = Cluster.withPostgres()
+        cluster.observe([Symptom(.database("main"), .context, summary: "no slot", evidence: [])], on: "a1")
+        cluster.kill("b")
+        cluster.run(for: .seconds(35))
+        let map = cluster.ask(.status).flatMap(OperatorQuestion<StatusView>.status.view)?.applications.first?.map
+        let node = try #require(map?["replication/b"])
+        #expect(node.state == .failed && !String(describing: node).contains("no slot"))
     }
 
     @Test func shortageBehindAnOutagePagesOnlyIfItOutlastsIt() {
