@@ -1,5 +1,6 @@
 import Domain
 import Foundation
+import Ports
 import TestSupport
 import Testing
 
@@ -56,9 +57,32 @@ import Testing
 
     @Test(arguments: [SIGKILL, SIGSTOP]) func killedOrHungPrimaryIsRestartedWithItsData(signal: Int32) async throws {
         try server.signal(signal)
-        #expect(await eventually { await round().notes?.first?.contains("restarted it") == true })
+        #expect(
+            try await eventually {
+                let seen = await round()
+                try #require(seen.serverFault != .lost, "\(seen.summary)")
+                return seen.notes?.first?.contains("restarted it") == true
+            }
+        )
         #expect(host.printed.text.hasPrefix(signal == SIGKILL ? "it has crashed" : "it hangs"))
         #expect(try server.execute("SELECT number FROM orders") == "7")
+    }
+
+    @Test func startWaitsForAZombiePostmaster() async throws {
+        try crash()
+        let words = [strdup(try #require(PostgresServer.programs) + "/postgres"), strdup("--version"), nil]
+        defer { for word in words { free(word) } }
+        var (zombie, details) = (pid_t(), siginfo_t())
+        let program = try #require(words[0])
+        #expect(posix_spawn(&zombie, program, nil, nil, words, nil) == 0)
+        #expect(waitid(P_PID, id_t(zombie), &details, WEXITED | WNOWAIT) == 0)
+        try "\(zombie)\n".write(toFile: server.directory + "/postmaster.pid", atomically: false, encoding: .utf8)
+        let files = ServerFiles(try host.operation(on: server).definition)
+        let error = await #expect(throws: PortError.self) { try await files.start() }
+        #expect(error?.message.contains("zombie") == true)
+        waitpid(zombie, nil, 0)
+        try await files.start()
+        #expect(await eventually { (try? server.execute("SELECT number FROM orders")) == "7" })
     }
 
     @Test func primaryThatCannotStartIsLostWithTheReason() async throws {

@@ -168,6 +168,24 @@ struct ServerFiles: Sendable {
         }
     }
 
+    /// `pg_ctl` and a new server both take a zombie for a running postmaster.
+    private func waitUntilReaped() async throws(PortError) {
+        let deadline: Instant = SystemTime().instant + Self.reapTimeout
+        while let process = recordedPID.flatMap(ProcessEntry.init), !process.isAlive,
+            ["postgres", "postmaster"].contains(process.name)
+        {
+            guard SystemTime().instant < deadline, (try? await Task.sleep(for: .milliseconds(20))) != nil else {
+                throw PortError(.unavailable, "its old postmaster is a zombie: process \(process.parent) must reap it")
+            }
+        }
+    }
+
+    private static let reapTimeout: Duration = .seconds(5)
+
+    private var recordedPID: pid_t? {
+        TextFile.read("\(data)/postmaster.pid").flatMap { pid_t($0.prefix { !$0.isNewline }.trimmed) }
+    }
+
     /// After a crash, the server's pid file may name a process that is another program's now: `pg_ctl stop` would end
     /// that, and the server would not start beside it.
     private func removeStalePIDFile() async throws(PortError) {
@@ -176,8 +194,7 @@ struct ServerFiles: Sendable {
 
     /// Whether the process in the server's pid file works elsewhere, and none works here.
     private var hasStalePIDFile: Bool {
-        guard let line = TextFile.read("\(data)/postmaster.pid")?.prefix(while: { !$0.isNewline }),
-            let process = pid_t(line.trimmed), process > 0,
+        guard let process = recordedPID, process > 0,
             let place = DirectoryIdentity("/proc/\(process)/cwd"), let own = DirectoryIdentity(data)
         else { return false }
         return place != own && ServerProcesses(data: data).isEmpty
@@ -185,6 +202,7 @@ struct ServerFiles: Sendable {
 
     /// Only a clear answer counts as stopped (PostgreSQL 15, `pg_ctl status`).
     func isRunning() async throws(PortError) -> Bool {
+        try await waitUntilReaped()
         let (end, lastLine) = await programs.end(of: [program("pg_ctl"), "-D", data, "status"])
         switch end {
         case .exited(0): return !hasStalePIDFile

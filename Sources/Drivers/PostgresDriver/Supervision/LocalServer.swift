@@ -22,6 +22,8 @@ struct LocalServer: Sendable {
     let postmaster: ProcessEntry?
     /// The process that replays its WAL.
     let startup: ProcessEntry?
+    /// The key and ID of its shared memory segment.
+    let sharedMemory: String?
     /// The types of the processes that hold up its shutdown.
     let shutdownWaitsFor: [String]
     /// A promotion removes `standby.signal` before the server accepts a write.
@@ -51,9 +53,10 @@ struct LocalServer: Sendable {
         startup = unkilled.first { $0.backendType == "startup" }
         isDamaged = control == nil
         checkpoint = control?.checkpoint
-        // The eighth line is the postmaster's status (PostgreSQL 15, `pidfile.h`).
-        let status: String? = pidFile?.split(separator: "\n", omittingEmptySubsequences: false).dropFirst(7).first?
-            .trimmed
+        // The order of the lines is fixed (PostgreSQL 15, `pidfile.h`).
+        let lines: [Substring] = pidFile?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+        sharedMemory = lines.dropFirst(6).first?.trimmed
+        let status: String? = lines.dropFirst(7).first?.trimmed
         let condition: Condition =
             if isStandby || isRebuilt || control?.isStandby == true {
                 .notPrimary
