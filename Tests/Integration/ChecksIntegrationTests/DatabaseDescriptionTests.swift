@@ -45,16 +45,30 @@ import Testing
 
     /// No timeout of the server ends such a wait: for customers the database is down.
     @Test func commitsThatWaitForALostStandbyAreNoWrites() async throws {
-        let server = try PostgresServer(settings: ["synchronous_standby_names": "nobody"])
+        let server = try PostgresServer(settings: [
+            "synchronous_standby_names": "nobody", "synchronous_commit": "local",
+        ])
         let client = Process()
         client.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-        client.arguments = ["psql", "-Xq", "-d", server.place(), "-c", "CREATE TABLE orders (id int)"]
+        client.arguments = [
+            "psql", "-Xq", "-d", server.place(), "-c", "SET synchronous_commit = on; CREATE TABLE t ()",
+        ]
         try client.run()
         defer { client.terminate() }
         let isSeen = await eventually {
             await described(server.place()).reason?.contains("synchronous_standby_names") == true
         }
         #expect(isSeen)
+    }
+
+    /// A move must not succeed only because no client has tried to commit yet.
+    @Test func missingSynchronousStandbyCountsBeforeACommitWaits() async throws {
+        let server = try PostgresServer(settings: ["synchronous_standby_names": "walreceiver"])
+        #expect(await described(server.place()).takesWrites == false)
+        #expect(await described(server.place() + " options=-csynchronous_commit=local").takesWrites == true)
+        let standby = try PostgresServer(following: server)
+        defer { standby.remove() }
+        #expect(await eventually { await described(server.place()).takesWrites == true })
     }
 
     /// The probe's message fits into the existing WAL, but a row does not fit into its table.

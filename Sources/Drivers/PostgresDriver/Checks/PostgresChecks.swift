@@ -287,7 +287,7 @@ extension ServerState {
         if isStandby { return "it is a standby" + (source.map { " of \($0)" } ?? "") }
         if isReadOnly { return "it is read-only" }
         if hasDiskSpace == false { return "its disk is full" }
-        guard let longestWait, longestWait > Self.maxCommitTime else { return nil }
+        guard lacksSynchronousStandby || longestWait ?? .zero > Self.maxCommitTime else { return nil }
         return "its commits wait for a synchronous standby: start that, or correct synchronous_standby_names"
     }
 
