@@ -56,8 +56,11 @@ package struct PostgresFailure: Error, Hashable, Sendable, CustomStringConvertib
     /// Whether the server, the database or the role has as many connections as it may.
     package var hasNoConnectionLeft: Bool { kind == .refused(state: "53300") }
 
-    /// Whether the server cannot read a file that all its databases need. Paths are not translated.
-    package var isOfSharedFile: Bool { kind == .refused(state: Self.ioError) && message.contains("global/") }
+    /// Whether the server cannot read a file or shared memory that all its databases need. Paths are not translated.
+    package var isOfSharedFile: Bool {
+        kind == .refused(state: Self.ioError) && message.contains("global/")
+            || kind == .refused(state: "58P01") && message.contains(#/\/PostgreSQL\.\d|pg_dynshmem\//#)
+    }
 
     fileprivate static let ioError: String = "58030"
 

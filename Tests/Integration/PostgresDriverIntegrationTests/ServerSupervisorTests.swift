@@ -108,6 +108,16 @@ import Testing
         #expect(host.printed.text.hasPrefix("it cannot read its files"))
     }
 
+    /// As after systemd-logind's `RemoveIPC`: every login fails until a restart.
+    @Test func primaryThatLostItsSharedMemoryIsRestarted() async throws {
+        await round()
+        let folder = server.directory + "/pg_dynshmem/"
+        for name in try FileManager.default.contentsOfDirectory(atPath: folder) { unlink(folder + name) }
+        try #require(await round().outcome == .failed)
+        #expect(await eventually { await round().notes?.first?.contains("restarted it") == true })
+        #expect(try server.execute("SELECT number FROM orders") == "7")
+    }
+
     /// Commits several pages into a new segment, and returns its path.
     private func commitInNewSegment() throws -> String {
         try server.execute("SELECT pg_switch_wal()", "INSERT INTO orders SELECT generate_series(1, 999)")
