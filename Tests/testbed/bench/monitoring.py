@@ -1,6 +1,8 @@
 """What it costs pgbench that a region's agents watch its database."""
 
 import argparse
+import math
+import os
 import re
 import statistics
 import sys
@@ -48,7 +50,9 @@ def report(facts: dict[str, Any]) -> None:
     for name, one in facts["periods"].items():
         print(f"  {name.replace('_', ', '):<16}{one['tps']:10.0f}{one['agent_percent']:12.2f} %{one['backend_percent']:12.2f} %")
     print(f"CPU time is in percent of one core. Throughput lost: {facts['loss_percent']:.1f} % "
-          f"(standard error {facts['standard_error_percent']:.1f} %)")
+          f"(standard error {facts['standard_error_percent']:.1f} %)\n"
+          f"Each watching agent takes {facts['cpu_share_percent']:.2f} % of this machine's CPU "
+          f"(standard error {facts['cpu_share_error_percent']:.2f} %)")
 
 
 # Within the namespaces
@@ -68,12 +72,20 @@ def run(lab: World, chosen: argparse.Namespace) -> dict[str, Any]:
         for name in sorted(loaded, reverse=number % 2 == 1):
             began = time.time()
             loaded[name].append(period(lab, postgres, name, chosen.seconds) | {"tps": throughput(progress, began)})
-    losses = [100 * (1 - one["tps"] / other["tps"]) for one, other in zip(loaded["watched"], loaded["unwatched"], strict=True)]
+    pairs = list(zip(loaded["watched"], loaded["unwatched"], strict=True))
+    losses = [100 * (1 - one["tps"] / other["tps"]) for one, other in pairs]
+    cores = len(os.sched_getaffinity(0))
+    shares = [sum(one[key] - other[key] for key in ("agent_percent", "backend_percent")) / cores for one, other in pairs]
     means = {name: {key: round(statistics.mean(one[key] for one in periods), 2) for key in periods[0]}
              for name, periods in (loaded | idle).items()}
     return {"runs": chosen.runs, "seconds": chosen.seconds, "agents": len(EAST.agents), "periods": means,
             "loss_percent": round(statistics.mean(losses), 2),
-            "standard_error_percent": round(statistics.stdev(losses) / len(losses) ** 0.5, 2)}
+            "standard_error_percent": standard_error(losses),
+            "cpu_share_percent": round(statistics.mean(shares), 2), "cpu_share_error_percent": standard_error(shares)}
+
+
+def standard_error(values: list[float]) -> float:
+    return round(statistics.stdev(values) / math.sqrt(len(values)), 2)
 
 
 def begin(lab: World) -> Postgres:
