@@ -147,11 +147,13 @@ package struct Draft {
 
     /// Those of the whole plan, and those of each procedure.
     private func objectives(of procedures: [Procedure], answers: Answers) -> (ObjectiveChoice, [ObjectiveChoice]) {
+        let reader = ObjectiveReader(outline.top, of: document, application: summary.application)
         let (general, specific): ([StatedObjective], [[StatedObjective]]) =
-            ObjectiveReader(outline.top, of: document, application: summary.application)
-            .divided(among: procedures, introduction: Set(outline.top.ownBlocks.flatMap(\.lines)))
-        let own: [ObjectiveChoice] = zip(procedures, specific).map {
-            ObjectiveChoice(among: $1, of: "\"\($0.title)\"", in: document, answers: answers)
+            reader.divided(among: procedures, introduction: Set(outline.top.ownBlocks.flatMap(\.lines)))
+        let plan = ObjectiveChoice(among: general, of: "the plan", in: document, answers: answers)
+        let own: [ObjectiveChoice] = zip(procedures, specific).map { procedure, stated in
+            let all: [StatedObjective] = stated + reader.exceptions(to: plan, for: procedure, besides: stated)
+            return ObjectiveChoice(among: all, of: "\"\(procedure.title)\"", in: document, answers: answers, plan: plan)
         }
         let longest: Duration = own.compactMap { $0[.rto] }.max() ?? .zero
         return (

@@ -140,8 +140,8 @@ struct DraftTests {
     }
 
     @Test(arguments: [
-        ("1. Do `rm -r data`", false), ("1. Do `cd /srv`\n2. Do `rm -r data`", true), ("1. Do `cp <dump> data`", true),
-        ("```sh\nssh db\nrm -r data\n```", true),
+        ("1. Do `make all`", false), ("1. Do `cd /srv`\n2. Do `make all`", true), ("1. Do `cp <dump> data`", true),
+        ("```sh\nssh db\nmake all\n```", true),
     ])
     func hookThatCannotRunAsWrittenFailsFirst(body: String, fails: Bool) throws {
         let commands = try #require(try draft("## Restore\n\(body)").commands)

@@ -118,7 +118,8 @@ struct MeaningTests {
     }
 
     @Test(arguments: [
-        "Staging RTO: 2 days", "## Staging\nRTO: 2 days", "RTO: 1 hour\n\nRTO: 2 hours", "RTO (was 4h): 1h",
+        "Staging RTO: 2 days", "An RPO of 1 hour loses little.", "## Staging\nRTO: 2 days",
+        "RTO: 1 hour\n\nRTO: 2 hours", "RTO (was 4h): 1h",
         "RPO: 1,440 minutes",
         "RTO: 4 business hours", "The RTO is reviewed every 2 weeks.", "RTO: 1h if the standby is up", "RTO: > 4h",
         "| Part | RTO |\n|-|-|\n| Web | 1h |\n| Database | 2h |", "## Last drill\nRTO: 12 min",
@@ -130,7 +131,7 @@ struct MeaningTests {
 
     @Test(arguments: [
         "Never run `rm -r data`.", "`rm -r data` must not be used.", "Niemals `rm -r data` ausführen.",
-        "Do not run:\n   - `rm -r data`",
+        "Do not run:\n   - `rm -r data`", "\n```sh\n# WRONG:\nrm -r data\n```", "\n\n**Wrong**\n```sh\nrm -r data\n```",
         "Do not run this:\n```sh\nrm -r data\n```", "\n   > `rm -r data` is fatal.",
         "\n```sh\n# never:\nrm -r data\n```", "\n\n<aside>\n`rm -r data` is fatal.\n</aside>",
     ])
@@ -156,14 +157,15 @@ struct MeaningTests {
     }
 
     @Test(arguments: [
-        "1. Run `make wipe node=db-3`", "1. Run `make wipe node=db-N`", "1. Run `curl http://balancer/flush`",
-        "```sh\nmake wipe\n```", "1. Run:\n   ```sh\n   make a\n   make b\n   ```",
-        "1. Run:\n   ```sh\n   make wipe\n   # fill it again\n   ```",
+        "1. Run `make fill disk=db-3`", "1. Run `make fill disk=db-N`", "1. Run `curl http://balancer/warm`",
+        "```sh\nmake fill\n```", "1. Run:\n   ```sh\n   make a\n   make b\n   ```",
+        "1. Run:\n   ```sh\n   make fill\n   # fill it again\n   ```",
         "```sh\n# 1. Enter\nenter standby\n# 2. Promote\npromote\n```",
-        "### Alku\n1. Run `make a`\n### Loppu\n1. Run `make b`", "1. Run `make deploy` against the other region",
+        "### Alku\n1. Run `make a`\n### Loppu\n1. Run `make b`", "1. Run `make deploy` for the other side",
+        "Use the spare box.\n1. Run `make all`",
     ])
     func hookFailsUnlessStructureShowsItIsLiteral(body: String) throws {
-        let commands = try #require(try draft("## Host loss\n\(body)").commands)
+        let commands = try #require(try draft("## Data loss\n\(body)").commands)
         #expect(commands.ranges(of: "exit 1").count == commands.ranges(of: "timeout:").count)
     }
 
@@ -173,6 +175,29 @@ struct MeaningTests {
     func upperEndOfARangeIsNoted(body: String) throws {
         let summary = try draft(body).summary
         #expect(summary.objectives["rto"] == "4h" && summary.doubts.count { $0.text.contains("range") } == 1)
+    }
+
+    @Test(arguments: [
+        ("Use the staging copy.\n## Restore\n1. Run `make all`", "where it must run (see line 3 "),
+        ("## Restore\n1. Log in to the spare\n2. Run `make all`", "where it must run (see line 4 "),
+        ("## Restore\n1. On the spare, run: `make all`", "where it must run (see line 4 "),
+        ("## Restore\n1. Run `terraform apply`", "cannot be undone"),
+    ])
+    func hookNeverPresumesItsHostOrTarget(body: String, remedy: String) throws {
+        #expect(try draft(body).commands?.contains(remedy) == true)
+    }
+
+    @Test func scenarioNeverInheritsAnotherObjectiveSilently() throws {
+        let table = "| Case | RTO |\n|-|-|\n| Queue failure | 2h |\n| Mail relay failure | 5m |"
+        let draft = try draft("RTO: 4h\n## Goals\n\(table)\n## Queue recovery\n1. Load\n## Mail failover\n1. Swap")
+        #expect(try linted(draft.plan).scenarios.map(\.objectives?.rto) == [.seconds(7200), nil])
+        #expect(draft.plan.contains("the plan's 4h applies, which may be wrong. Candidates: 5m"))
+    }
+
+    @Test func twoRowsForOneIncidentSetNoObjective() throws {
+        let table = "| Case | RPO |\n|-|-|\n| Disk loss (one) | 0 min |\n| Disk loss (all) | 1h |"
+        let plan = try linted(draft("## Goals\n\(table)\n## Disk loss\n1. Swap").plan)
+        #expect(plan.objectives(of: plan.scenarios[0]).rpo == nil)
     }
 
     @Test func sharedSectionIsOfferedUntilItsUseIsAnswered() throws {
@@ -191,6 +216,9 @@ struct MeaningTests {
         ("## Host loss\n1. Boot\n## Risks\n| Problem | Action |\n|-|-|\n| Fire | Move |", "\"Host loss\" (line 3)"),
         ("## Backups\n```sh\nDAY=mon\n```\n## Host loss\n1. Load $DAY", "DAY=mon"),
         ("## Host loss\n1. Boot\n2. Load\n\nNever boot both.", "> Never boot both."),
+        ("## Host loss\n1. Yksi\n2. Kaksi\n\nMuista:\n- ensin avain", "> - ensin avain"),
+        ("## Host loss\n```sh\n# 1. Boot\na\n# 2. Load\nb\n```\nAll of it needs root.", "> All of it needs root."),
+        ("## Host loss\n1. Boot\n2. Load\n### Notes\nBoth need root.", "> Both need root."),
         ("Ask Ada first.\n## Host loss\n1. Boot", "> Ask Ada first."),
         ("## Scenario 1: Fire\n1. Leave\n## Scenario 2: Flood\n1. As in scenario 1", "> 1. Leave"),
         ("## Host loss\n1. Boot\n## Disk loss\n1. See [above](#host-loss)", "> 1. Boot"),

@@ -11,13 +11,14 @@ struct ObjectiveChoice {
     /// More would not fit on a screen.
     private static let maxCandidates: Int = 12
 
-    /// `longestRTO` is that of the scenarios.
+    /// `longestRTO` is that of the scenarios. A scenario inherits from `plan` what it does not set.
     init(
         among stated: [StatedObjective],
         of owner: String,
         in document: Markdown,
         answers: Answers,
-        longestRTO: Duration = .zero
+        longestRTO: Duration = .zero,
+        plan: ObjectiveChoice? = nil
     ) {
         self.document = document
         for kind in StatedObjective.Kind.allCases {
@@ -36,7 +37,9 @@ struct ObjectiveChoice {
                 let values: String = listed.map { "\($0.value?.text ?? "unreadable") (line \($0.line + 1))" }.joined(
                     separator: ", "
                 )
-                let text: String = "The \(kind.rawValue) of \(owner) is unclear, and is not set. Candidates: \(values)."
+                let effect: String =
+                    plan?[kind].map { "so the plan's \($0.text) applies, which may be wrong" } ?? "and is not set"
+                let text: String = "The \(kind.rawValue) of \(owner) is unclear, \(effect). Candidates: \(values)."
                 doubts.append(Doubt(line: first.line, text: text, question: options.isEmpty ? nil : question))
                 candidates += listed
                 continue
@@ -82,6 +85,23 @@ struct ObjectiveChoice {
 }
 
 extension ObjectiveReader {
+    /// What may override the plan's objectives for a procedure without its `own`: other values under a similar name.
+    func exceptions(to plan: ObjectiveChoice, for procedure: Procedure, besides own: [StatedObjective])
+        -> [StatedObjective]
+    {
+        let words: Set<String> = Set(procedure.headings.flatMap { Phrase($0.title).subject })
+        return stated.compactMap { objective in
+            guard procedure.purpose == .recovery, objective.scope != .other, objective.kind != .downtime,
+                let inherited = plan[objective.kind], objective.value != inherited,
+                !own.contains(where: { $0.kind == objective.kind }),
+                !words.isDisjoint(with: Phrase(objective.about).subject)
+            else { return nil }
+            var candidate: StatedObjective = objective
+            candidate.scope = .qualified
+            return candidate
+        }
+    }
+
     /// The statements for the whole plan, and those for each procedure: in its text, or in a row with its title.
     func divided(among procedures: [Procedure], introduction: Set<Int>) -> (
         plan: [StatedObjective], procedures: [[StatedObjective]]
@@ -90,14 +110,24 @@ extension ObjectiveReader {
             // What one of several ways states does not hold for the scenario.
             let ways: [Range<Int>] = procedure.steps.filter(\.isChoice).flatMap(\.source)
             let lines: Set<Int> = procedure.lines.subtracting(introduction)
-            let names: [String] = procedure.headings.compactMap { Names.slug($0.title) }
+            // A failback does not have the objectives of the incident above it.
+            let names: [String] = procedure.headings.suffix(procedure.purpose == .fallback ? 1 : .max).compactMap {
+                Names.slug($0.title)
+            }
+            let isNamed: (String) -> Bool = {
+                Names.slug($0).map(names.contains) == true || procedure.recovers(from: $0)
+            }
             return stated.compactMap { objective in
                 var objective: StatedObjective = objective
-                if case .subject(let subject) = objective.scope, let name = Names.slug(subject), names.contains(name) {
+                if case .subject(let subject) = objective.scope,
+                    isNamed(subject)
+                {
                     objective.scope = .plain
                     return objective
                 }
-                guard lines.contains(objective.line) else { return nil }
+                guard lines.contains(objective.line) || objective.scope == .qualified && isNamed(objective.about) else {
+                    return nil
+                }
                 if objective.scope != .other, ways.contains(where: { $0.contains(objective.line) }) {
                     objective.scope = .qualified
                 }
@@ -132,6 +162,24 @@ extension ObjectiveReader {
                 }
             }
         )
+    }
+}
+
+extension Procedure {
+    /// As "Cluster recovery" does from "Cluster failure".
+    fileprivate func recovers(from incident: String) -> Bool {
+        let phrase = Phrase(incident)
+        return purpose == .recovery && phrase.has(.incident) && !phrase.subject.isEmpty
+            && phrase.subject == Phrase(title.withoutAsides).subject
+    }
+}
+
+extension Phrase {
+    /// The words that tell one incident or procedure from another.
+    fileprivate var subject: Set<String> {
+        let generic: [Terms] = [.filler, .recovery, .procedure, .scenario, "failure outage disaster rto rpo"]
+        let specific: [String] = tokens.filter { token in !generic.contains { $0.matches(token) } }
+        return Set(specific.drop { $0.count == 1 || $0.allSatisfy(\.isNumber) })
     }
 }
 

@@ -88,7 +88,12 @@ struct StatedDuration {
     private static let units: [(names: Terms, seconds: Double)] = [
         ("s sec secs second seconds secondes sekund* segundo* сек* 秒 초", 1),
         ("m min mins minut* menit dakika phút мин* 分 분", 60),
-        ("h hr hrs hour hours hora* heure* stunde* std uur ora ore godz* timm* saat jam giờ час* ч 小时 小時 時間 시간", 3600),
+        (
+            """
+            h hr hrs hour hours hora* hores heure* stunde* std uur ora ore godz* timm* saat jam giờ час* ч
+            小时 小時 時間 시간
+            """, 3600
+        ),
         ("d day days día* dia dias jour jours tag tage dag dagen giorn* дн* день 天", 86_400), ("week weeks", 604_800),
     ]
 }

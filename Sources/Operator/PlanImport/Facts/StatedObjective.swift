@@ -27,6 +27,8 @@ struct StatedObjective {
     var scope: Scope
     /// Whether the document gives a range that ends with the value.
     var isUpperEnd: Bool = false
+    /// The first cell of its row, or the component or incident under which it stands.
+    var about: String = ""
 }
 
 /// Finds the objectives in sentences, lists, headings and tables, in the order of the document.
@@ -43,11 +45,11 @@ struct ObjectiveReader {
 
     init(_ top: Section, of document: Markdown, application: String) {
         (self.document, ownWords) = (document, Set(Phrase(application).tokens))
-        read(top, depth: 0, topic: nil, isOther: false, isSpecific: false)
+        read(top, depth: 0, topic: nil, isOther: false, subject: nil)
     }
 
-    /// `topic` is the objective that the heading names.
-    private mutating func read(_ section: Section, depth: Int, topic inherited: Kind?, isOther: Bool, isSpecific: Bool)
+    /// `topic` is the objective that a heading above names, and `subject` the component or incident.
+    private mutating func read(_ section: Section, depth: Int, topic inherited: Kind?, isOther: Bool, subject: String?)
     {
         let named: [Kind] = Self.kinds(in: section.title)
         let isOther: Bool = isOther || depth > 0 && (Phrase(section.title).has(Self.others) || section.role == .drill)
@@ -56,20 +58,25 @@ struct ObjectiveReader {
             || section.role == .circumstance
             || section.phrase.words.allSatisfy { isNeutral($0) }
         let isSpecific: Bool =
-            isSpecific
-            || !isGeneral && (depth > 1 || section.role == .incident || section.role == .recovery && named.isEmpty)
+            !isGeneral && (depth > 1 || section.role == .incident || section.role == .recovery && named.isEmpty)
+        let subject: String? = isSpecific && (subject == nil || !section.isLabel) ? section.title : subject
         var topic: Kind? = named.count == 1 ? named.first : named.isEmpty && section.isLabel ? inherited : nil
         var isLedByOther: Bool = false
         for block in section.ownBlocks where block.kind != .tableHeader {
             var found: [StatedObjective] = read(block, topic: block.kind == .code ? nil : topic)
             if isOther || isLedByOther { for index in found.indices { found[index].scope = .other } }
             if block.kind == .prose { isLedByOther = block.title.endsWithColon && Phrase(block.title).has(Self.others) }
-            if isSpecific { specific.formUnion(found.map(\.line)) }
+            if subject != nil { specific.formUnion(found.map(\.line)) }
+            for index in found.indices {
+                let label: String =
+                    document.lines[found[index].line].split(whereSeparator: "|:".contains).first.map(String.init) ?? ""
+                found[index].about = Phrase(label).words.allSatisfy(isNeutral) ? subject ?? "" : label
+            }
             if found.contains(where: { $0.scope == .plain }), !block.isItem { topic = nil }
             stated += found
         }
         for child in section.children {
-            read(child, depth: depth + 1, topic: topic, isOther: isOther, isSpecific: isSpecific)
+            read(child, depth: depth + 1, topic: topic, isOther: isOther, subject: subject)
         }
     }
 
@@ -129,7 +136,8 @@ struct ObjectiveReader {
         var prefix: [String] = Array(tokens[..<first.range.lowerBound].drop { $0.first?.isNumber == true })
         // "Wiederanlaufzeit (RTO)" spells it out, and "Disk loss (RTO 1h)" is a heading.
         if prefix.last == "(" { prefix = prefix.filter(Self.others.matches) }
-        if isPaired { prefix.append("→") }
+        // "An RPO of 1 hour loses …" explains the term.
+        if isPaired || prefix == ["an"] || prefix == ["a"] { prefix.append("→") }
         return zip(mentions, mentions.dropFirst().map(\.range.lowerBound) + [tokens.count]).flatMap { mention, end in
             let found: [StatedObjective] = values(
                 of: mention.kind,
@@ -231,16 +239,17 @@ struct ObjectiveReader {
     /// The only words that may stand before a value that is taken without asking.
     private static let neutral: Terms = """
         - – / ) ; a an the our we and of for is are be at to up has have must should with most max maximum under
-        within less than below between about approximately target targets objective objectives goal value promise aim
-        commit agreed overall whole global prod production service system application acceptable tolerable data loss
-        downtime recovery time point rto rpo ziel* wert maximal höchstens beträgt der die das objetivo* meta alvo
-        valor máximo menos hasta até de el es objectif* cible цель целев* до 目标 目標 목표
+        within less than below between about approximately target targets objective objectives goal value promise
+        aim commit agreed expected overall whole global prod production service system application acceptable
+        tolerable data loss downtime recovery time point rto rpo ziel* wert maximal höchstens beträgt der die das
+        objetivo* meta alvo valor máximo menos hasta até de el es objectif* cible цель целев* до 目标 目標 목표
         """
     private static let others: Terms = """
-        achieved actual measured observed tested results reduce improve* was were previous* former* old future roadmap
-        planned proposed example staging stage dev development test qa uat sandbox preprod non gemessen* medido 实测
+        achieved actual measured observed tested results reduce improve* was were previous* former* old future
+        roadmap baseline planned proposed example staging stage dev development test qa uat sandbox preprod non
+        gemessen* medido 实测
         """
-    private static let reservations: Terms = "if when once unless not tbd only except half business working → or"
+    private static let reservations: Terms = "if when once unless not tbd only except half business working means → or"
     private static let vague: Terms = "zero 0 none daily hourly nightly weekly tbd"
     private static let comments: Terms = "note* definition description meaning how rationale basis comment* mechanism"
 }

@@ -42,23 +42,55 @@ struct Listing {
     var comment: String? { lines.first.flatMap { $0.hasPrefix("# ") || $0.hasPrefix("-- ") ? $0 : nil } }
 
     /// Whether its comments offer several ways, such as "# or".
-    var hasAlternatives: Bool {
-        lines.compactMap(\.shellComment).contains {
-            $0.begins(with: .otherwise) || $0.begins(with: .option) || $0.has(.choice)
+    var hasAlternatives: Bool { !alternatives.isEmpty }
+
+    private var alternatives: [Int] {
+        range.filter { index in
+            guard let comment = lines[index - firstLine].shellComment else { return false }
+            return comment.begins(with: .otherwise) || comment.begins(with: .option) || comment.has(.choice)
         }
+    }
+
+    /// Whether it shows a mistake, as in "# WRONG". Then all of it is an illustration.
+    var hasCounterexample: Bool {
+        lines.contains { $0.shellComment != nil && String($0.drop { $0 != "#" }).marksCounterexample }
     }
 
     /// The lines such as "# 2. Restore", at which it can be cut into steps. Empty if it must stay whole.
     var numberedLines: [Int] {
-        guard Self.shells.matches(language) || language.isEmpty, !hasAlternatives,
-            !lines.contains(where: { $0.hasPrefix("#!") || $0.contains("<<") })
+        guard Self.shells.matches(language) || language.isEmpty, !hasCounterexample,
+            !lines.contains(where: { $0.hasPrefix("#!") })
         else { return [] }
-        let starts: [Int] = range.filter { index in
+        let starts: [Int] = outsideHereDocuments.filter { index in
             let line: String = lines[index - firstLine]
             let text = String(line.drop(while: "#│| ".contains).prefix(20))
             return line.first != " " && (text.first?.isNumber == true && text.markerLength > 0 || Phrase(text).isStep)
         }
-        return starts.count > 1 ? starts : []
+        guard let first = starts.first, let last = starts.last, first < last else { return [] }
+        // An alternative must be one within a step: after its command, or with a command before the next number.
+        let isLinear: Bool = alternatives.allSatisfy { index in
+            let rest: [String] = part(in: index..<(starts.first { $0 >= index } ?? index)).lines.map(\.stripped)
+            return index > first && rest.contains { !$0.isEmpty && !$0.hasPrefix("#") }
+        }
+        let numbers: Set<String?> = Set(
+            starts.map { Phrase(lines[$0 - firstLine]).tokens.first { $0.first?.isNumber == true } }
+        )
+        return alternatives.isEmpty || isLinear && numbers.count == starts.count ? starts : []
+    }
+
+    private var outsideHereDocuments: [Int] {
+        var end: String?
+        return range.filter { index in
+            let line: String = lines[index - firstLine]
+            guard end == nil else {
+                if line.stripped == end { end = nil }
+                return false
+            }
+            end = line.firstRange(of: "<<").map {
+                String(line[$0.upperBound...].drop(while: "-'\" ".contains).prefix { !"'\" ".contains($0) })
+            }
+            return true
+        }
     }
 
     private static let unlabelled: Terms =
@@ -66,7 +98,7 @@ struct Listing {
     /// Confluence labels a new block as Java, and Notion as JavaScript.
     private static let defaults: Set<String> = ["", "java", "javascript", "jsx"]
     private static let shells: Terms = "bash sh shell zsh console terminal shellsession"
-    private static let consoles: Terms = "sql psql mysql powershell pwsh ps cmd bat fish"
+    private static let consoles: Terms = "sql psql mysql powershell pwsh ps cmd bat fish python"
 }
 
 extension String {

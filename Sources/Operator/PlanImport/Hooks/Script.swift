@@ -6,6 +6,9 @@ struct Script {
     enum Obstacle: Hashable {
         case example(String)
         case variable(String)
+        /// The line, counted from 0, that may name another host or region.
+        case location(Int)
+        case irreversible
         case choice, context, partial, login, session, interactive, typography, replacement, sql
         /// Nothing is known to be wrong, but nothing shows that the commands are meant as they stand.
         case unproven
@@ -16,6 +19,8 @@ struct Script {
                 "replace example values such as \(value.prefix(60).filter { !"'\\".contains($0) })"
             case .variable(let name): "set \(name)"
             case .unproven: "check the values, the host and the order against the document"
+            case .location(let line): "check where it must run (see line \(line + 1) of the document)"
+            case .irreversible: "confirm the target, because this cannot be undone"
             case .choice: "keep only the commands that always apply"
             case .context: "check in the text of the step that each command is meant to run"
             case .partial: "add the parts of the step that are missing here"
@@ -70,6 +75,7 @@ struct Script {
         }
         let code: [String] = lines.filter { !$0.stripped.isEmpty && !$0.stripped.hasPrefix("#") }
         if code.isEmpty { lines = [] }
+        if hasWarnedCommand, sentenceCount == 0 { obstacles.append(.context) }
         obstacles = (Self.obstacles(in: code) + obstacles).unique
     }
 
@@ -78,7 +84,7 @@ struct Script {
         for sentence in document.sentences(in: range) {
             let (phrase, commands): (Phrase, [String]) = (sentence.phrase, sentence.spans.filter(\.isCommand))
             let forbids: Bool =
-                phrase.forbids || sentence.text.unicodeScalars.contains(where: "❌⛔🚫✗".unicodeScalars.contains)
+                phrase.forbids || sentence.text.marksCounterexample
             isInWarning =
                 isInWarning || phrase.has(.warning)
                 || [">", "~~", "<!--"].contains(where: sentence.text.stripped.hasPrefix)
@@ -119,7 +125,7 @@ struct Script {
     private mutating func read(_ listing: Listing, isQuoted: Bool) {
         let commands: [String] = listing.commands
         guard !commands.isEmpty else { return obstacles += listing.language.isEmpty ? [] : [.partial] }
-        guard !isForbidding, !isQuoted else {
+        guard !isForbidding, !isQuoted, !listing.hasCounterexample else {
             hasWarnedCommand = true
             return
         }
@@ -149,6 +155,7 @@ struct Script {
             unsetVariable(in: text).map(Obstacle.variable),
             code.contains(where: isLogin) ? .login : nil,
             hasBareSQL(code) ? .sql : nil,
+            Phrase(text).has(irreversible) ? .irreversible : nil,
             code.contains { Phrase($0).has(interactive) || $0.contains("kubectl get") && $0.hasSuffix(" -w") }
                 ? .interactive : nil,
             text.contains(where: "“”‘’–—‑−".contains) ? .typography : nil,
@@ -195,6 +202,10 @@ struct Script {
     private static let examples: Terms = """
         for_example e_g example such_as substitut* adjust adapt replacing with_your z_b beispiel ejemplo exemple
         exemplo например 例 simulat* deliberately
+        """
+    private static let irreversible: Terms = """
+        rm rmi dd mkfs shred wipe* delete destroy drop* truncate prune purge flush* forget remove uninstall terminate
+        reset clean force down apply promote
         """
     private static let interactive: Terms =
         "vi vim nano watch tail_f logs_f follow exec_it run_it kubectl_edit crontab_e chroot nixos_enter"

@@ -39,6 +39,8 @@ struct Phrase {
     let tokens: [String]
     /// Without the numbers.
     let words: [String]
+    /// Whether "a" is a letter, as in "Appendix A", and no article.
+    private let isLettered: Bool
 
     init(_ text: some StringProtocol) {
         var (found, previous): ([String], Character?) = ([], nil)
@@ -52,6 +54,7 @@ struct Phrase {
             previous = character
         }
         (tokens, words) = (found, found.filter { !$0.allSatisfy(\.isNumber) })
+        isLettered = found.contains("a") && text.split { !$0.isLetter }.dropFirst().first == "A"
     }
 
     var isNumbered: Bool { tokens.first?.first?.isNumber == true }
@@ -68,7 +71,7 @@ struct Phrase {
         }
         return Terms.verbs.matches(first) || Terms.foreignVerbs.matches(first)
             || words.last.map(Terms.finalVerbs.matches) == true
-            || Terms.determiners.matches(second) && !Terms.grammar.matches(first)
+            || Terms.determiners.matches(second) && !isLettered && !Terms.grammar.matches(first)
                 && !["s", "ed", "ing", "ly"].contains(where: first.hasSuffix)
     }
 
@@ -158,6 +161,12 @@ extension String {
     var withoutAsides: String { contains("(") ? replacing(/\([^()]*\)/, with: "") : self }
     var stripped: String { trimming(while: \.isWhitespace) }
     var endsWithColon: Bool { last { !$0.isWhitespace && $0 != "*" }.map(":：".contains) == true }
+
+    /// Such as "Wrong: no quotes", but not "Wrong password".
+    var marksCounterexample: Bool {
+        unicodeScalars.contains(where: "❌⛔🚫✗".unicodeScalars.contains)
+            || Phrase(prefix { !":：-–—(,".contains($0) }).consists(of: .wrong)
+    }
 
     /// The length of a list item's indentation, number or bullet, and check box; 0 for other lines.
     var markerLength: Int {

@@ -38,7 +38,9 @@ enum Role {
         let isIncident: Bool = phrase.has(.incident) && !phrase.isImperative
         if phrase.isStep {
             self = .step
-        } else if Phrase(title).has(.pitfalls) || phrase.consists(of: .warning) || phrase.begins(with: .prohibition) {
+        } else if Phrase(title).has(.pitfalls) || phrase.consists(of: .warning, .wrong)
+            || phrase.begins(with: .prohibition)
+        {
             self = .warning
         } else {
             self = Self.place(of: phrase, isIncident: isIncident) ?? Self.topic(of: phrase, isIncident: isIncident)
@@ -92,6 +94,7 @@ enum Role {
         }
         if phrase.begins(with: .fallback) || phrase.has("failback") { return .fallback }
         if phrase.has(.recovery), !phrase.has("scripts tools") || phrase.has(.means) { return .recovery }
+        if phrase.has(.after), phrase.has(.incident), !phrase.has(.routine) { return .recovery }
         if phrase.isImperative || phrase.has("cutover cut_over cleanup") { return .action }
         return phrase.has(.routine) ? .routine : phrase.has(.steps) ? .body : .unknown
     }

@@ -155,6 +155,7 @@ extension Terms {
         jamais pas interdit mai non_eseguire non_usare nooit niet nigdy aldrig asla jangan không не никогда нельзя
         запрещ* 不要 禁止 切勿 请勿 严禁 不得 しない 금지 마세요
         """
+    static let wrong: Terms = "wrong bad incorrect* falsch errado incorreto mauvais sbagliato неправильно"
     /// Negations that insist on an action.
     static let reminder: Terms = "not_forget t_forget not_skip t_skip never_skip nicht_vergessen"
     static let negation: Terms = "not t cannot would wrong mistake tempt* deprecated kein* non"

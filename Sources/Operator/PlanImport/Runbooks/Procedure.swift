@@ -22,7 +22,7 @@ struct Instruction {
     }
 }
 
-/// One contiguous part of the document, which becomes a scenario.
+/// One contiguous part of the document, or one route through its forks. It becomes a scenario.
 struct Procedure {
     /// It decides which shared steps apply.
     enum Purpose {
@@ -37,21 +37,28 @@ struct Procedure {
     /// The sections around it, the outermost first.
     let ancestors: [Section]
     let purpose: Purpose
-    /// All of the section, in order. ``Surroundings`` adds to them.
+    /// The branches that it follows, the outermost first.
+    var branches: [Section] = []
+    /// All of the section but the other branches, in order. ``Surroundings`` adds to them.
     var steps: [Instruction]
     var doubts: [Doubt] = []
 
-    var title: String { section.heading?.title ?? "Recovery" }
+    /// What its first step quotes.
+    var context: [Block] = []
+
+    var title: String { (branches.last ?? section).heading?.title ?? "Recovery" }
     var line: Int { section.line }
     /// The title of the enclosing section, which tells equal titles apart.
-    var parent: String { ancestors.dropFirst().last { $0.line != line }?.title ?? "" }
+    var parent: String {
+        branches.isEmpty ? ancestors.dropFirst().last { $0.line != line }?.title ?? "" : section.title
+    }
     var lines: Set<Int> { Set((headings.map(\.lines) + steps.flatMap(\.shown)).joined()) }
 
     /// The headings that name it, the outermost first.
     var headings: [Block] {
         (ancestors.dropFirst().filter {
             $0.line != line && !$0.phrase.consists(of: .collection, .procedure, .recovery, "disaster failure")
-        } + [section])
+        } + [section] + branches)
         .compactMap(\.heading)
     }
 }
@@ -74,6 +81,11 @@ extension Markdown {
         return step
     }
 
+    /// About as many bytes as the blocks take in a draft, where each line is indented.
+    func size(of blocks: [Block]) -> Int {
+        blocks.reduce(0) { lines[$1.lines].reduce($0) { $0 + $1.utf8.count + 16 } }
+    }
+
     /// The blocks as text to read rather than to carry out.
     func quotation(of blocks: [Block]) -> [String] {
         passage(of: blocks).text.stripped.map { $0.isEmpty ? ">" : "> " + $0 } + [""]
@@ -81,6 +93,8 @@ extension Markdown {
 }
 
 extension Section {
+    var citation: String { "\"\(title.prefix(100))\" (line \(line + 1))" }
+
     fileprivate var linesOutsideWarnings: [Range<Int>] {
         role == .warning ? [] : blocks.map(\.lines) + children.flatMap(\.linesOutsideWarnings)
     }

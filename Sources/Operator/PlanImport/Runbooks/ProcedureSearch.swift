@@ -10,11 +10,13 @@ enum SectionUse: String, Reading {
     }
 }
 
-/// Chooses the parts of the outline that become scenarios, from the top down. They never overlap, and each is taken
-/// whole.
+/// Chooses the parts of the outline that become scenarios, from the top down. Each is taken whole, once
+/// for each branch of its main ``Fork``.
 struct ProcedureSearch {
     /// Each repeats the shared steps, so this bounds the draft. Long plans have a few dozen.
     private static let maxProcedures: Int = 200
+    /// In bytes, of the document and the text that forks repeat. Beyond it, a fork is one step.
+    private static let maxForked: Int = 200 << 10
 
     private(set) var procedures: [Procedure] = []
     private(set) var doubts: [Doubt] = []
@@ -22,11 +24,14 @@ struct ProcedureSearch {
     private let document: Markdown
     private let answers: Answers
     private let isEnglish: Bool
+    /// What counts towards ``maxForked`` so far.
+    private var size: Int
     /// The rows of tables such as "Failure | What to do".
     private var rows: [(row: Section, place: Place)] = []
 
     init(in top: Section, of document: Markdown, answers: Answers) {
         (self.document, self.answers, isEnglish) = (document, answers, document.isEnglish)
+        size = document.size(of: document.blocks)
         search(top, at: Place())
         // Next to sections on the same failures, such a table is their summary.
         if procedures.count(where: { $0.purpose == .recovery }) < 2 {
@@ -34,6 +39,14 @@ struct ProcedureSearch {
             let taken: Set<Int> = Set(procedures.flatMap(\.lines))
             for (row, place) in rows where !names.contains(Names.slug(row.title) ?? "") && !taken.contains(row.line) {
                 take(row, at: place)
+            }
+        }
+        if !procedures.contains(where: { $0.purpose == .recovery }) {
+            for child in top.children
+            where child.role == .reference && child.evidence == .steps && child.phrase.has(.recovery)
+                && child.children.isEmpty && answers[SectionUse.question(about: child)] == nil
+            {
+                take(child, at: Place(ancestors: [top]), doubts: [child.mayBeNoProcedure])
             }
         }
         if procedures.isEmpty, top.evidence >= (top.children.isEmpty ? .advice : .list) { take(top, at: Place()) }
@@ -45,7 +58,12 @@ struct ProcedureSearch {
         let cases: [Section] =
             place.purpose == .routine || place.isBackground || section.isLabel ? [] : document.cases(in: section)
         let table: [Section] = place.purpose == .routine ? [] : section.remedies
-        for item in cases { take(item, at: inner) }
+        // Next to as many sections on incidents, a list of them is their summary.
+        let detailed: Int =
+            place.ancestors.last?.children.count {
+                $0.line != section.line && $0.role == .incident && $0.evidence == .steps
+            } ?? 0
+        for item in cases where cases.count != detailed { take(item, at: inner) }
         rows += table.map { ($0, inner) }
         let isTable: Bool = !table.isEmpty && section.evidence < .list
         guard place.isTop || !cases.isEmpty || isTable || isCatalogue(section, at: place) else {
@@ -86,12 +104,34 @@ struct ProcedureSearch {
         let work: [Section] = section.children.filter {
             $0.isWork && !$0.opens && !$0.closes && $0.role != .circumstance
         }
+        let areLabelledProcedures: Bool =
+            section.role == .recovery && work.count > 1 && document.evidence(in: section.blocks) < .list
+            && work.allSatisfy {
+                [.recovery, .incident].contains($0.role) && $0.evidence == .steps && !$0.phrase.isImperative
+            }
         let parts: [Section] = work.filter {
             !$0.isLabel || $0.phrase.begins(with: .scenario) || $0.role == .drill
                 || [.recovery, .incident].contains($0.role) && section.phrase.has(.collection)
+                || areLabelledProcedures
         }
         guard !parts.isEmpty, section.stages.isEmpty else { return false }
         let cases: Int = parts.count { $0.hasCases || $0.role == .alternative || $0.role == .condition }
+        let isBare: Bool = parts.count == work.count && parts.count > 1 && document.evidence(in: section.blocks) < .list
+        let areTopics: Bool =
+            isBare && !parts.contains(where: \.role.isStage)
+            && parts.count(where: \.phrase.isImperative) * 3 < parts.count
+        if isBare && parts.areCases
+            || areTopics && (section.phrase.has("issues problems") || section.role == .condition && cases > 0)
+        {
+            return true
+        }
+        let isOneRecovery: Bool =
+            section.phrase.has("full complete total scratch checklist") || document.says(.ordered, in: section.blocks)
+        if areTopics, parts.areParallel, !isOneRecovery, !section.phrase.has(.incident),
+            !section.phrase.begins(with: .scenario)
+        {
+            return true
+        }
         if section.role == .incident || section.role == .alternative {
             let areWhole: Bool = work.allSatisfy { $0.children.contains { $0.role == .body } }
             return (cases == work.count || areWhole) && cases > 1
@@ -102,14 +142,20 @@ struct ProcedureSearch {
         {
             return true
         }
+        // A chapter on both making and restoring backups is no sequence.
+        if isBare, parts.contains(where: { $0.role == .recovery }),
+            parts.contains(where: {
+                $0.role == .routine && !$0.children.allSatisfy(\.isLabel) || $0.phrase.has(.collection)
+            })
+        {
+            return true
+        }
         let whole: Int = parts.count {
             $0.hasCases || [.recovery, .alternative, .drill].contains($0.role)
-                || $0.children.contains { $0.role == .body || $0.role == .step }
+                || $0.children.contains { [.body, .step, .recovery].contains($0.role) }
         }
         if work.contains(where: { $0.role == .body }), whole < 2 { return false }
-        if section.phrase.has("full complete total scratch checklist") || document.says(.ordered, in: section.blocks) {
-            return false
-        }
+        if isOneRecovery { return false }
         return whole * 2 >= parts.count
             && (parts.count > 1 || document.restores(in: section.blocks) || parts[0].hasCases)
             || whole > 1 || cases * 2 >= parts.count && cases > 1 || whole > 0 && section.role == .unknown
@@ -153,28 +199,62 @@ struct ProcedureSearch {
             }
         let isChecklist: Bool = section.allBlocks.filter(\.isItem).allSatisfy { $0.kind == .task } && evidence == .list
         guard isTaken, !isChecklist || isNamed && !section.phrase.has(.checklist) else { return }
-        let doubt = Doubt(
-            line: section.line,
-            text: "\"\(section.title)\" may be no procedure, or only a part of one.",
-            question: SectionUse.question(about: section)
-        )
         let isSure: Bool =
-            section.role == .incident || evidence == .steps || (isNamed || place.isRecovery) && evidence >= .list
-        take(section, at: place, doubts: isSure ? [] : [doubt])
+            section.role == .incident && evidence >= .advice || evidence == .steps
+            || (isNamed || place.isRecovery) && evidence >= .list
+        take(section, at: place, doubts: isSure ? [] : [section.mayBeNoProcedure])
+        takeFallback(of: section, at: place)
     }
 
-    private mutating func take(_ section: Section, at place: Place, doubts noted: [Doubt] = []) {
+    /// A rollback or failback below the steps may be needed on another day, so it also gets a scenario.
+    private mutating func takeFallback(of section: Section, at place: Place) {
+        let work: [Section] = section.children.filter {
+            $0.isWork && !$0.opens && !$0.closes && $0.role != .circumstance
+        }
+        guard place.purpose == .recovery, let last = work.last, last.role == .fallback, last.evidence >= .commands,
+            last.mark?.contains(".") != false, !last.phrase.has(.collection),
+            work.count > 1 || document.evidence(in: section.blocks) == .steps,
+            section.role != .incident || Phrase(last.title).has("failback fail_back")
+        else { return }
+        var inner: Place = place.entering(last)
+        inner.ancestors.append(section)
+        take(last, at: inner)
+    }
+
+    /// The longest. Forks in a row would multiply the scenarios, so the others remain choices within a step.
+    private func mainFork(among forks: [Fork], inside section: Section) -> Fork? {
+        let lines: Set<Int> = Set(section.descendants.map(\.line))
+        let length: (Fork) -> Int = { document.size(of: $0.branches.flatMap(\.allBlocks)) }
+        return forks.filter { lines.contains($0.branches[0].line) }.max { length($0) < length($1) }
+    }
+
+    private mutating func take(
+        _ section: Section,
+        at place: Place,
+        doubts noted: [Doubt] = [],
+        following branches: [Section] = []
+    ) {
         guard procedures.count < Self.maxProcedures else {
             let text: String = "Only \(Self.maxProcedures) procedures are imported. Import the rest separately."
             if doubts.isEmpty { doubts = [Doubt(line: section.line, text: text)] }
             return
+        }
+        let reader = StepReader(section, in: document, answers: answers, following: branches)
+        if let fork = mainFork(among: reader.forks, inside: branches.last ?? section) {
+            let repeated: Int = document.size(of: section.allBlocks) * fork.branches.count
+            if size + repeated <= Self.maxForked {
+                size += repeated
+                for branch in fork.branches { take(section, at: place, doubts: noted, following: branches + [branch]) }
+                return
+            }
         }
         procedures.append(
             Procedure(
                 section: section,
                 ancestors: place.ancestors,
                 purpose: place.isBackground && section.heading?.lines.isEmpty != true ? .routine : place.purpose,
-                steps: StepReader.steps(of: section, in: document, answers: answers),
+                branches: branches,
+                steps: reader.steps,
                 doubts: noted
             )
         )
@@ -187,10 +267,22 @@ struct ProcedureSearch {
             procedures[$0].ancestors.count == depth && procedures[$0].purpose == .recovery
                 && [.recovery, .action, .unknown, .body].contains(procedures[$0].section.role)
         }
-        guard open.count > 1, answers[question] == nil, !section.hasCases else { return }
+        guard Set(open.map { procedures[$0].line }).count > 1, answers[question] == nil, !section.hasCases else {
+            return
+        }
         let text: String = "Neighbouring sections became separate scenarios. A recovery may need several, in order."
         let doubt = Doubt(line: procedures[open[0]].line, text: text, question: question)
         for index in open { procedures[index].doubts.append(doubt) }
+    }
+}
+
+extension Section {
+    fileprivate var mayBeNoProcedure: Doubt {
+        Doubt(
+            line: line,
+            text: "\"\(title)\" may be no procedure, or only a part of one.",
+            question: SectionUse.question(about: self)
+        )
     }
 }
 

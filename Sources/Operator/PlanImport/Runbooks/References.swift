@@ -28,7 +28,7 @@ struct References {
 
     /// The sections that the step links to or names. A name that several have is not resolved.
     func targets(of step: Instruction) -> [Section] {
-        let text: String = step.text.joined(separator: " ")
+        let text: String = step.shown.flatMap { document.lines[$0] }.joined(separator: " ")
         let tokens: [String] = Phrase(text.split(separator: "§").joined(separator: " section ")).tokens
         let anchors: [String] = text.split(separator: "(").filter { $0.first == "#" }.map {
             "#" + Phrase($0.prefix { $0 != ")" }).tokens.joined()

@@ -5,19 +5,22 @@
 struct StepReader {
     private let document: Markdown
     private let answers: Answers
-    private var steps: [Instruction] = []
+    /// The lines of the branches to follow. Any other fork is one step.
+    private let route: Set<Int>
+    /// At least one. The section's own heading is left to the caller.
+    private(set) var steps: [Instruction] = []
+    /// Those that the route leaves open.
+    private(set) var forks: [Fork] = []
     /// Text for the next step.
     private var pending: [Block] = []
     /// The headings and lead-ins above the current block.
     private var path: [(line: Int, text: String)] = []
 
-    /// At least one. The section's own heading is left to the caller.
-    static func steps(of section: Section, in document: Markdown, answers: Answers) -> [Instruction] {
-        var reader = StepReader(document: document, answers: answers)
-        reader.read(contentOf: section)
-        if reader.steps.isEmpty { reader.add([], title: section.title, at: section.line) }
-        reader.attach([])
-        return reader.steps
+    init(_ section: Section, in document: Markdown, answers: Answers, following branches: [Section] = []) {
+        (self.document, self.answers, route) = (document, answers, Set(branches.map(\.line)))
+        read(contentOf: section)
+        if steps.isEmpty { add([], title: section.title, at: section.line) }
+        attach([])
     }
 
     private mutating func read(contentOf section: Section) {
@@ -32,9 +35,19 @@ struct StepReader {
                 pending += group.flatMap(\.allBlocks)
                 continue
             }
+            if let fork = Fork(among: work, in: section, answer: answer) {
+                if let branch = work.first(where: { route.contains($0.line) }) {
+                    follow(branch, of: fork, in: group)
+                    continue
+                }
+                forks.append(fork)
+            }
             let isAside: Bool =
                 steps.count > start && answer == nil && first.isAside(in: section, stages: stages)
-            if work.count > 1 || first.line != group[0].line || first.isOptional || isAside {
+            // The condition of the only part is that of the whole section.
+            let isOptional: Bool =
+                first.isOptional && (first.evidence < .list || groups.joined().count(where: \.isWork) > 1)
+            if work.count > 1 || first.line != group[0].line || isOptional || isAside {
                 var step: Instruction = document.choice(among: group, title: (work.count > 1 ? section : first).title)
                 if work.count > 1, answer == nil, !work[1].rivals(first) {
                     let text: String = "These parts are one step, because they may be alternatives or a sequence."
@@ -46,19 +59,37 @@ struct StepReader {
                 add(step)
                 continue
             }
-            if let heading = first.heading {
-                let count: Int = steps.count
-                pending.append(heading)
-                under(heading) { $0.read(contentOf: first) }
-                if steps.count == count { add([], title: first.title, at: first.line) }
-            } else {
-                read(first.blocks, titled: section.title)
-            }
+            if first.heading == nil { read(first.blocks, titled: section.title) } else { read(subsection: first) }
             // A heading without text is for what follows it.
             let remarks: ArraySlice<Section> = group.dropFirst().prefix { $0.evidence > .nothing }
             attach(remarks.flatMap(\.allBlocks))
             pending += group[remarks.endIndex...].flatMap(\.allBlocks)
         }
+    }
+
+    private mutating func read(subsection: Section) {
+        let count: Int = steps.count
+        pending += subsection.ownBlocks.prefix(1)
+        under(subsection.heading) { $0.read(contentOf: subsection) }
+        if steps.count == count { add([], title: subsection.title, at: subsection.line) }
+    }
+
+    /// Remarks between two branches belong to the first. Warnings, and remarks around the fork, are for all.
+    private mutating func follow(_ branch: Section, of fork: Fork, in group: [Section]) {
+        let start: Int = steps.count
+        for part in group {
+            let owner: Int? = fork.branches.last { $0.line <= part.line }?.line
+            if part.line == branch.line {
+                read(subsection: part)
+            } else if owner != part.line,
+                part.role == .warning || [nil, branch.line, fork.branches.last?.line].contains(owner)
+            {
+                pending += part.allBlocks
+            }
+        }
+        attach([])
+        steps[start].text = fork.signpost(at: branch) + steps[start].text
+        steps[start].doubts += fork.doubts
     }
 
     /// The section's own text and its subsections, divided where an order is stated. Only the first may lack work.
@@ -82,7 +113,9 @@ struct StepReader {
             if child.isWork || stages.contains(child.line) {
                 let isNext: Bool? = previous.map { previous in
                     if let answer { return answer == .sequence || previous.opens || child.closes }
-                    if child.rivals(previous) { return false }
+                    if child.rivals(previous) || [previous, child].areVariants && previous.heading != nil {
+                        return false
+                    }
                     if offersChoice, child.role != .step, previous.heading != nil { return child.closes }
                     let areCounted: Bool =
                         countsSteps && child.mark != nil && (previous.mark != nil || previous.heading == nil)

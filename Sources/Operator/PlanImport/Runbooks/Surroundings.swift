@@ -113,7 +113,7 @@ struct Surroundings {
             let peers: [Procedure] = procedures.filter {
                 $0.purpose == .recovery && $0.ancestors.contains { $0.line == parent.line }
             }
-            let isOnly: Bool = peers.count == 1 && procedure.purpose == .recovery
+            let isOnly: Bool = Set(peers.map(\.line)).count == 1 && procedure.purpose == .recovery
             var after: [Instruction] = []
             for other in neighbours[parent.children.first?.line] ?? []
             where !own.contains(other.section.line) && !path.contains(other.section.line) {
@@ -135,6 +135,7 @@ struct Surroundings {
                 let applies: Bool =
                     other.container != nil || other.isStated && procedure.purpose != .routine
                     || (isInPlace || section.phrase.isPrecondition) && (procedure.purpose == .recovery || peers.isEmpty)
+                    || isInPlace && section.phrase.has(.after) && procedure.purpose == .fallback
                 guard [.before, .after, .inPlace].contains(other.treatment), applies, frame.affords(other.size) else {
                     background.append(other)
                     continue
@@ -148,9 +149,11 @@ struct Surroundings {
             frame.after = after + frame.after
         }
         var completed: Procedure = procedure
+        let shown: Set<Int> = procedure.lines
         for index in completed.steps.indices {
             for target in references.targets(of: completed.steps[index])
-            where !own.contains(target.line) && !path.contains(target.line) && frame.cited.insert(target.line).inserted
+            where !shown.contains(target.line) && !path.contains(target.line)
+                && frame.cited.insert(target.line).inserted
             {
                 let size: Int = document.size(of: target.allBlocks)
                 completed.steps[index].text += ["", "For reference, see \(target.citation) in the document."]
@@ -159,10 +162,11 @@ struct Surroundings {
             }
         }
         quote(background, near: start, to: &frame)
-        for blocks in lateWarnings(in: procedure) + references.settings(for: procedure)
+        for blocks in document.lateNotes(in: procedure) + references.settings(for: procedure)
         where frame.affords(document.size(of: blocks)) {
             frame.quoted.append(blocks)
         }
+        completed.context = frame.quoted.flatMap(\.self)
         completed.steps = briefing(frame, at: procedure.line) + frame.before + completed.steps + frame.after
         return completed
     }
@@ -204,7 +208,7 @@ struct Surroundings {
         if isSure {
             var parent = Section(text: [], evidence: .nothing)
             parent.children = [section]
-            return StepReader.steps(of: parent, in: document, answers: answers)
+            return StepReader(parent, in: document, answers: answers).steps
         }
         var step: Instruction = document.choice(among: [section], title: section.title)
         let text: String =
@@ -225,20 +229,6 @@ struct Surroundings {
             } else {
                 frame.named.append(other.section)
             }
-        }
-    }
-
-    /// A reader sees a warning below the steps before starting. An operator would see it too late.
-    private func lateWarnings(in procedure: Procedure) -> [[Block]] {
-        guard let second = procedure.steps.dropFirst().first?.line else { return [] }
-        return procedure.section.descendants.flatMap { section -> [[Block]] in
-            if section.line > procedure.steps[0].line, section.role == .warning {
-                return [section.allBlocks]
-            }
-            let tail: [Block] = section.blocks.reversed().prefix { $0.kind != .numbered }.reversed()
-            let isLate: Bool =
-                tail.count < section.blocks.count && tail.contains { $0.line > second && document.warns($0) }
-            return isLate ? [(section.heading.map { [$0] } ?? []) + tail] : []
         }
     }
 
@@ -270,7 +260,6 @@ struct Surroundings {
 }
 
 extension Section {
-    fileprivate var citation: String { "\"\(title.prefix(100))\" (line \(line + 1))" }
     fileprivate var content: [Block] { blocks + children.flatMap(\.allBlocks) }
 
     /// Prose can instruct without any verb that the import knows.
@@ -294,8 +283,9 @@ extension Section {
     /// Whether it says what to do in an incident, but not when.
     fileprivate var isLooseStage: Bool {
         role == .circumstance
-            ? evidence >= .commands && !phrase.has("prevent* expected")
+            ? evidence >= .commands && !phrase.has("prevent* expected rto rpo")
             : (role == .action || role == .body) && isWork && !phrase.has("backup* details")
+                && (role == .body || children.count { !$0.isLabel } < 2 || !stages.isEmpty)
     }
 
     /// Whether its heading names no other occasion, as "Before an upgrade" does.
@@ -315,23 +305,10 @@ extension Section {
 }
 
 extension Markdown {
-    /// About as many bytes as the blocks take in a draft, where each line is indented.
-    fileprivate func size(of blocks: [Block]) -> Int {
-        blocks.reduce(0) { lines[$1.lines].reduce($0) { $0 + $1.utf8.count + 16 } }
-    }
-
     /// Whether the blocks only list fields, such as "Owner: Ada".
     fileprivate func isRecord(_ blocks: [Block]) -> Bool {
         blocks.count(where: advises) * 2 < blocks.count
             && blocks.allSatisfy { $0.kind == .bullet && lines[$0.line].contains(":") && !hasCommands($0) }
     }
 
-    fileprivate func warns(_ block: Block) -> Bool {
-        !block.isInTable
-            && sentences(in: block.lines).contains { sentence in
-                let phrase: Phrase = sentence.phrase
-                return phrase.forbids || [Terms.warning, .before, "important*"].contains(where: phrase.begins)
-                    || sentence.text.unicodeScalars.contains("⚠")
-            }
-    }
 }

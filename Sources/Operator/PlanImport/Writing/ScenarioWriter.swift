@@ -31,6 +31,13 @@ struct ScenarioWriter {
         var summary = ImportSummary.Scenario(id: id, line: procedure.line + 1, steps: steps.count)
         var (stepNames, runbook, needs): (Names, [String], [String]) = (Names(), [], [])
         var isInSession: Bool = false
+        let locations: [Int] = document.locations(in: procedure)
+        // Text around a list, or in another language, may name a host in words that are unknown here.
+        let isBareList: Bool =
+            isEnglish
+            && procedure.section.descendants.allSatisfy { section in
+                section.role == .circumstance || !section.blocks.contains { $0.kind == .prose }
+            }
         let unsettled: [Doubt] = steps.flatMap(\.doubts) + procedure.doubts
         let firstGuess: Int = steps.firstIndex { !$0.doubts.isEmpty || !procedure.doubts.isEmpty } ?? steps.count
         for (index, step) in steps.enumerated() {
@@ -42,12 +49,16 @@ struct ScenarioWriter {
             if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
             if !script.lines.isEmpty, hookNames.taken.count < Self.maxHooks {
                 var obstacles: [Script.Obstacle] = script.obstacles + (isInSession ? [.session] : [])
-                let isProven: Bool = step.isNumbered && script.isPlain && index < firstGuess
+                let isProven: Bool = isBareList && step.isNumbered && script.isPlain && index < firstGuess
                 if obstacles.isEmpty, !isProven { obstacles = [.unproven] }
+                if let line = locations.last(where: { $0 <= step.line }) ?? locations.first {
+                    obstacles.append(.location(line))
+                }
                 let remedies: [String] = obstacles.map(\.remedy)
                 let hook: String = addHook(script.lines, remedies: remedies, named: name, in: id, at: step.line)
+                let condition: String = remedies.isEmpty ? "" : ", after you have edited the hook"
                 body += [
-                    "## To run its commands\(remedies.isEmpty ? "" : ", after you have edited the hook"):",
+                    "## To run its commands on the plan's host\(condition):",
                     "# uses: hook", "# with: {region: main, hook: \(hook)}",
                 ]
                 summary.commands += 1
@@ -81,11 +92,16 @@ struct ScenarioWriter {
         let own: String = Names.slug(procedure.title) ?? ""
         let parent: String = Names.slug(procedure.parent) ?? ""
         let phrase = Phrase(procedure.title)
+        let prefix: String = Phrase(parent).words.filter { !Terms.filler.matches($0) }.prefix(2).joined(separator: " ")
         let first: String =
-            if parent.isEmpty { own } else if Phrase(own).consists(of: .procedure) {
+            if parent.isEmpty {
+                own
+            } else if !procedure.branches.isEmpty, Phrase(own).consists(of: .procedure, .platform) {
+                "\(prefix) \(phrase.tokens.filter { !Terms.procedure.matches($0) }.joined(separator: " "))"
+            } else if Phrase(own).consists(of: .procedure) {
                 parent
             } else if phrase.begins(with: .option), phrase.tokens.count > 2 {
-                "\(parent.split(separator: "-").prefix(2).joined(separator: " ")) \(phrase.tokens.dropFirst(2).joined(separator: " "))"
+                "\(prefix) \(phrase.tokens.dropFirst(2).joined(separator: " "))"
             } else { own }
         let qualified: String = Self.moves.contains(own) ? "manual \(own)" : own.isEmpty ? "" : "\(own) \(parent)"
         return names.make(from: first, qualified, fallback: "scenario-\(summaries.count + 1)")
@@ -99,7 +115,7 @@ struct ScenarioWriter {
             step.text.stripped.isEmpty
             ? [step.checklist.isEmpty ? "See line \(step.line + 1) of the document." : "Confirm each item."] : step.text
         // The draft runs as it is, so the operator must see the doubts too.
-        let notes: [String] = step.doubts.map(\.note) + (step.isChoice ? ["Carry out only what applies."] : [])
+        let notes: [String] = step.doubts.map(\.note).unique + (step.isChoice ? ["Carry out only what applies."] : [])
         return (warning + notes + text).map(Template.escaping).text(of: "instructions")
             + step.checklist.map { "- \(YAMLScalar.text(Template.escaping($0)))" }.under("checklist")
     }

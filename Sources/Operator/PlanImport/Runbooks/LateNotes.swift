@@ -1,0 +1,44 @@
+// A reader sees what stands below the steps before starting. An operator, who gets one step at a time, would see it
+// too late.
+extension Markdown {
+    /// The passages to quote before the first step: late warnings, and whatever comments on the steps from below.
+    func lateNotes(in procedure: Procedure) -> [[Block]] {
+        guard procedure.steps.count > 1, let first = procedure.steps.first?.line, let last = procedure.steps.last?.line
+        else { return [] }
+        let shown: Set<Int> = procedure.lines
+        let starts: Set<Int> = Set(procedure.steps.map(\.line))
+        return procedure.section.descendants.compactMap { section in
+            if section.line > first {
+                guard shown.contains(section.line) else { return nil }
+                if section.role == .warning { return section.allBlocks }
+                let isNote: Bool = section.phrase.has(.note) || section.line >= last && section.role == .unknown
+                if isNote, section.evidence < .commands, !section.blocks.isEmpty { return section.ownBlocks }
+            }
+            let own: [Int] = section.blocks.flatMap(\.lines).filter(starts.contains)
+            guard let end = own.last, end > first else { return nil }
+            let isList: Bool = own.count > 1 || section.blocks.contains { $0.kind == .numbered }
+            guard isList || end == last else { return nil }
+            let rest: [Block] = section.blocks.filter { $0.line > end }
+            let prose: [Block] = rest.reversed().prefix { $0.kind != .code }.reversed()
+            let tail: [Block] = isList ? rest : prose
+            let notes: [Block] = tail.contains(where: warns) ? tail : isList && comments(prose) ? prose : []
+            return notes.isEmpty ? nil : (section.heading.map { [$0] } ?? []) + notes
+        }
+    }
+
+    func warns(_ block: Block) -> Bool {
+        !block.isInTable
+            && sentences(in: block.lines).contains { sentence in
+                let phrase: Phrase = sentence.phrase
+                return phrase.forbids || [Terms.warning, .before, "important*"].contains(where: phrase.begins)
+                    || sentence.text.unicodeScalars.contains("⚠")
+            }
+    }
+
+    /// Whether the blocks are neither a further step nor only figures, such as "Duration: 1 hour".
+    private func comments(_ blocks: [Block]) -> Bool {
+        let phrases: [Phrase] = blocks.flatMap { sentences(in: $0.lines) }.map(\.phrase)
+        return phrases.first?.begins(with: .then) == false
+            && phrases.contains { $0.words.count == $0.tokens.count || $0.words.count > 6 }
+    }
+}
