@@ -154,8 +154,9 @@ struct DraftTests {
     @Test(arguments: [
         ("make all", "hook"), ("pg_restore -d shop x", "backup.restore"),
         ("sudo systemctl restart api", "service.restart"),
-        ("curl -fsS https://shop.example/up", "http.verify"), ("aws ssm put-parameter --name /a", "parameter.set"),
-        ("aws cloudfront create-invalidation", "cloudfront.invalidate"),
+        ("curl -fsS https://shop.example/up", "http.verify"),
+        ("aws ssm put-parameter --name /a --overwrite", "parameter.set"),
+        ("aws cloudfront create-invalidation --paths '/a/*'", "cloudfront.invalidate"),
     ])
     func uncommentingASuggestionGivesAValidStep(command: String, kind: String) throws {
         let text = try draft("## Restore\n1. Do `\(command)`").plan.replacing(/uses: manual\n.*\n.*/, with: "")

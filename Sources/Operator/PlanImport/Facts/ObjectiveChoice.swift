@@ -107,9 +107,10 @@ extension ObjectiveReader {
         plan: [StatedObjective], procedures: [[StatedObjective]]
     ) {
         let own: [[StatedObjective]] = procedures.map { procedure in
-            // What one of several ways states does not hold for the scenario.
-            let ways: [Range<Int>] = procedure.steps.filter(\.isChoice).flatMap(\.source)
+            // What one of several ways, stages or components states does not hold for the scenario.
+            let parts: [Range<Int>] = procedure.steps.filter(\.isChoice).flatMap(\.source) + procedure.parts
             let lines: Set<Int> = procedure.lines.subtracting(introduction)
+            let inside: [StatedObjective] = stated.filter { lines.contains($0.line) && $0.scope != .other }
             // A failback does not have the objectives of the incident above it.
             let names: [String] = procedure.headings.suffix(procedure.purpose == .fallback ? 1 : .max).compactMap {
                 Names.slug($0.title)
@@ -128,7 +129,10 @@ extension ObjectiveReader {
                 guard lines.contains(objective.line) || objective.scope == .qualified && isNamed(objective.about) else {
                     return nil
                 }
-                if objective.scope != .other, ways.contains(where: { $0.contains(objective.line) }) {
+                let isLoneRow: Bool =
+                    objective.scope.isSubject
+                    && !inside.contains { $0.kind == objective.kind && $0.scope != objective.scope }
+                if objective.scope != .other, isLoneRow || parts.contains(where: { $0.contains(objective.line) }) {
                     objective.scope = .qualified
                 }
                 return objective
@@ -166,6 +170,16 @@ extension ObjectiveReader {
 }
 
 extension Procedure {
+    /// The lines of the subsections that are about one stage or component.
+    fileprivate var parts: [Range<Int>] {
+        let route: Set<Int> = Set(branches.map(\.line))
+        return section.descendants.dropFirst().filter { part in
+            ![.body, .opening, .closing, .circumstance, .reference].contains(part.role)
+                && !part.phrase.consists(of: .recovery, .procedure, "rto rpo target time point")
+                && !part.descendants.contains { route.contains($0.line) }
+        }.flatMap(\.allBlocks).map(\.lines)
+    }
+
     /// As "Cluster recovery" does from "Cluster failure".
     fileprivate func recovers(from incident: String) -> Bool {
         let phrase = Phrase(incident)

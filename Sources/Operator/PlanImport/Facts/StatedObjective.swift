@@ -249,7 +249,10 @@ struct ObjectiveReader {
         roadmap baseline planned proposed example staging stage dev development test qa uat sandbox preprod non
         gemessen* medido 实测
         """
-    private static let reservations: Terms = "if when once unless not tbd only except half business working means → or"
+    private static let reservations: Terms = """
+        if when once unless not tbd only except half business working means → or normal normally conditions assuming
+        provided depending
+        """
     private static let vague: Terms = "zero 0 none daily hourly nightly weekly tbd"
     private static let comments: Terms = "note* definition description meaning how rationale basis comment* mechanism"
 }

@@ -48,7 +48,7 @@ enum Role {
         // What is in parentheses can take a section out of the runbook, as in "Verification (yearly drill)".
         guard self == .body || self == .closing else { return }
         let aside = Phrase(title.drop { $0 != "(" })
-        if aside.has("failback fail_back") { self = .fallback }
+        if aside.has(.failback) { self = .fallback }
         if self == .closing, aside.has(.periodic) || aside.has(.drill) && !aside.has("test*") { self = .drill }
     }
 

@@ -58,6 +58,7 @@ extension Terms {
         verif* valida* smoke vérif* prüfung überprüfung kontrolle comprobación weryfikacja проверка 验证 検証 確認 검증
         """
 
+    static let failback: Terms = "failback fail_back"
     /// What to do when a runbook has not helped, or to undo it.
     static let fallback: Terms = """
         rollback roll_back rolling_back failback fail_back failing_back fallback backout back_out undo abort revert*

@@ -40,6 +40,26 @@ extension Markdown {
             }
     }
 
+    /// Whether the numbered items read as headings: most are titles with text below them. In a document that has
+    /// headings besides its title, they must also go from a topic such as "Scope" to a recovery.
+    func areChapters(_ runs: [[Block]]) -> Bool {
+        let titles: [Role] = runs.compactMap { run in
+            let line: String = lines[run[0].line].withoutBold.stripped
+            let phrase = Phrase(line.withoutAsides)
+            guard run[0].kind == .numbered, !phrase.isImperative, !phrase.isStep, phrase.words.count <= Self.maxTitle,
+                !line.contains("`"), line.last.map(".。:：".contains) == false,
+                run.flatMap(\.lines).dropFirst().contains(where: { hasText(at: $0) && !isCode(at: $0) })
+            else { return nil }
+            return Role(title: run[0].title)
+        }
+        guard titles.count > 1, titles.count * 2 >= runs.count else { return false }
+        return titles[0] == .reference && titles.contains { $0 == .recovery || $0 == .incident }
+            || blocks.lazy.filter { if case .heading = $0.kind { true } else { false } }.dropFirst().isEmpty
+    }
+
+    /// In words. A longer line is a sentence.
+    private static let maxTitle: Int = 8
+
     func hasCommands(_ block: Block) -> Bool {
         listings(in: block.lines).contains(where: \.isActionable)
             || sentences(in: block.lines).contains { $0.spans.contains(where: \.isCommand) }

@@ -32,6 +32,12 @@ extension Section {
             || role == .fallback || Phrase(title).has(.condition)
     }
 
+    /// Such as "Phase 4: Failback", in a procedure that is not itself the failback.
+    func isFailbackStage(of parent: Section) -> Bool {
+        role == .step && Phrase(phrase.words.dropFirst().joined(separator: " ")).begins(with: .failback)
+            && (!parent.phrase.has(.failback) || parent.phrase.has("failover fail_over"))
+    }
+
     /// Whether nothing but its position says that it follows the steps above it. "4.3" numbers a chapter, not a step.
     func isAside(in parent: Section, stages: Set<Int>) -> Bool {
         if let mark, !mark.contains(".") || parent.role == .step { return false }

@@ -214,7 +214,7 @@ struct ProcedureSearch {
         guard place.purpose == .recovery, let last = work.last, last.role == .fallback, last.evidence >= .commands,
             last.mark?.contains(".") != false, !last.phrase.has(.collection),
             work.count > 1 || document.evidence(in: section.blocks) == .steps,
-            section.role != .incident || Phrase(last.title).has("failback fail_back")
+            section.role != .incident || Phrase(last.title).has(.failback)
         else { return }
         var inner: Place = place.entering(last)
         inner.ancestors.append(section)

@@ -47,11 +47,15 @@ struct StepReader {
             // The condition of the only part is that of the whole section.
             let isOptional: Bool =
                 first.isOptional && (first.evidence < .list || groups.joined().count(where: \.isWork) > 1)
-            if work.count > 1 || first.line != group[0].line || isOptional || isAside {
+            let isFailback: Bool = steps.count > start && first.isFailbackStage(of: section)
+            if work.count > 1 || first.line != group[0].line || isOptional || isAside || isFailback {
                 var step: Instruction = document.choice(among: group, title: (work.count > 1 ? section : first).title)
                 if work.count > 1, answer == nil, !work[1].rivals(first) {
                     let text: String = "These parts are one step, because they may be alternatives or a sequence."
                     step.doubts = [Doubt(line: step.line, text: text, question: question)]
+                } else if isFailback {
+                    let text: String = "This failback may be for another day. Skip it until the original site is ready."
+                    step.doubts = [Doubt(line: step.line, text: text)]
                 } else if isAside {
                     let text: String = "The document does not say when this part applies. It may be no step."
                     step.doubts = [Doubt(line: step.line, text: text, question: question)]
@@ -155,9 +159,9 @@ struct StepReader {
         if phrase.forbids, !phrase.has(.condition), sentence?.text.endsWithColon == true || phrase.words.count <= 3 {
             return add(document.passage(of: blocks, title: title))
         }
-        if document.isInventory(items.map { blocks[$0] }) {
+        let runs: [[Block]] = zip(items, items.dropFirst() + [blocks.count]).map { Array(blocks[$0..<$1]) }
+        if let text = doubt(aboutOrderOf: runs) {
             add(blocks, title: title, isChoice: true)
-            let text: String = "This list names things, not actions. Its numbers may state no order."
             return steps[steps.count - 1].doubts.append(Doubt(line: blocks[first].line, text: text))
         }
         if isChoice || mayExplain
@@ -173,8 +177,15 @@ struct StepReader {
             pending += blocks[..<first]
         }
         let governs: Bool = sentence?.text.endsWithColon == true || phrase.has(.condition)
-        let runs: [[Block]] = zip(items, items.dropFirst() + [blocks.count]).map { Array(blocks[$0..<$1]) }
         under(governs ? lead : nil) { $0.read(items: runs) }
+    }
+
+    private func doubt(aboutOrderOf runs: [[Block]]) -> String? {
+        if document.isInventory(runs.map { $0[0] }) {
+            return "This list names things, not actions. Its numbers may state no order."
+        }
+        guard document.areChapters(runs) else { return nil }
+        return "These may be chapters with separate procedures, not steps. If so, make them headings and import again."
     }
 
     /// Each run is an item with the text up to the next one.
