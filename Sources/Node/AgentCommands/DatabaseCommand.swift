@@ -51,7 +51,7 @@ struct FenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: DatabaseAction.fence.rawValue,
         abstract:
-            "Stops all writes to a server at once. It stays read-only, also after a restart, until it is unfenced."
+            "Stops all writes to a server, also after a restart, until it is unfenced. On RDS and Aurora it only checks."
     )
 
     @OptionGroup var options: DatabaseOptions

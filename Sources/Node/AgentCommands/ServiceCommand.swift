@@ -152,9 +152,10 @@ struct CompareStackCommand: AsyncParsableCommand {
 struct MoveAliasCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.moveAlias.verb,
-        abstract: "Has another distribution of Amazon CloudFront answer to a name.",
+        abstract: "Moves a domain name to this Amazon CloudFront distribution.",
         discussion: """
-            The distribution needs a certificate for the name, and its owner the right cloudfront:AssociateAlias.
+            The distribution needs a certificate for the name, and the agent needs the permission \
+            cloudfront:AssociateAlias.
             """
     )
 

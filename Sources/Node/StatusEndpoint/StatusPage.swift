@@ -102,12 +102,12 @@ extension LeaseHolderStatus {
         let labels: Metrics.Labels = ["application": application.rawValue]
         metrics.gauge(
             "agent_active",
-            "1 while the application is active here under a live lease.",
+            "1 while the application is active here, under a live lease or failing open.",
             labels,
             is: isActive(at: now)
         )
         metrics.gauge("agent_fails_open", "1 while the fence stays open without a lease.", labels, is: failsOpen)
-        metrics.gauge("agent_fenced", "1 while writes are impossible.", labels, is: isFenced)
+        metrics.gauge("agent_fenced", "1 while the application's fence on this host is closed.", labels, is: isFenced)
         metrics.gauge(
             "agent_lease_remaining_seconds",
             "The time left on the write lease.",

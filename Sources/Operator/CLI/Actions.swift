@@ -23,8 +23,8 @@ private struct ActionsListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists open actions, and the reviews of plans.",
         discussion: """
-            A review is due as often as the plan says under reviews, and a week after an outage, or after \
-            the infrastructure has changed.
+            If a plan sets reviews, its review is due at that interval, or sooner: a week after an outage or a change \
+            to the infrastructure.
             """
     )
 

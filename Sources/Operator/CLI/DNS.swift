@@ -78,7 +78,7 @@ private struct DNSGroupOptions: ParsableArguments {
     @Argument(help: "The group of records, as under dns in the plan.") var group: DNSGroupID
     @Option(
         name: .customLong("override"),
-        help: "Replaces exactly the records that a refusal has shown; it names the fingerprint to give here."
+        help: "The fingerprint from a refusal; replaces exactly the records that it showed."
     )
     var fingerprint: String?
 }

@@ -104,8 +104,8 @@ private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
         abstract: "Aborts an execution: stops running steps and starts no more.",
         discussion: """
             The application is not moved back. Where the execution only prepares a move, it stays where it is. If the step \
-            activate has not run yet, no region is active and /active answers 503: finish the move with holdfast failover \
-            and --to, or move the application elsewhere with holdfast switchover.
+            activate has not run yet, no region is active and /active answers 503: finish the move with holdfast \
+            failover and --to, or roll it back if this command offers that.
 
             An aborted execution cannot be resumed.
             """
@@ -170,7 +170,8 @@ private struct ExecutionsSkipCommand: MutatingCommand {
         abstract: "Skips a step that has failed or is in doubt, and goes on.",
         discussion: """
             Use it after you have done the step's work by hand, or if it is not needed. The steps after it run as if \
-            it had succeeded. A skipped step cannot be run later. It also ends a wait step early.
+            it had succeeded. Skipping the fence of an old primary may require draining its agent first. A skipped \
+            step cannot be run later. It also ends a wait step early.
             """
     )
 

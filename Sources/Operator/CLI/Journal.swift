@@ -31,7 +31,8 @@ private struct JournalTailCommand: RunnableCommand {
     )
 
     @Flag(help: "Keep running and show new records.") var follow = false
-    @Option(name: .customShort("n"), help: ArgumentHelp("How many records to show.", valueName: "count")) var count = 20
+    @Option(name: .customShort("n"), help: ArgumentHelp("How many records to show, up to 1000.", valueName: "count"))
+    var count = 20
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 

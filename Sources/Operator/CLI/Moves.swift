@@ -39,10 +39,10 @@ struct FailoverCommand: MoveCommand {
         commandName: "failover",
         abstract: "Moves an application away from a region that has failed.",
         discussion: """
-            Use it when the active region has failed and the application was not moved automatically. The \
-            controllers first wait until every lease of the old region has ended and its fences have closed, so that \
-            two regions never write at once. Customers can write again when the runbook has opened the new region. \
-            Data that the new region does not have yet is lost.
+            Use it when the active region has failed and the application was not moved automatically. Unless the plan \
+            has fencing: none, the controllers first wait until the old region is fenced or stated to be stopped, so \
+            that two regions do not write at once. Customers can write again when the runbook has opened the new \
+            region. Data that the new region does not have yet is lost.
 
             If the target of a move is lost before the old primary has rejoined, --override old-primary rolls the \
             move back: the old primary takes writes again. holdfast status shows the whole command, and its risk.
@@ -102,7 +102,10 @@ struct MoveOptions: ParsableArguments {
 
     @Argument(help: .hidden) var others: [String] = []
 
-    @Option(help: "The target region; by default that of the most advanced standby, or the first in the plan.")
+    @Option(
+        help:
+            "The target region. By default, home for a failback; otherwise the eligible standby that is most advanced, or first in the plan."
+    )
     var to: RegionID?
 
     @OptionGroup var reason: ReasonOptions

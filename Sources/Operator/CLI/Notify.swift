@@ -22,7 +22,9 @@ private struct NotifyTestCommand: MutatingCommand {
         commandName: "test",
         abstract: "Sends a page over one channel, marked as a test.",
         discussion: """
-            It alerts everyone whom a real page would alert. The page resolves automatically a minute later. Nothing else happens.
+            It alerts everyone whom a real page on that channel would alert, and resolves automatically a minute \
+            later. Customers get no test: Statuspage and Mastodon are only checked for access, and other channels for \
+            announcements are refused.
             """
     )
 

@@ -275,8 +275,8 @@ private struct PlanRemoveCommand: MutatingCommand {
         discussion: """
             Holdfast stops checking the application and paging about it. Its hosts and DNS records stay as they are. It is refused \
             while an execution is open, and while an agent of the active region has a fence for it, which would close.
-            To undo: apply the plan again; holdfast plan history prints it. The application continues in the region where it was \
-            active, and its DNS records must be adopted again.
+            To undo: apply the plan again; holdfast plan history prints it. Give role: active to the region where the \
+            application was last active, and adopt its DNS records again.
             """
     )
 

@@ -9,9 +9,10 @@ struct ReadyCommand: StandaloneCommand {
         commandName: "ready",
         abstract: "Answers whether a failover would succeed now, and if not, why.",
         discussion: """
-            It checks the gates, the agents, the databases, DNS and the controllers, and changes nothing. Each reason comes \
-            with the command that fixes it. Holdfast runs this check continuously, and pages when the answer stays no for \
-            5 minutes. It ends with exit code 1 if an application is not ready, or if that is not known yet.
+            It checks the gates, the agents, the databases, DNS and the controllers, and changes nothing. Most reasons \
+            come with a command to run next. While the application is healthy and not frozen, Holdfast repeats this \
+            check, and pages about obstacles that last 5 minutes. It ends with exit code 1 if an application is not \
+            ready, or if that is not known yet.
 
             A table shows which failures the plan covers, and when each recovery was last rehearsed. Missing coverage does \
             not change the exit code; a failed drill does.

@@ -18,8 +18,8 @@ struct ReportCommand: StandaloneCommand {
             what was verified and what was not, the steps, the trend over earlier drills, and who started and approved it.
 
             The report of an incident is for its review. It has the summary, the impact, the map, the timeline, each step of the recovery \
-            with the last lines that it printed, and what was slow or failed. The cause and the actions are yours to write. With \
-            --invitation it is a proposal for the time of the review, as a calendar's file for the contacts of the plan.
+            with the last lines that it printed, and what was slow or failed. The cause and the actions are yours to \
+            write. With --invitation it prints an iCalendar file that invites the plan's contacts to the review.
             """
     )
 

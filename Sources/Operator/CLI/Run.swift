@@ -120,7 +120,8 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
         discussion: """
             It runs the same runbook again, with backup.undo in place of backup.switch, so the application is stopped \
             and started as it was for the restore. Writes since the restore leave production; they are kept in the \
-            restored copy. Beyond the RPO that needs --accept-loss. Run it with --dry-run first.
+            restored copy. Beyond the RPO that needs --accept-loss. Only the latest restore can be undone, and not \
+            after a move. Run it with --dry-run first.
             """
     )
 

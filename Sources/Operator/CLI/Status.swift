@@ -20,7 +20,7 @@ struct StatusCommand: StandaloneCommand {
 
     @Argument(help: "The application, or a plan file; by default all.") var application: ApplicationID?
 
-    @Flag(help: "Keep running and show every change; q quits.")
+    @Flag(help: "Keep running and show every change, of all applications; q quits.")
     var watch = false
 
     @OptionGroup var connection: ConnectionOptions

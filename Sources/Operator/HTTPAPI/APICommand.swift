@@ -7,7 +7,7 @@ import Ports
 package struct APICommand: RunnableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "api",
-        abstract: "Serves every command as HTTP and JSON, for programs that have a token.",
+        abstract: "Serves the cluster's HTTP API, for programs that have a token.",
         discussion: """
             It asks the controllers with your certificate, as every command does, and no token may do more than that allows. It keeps \
             nothing, so you can run it in several regions. /v1/openapi.json describes it. Ctrl-C ends it.

@@ -40,7 +40,7 @@ struct GuardCommand: AsyncParsableCommand {
     )
     var atOnce = false
 
-    @Flag(help: "Close what is not under a lease; for the host's start.")
+    @Flag(help: "Close the fences that have no lease; run at boot.")
     var fenceAtBoot = false
 
     func run() async throws {

@@ -16,8 +16,10 @@ struct OpenFenceCommand: AsyncParsableCommand {
         commandName: "open",
         abstract: "Opens this host's fence without the controllers, in an emergency.",
         discussion: """
-            It works whether or not the agent runs. When the agent reaches the controllers again, the fence goes back on a lease, or \
-            closes if another region is active. A reboot closes it too; for kind postgres, a restart of the database server does.
+            It needs --accept-split-brain-risk, and works whether or not the agent runs. A running agent refuses if it \
+            knows that another region is active. When the agent reaches the controllers again, the fence goes back on \
+            a lease, or closes if another region is active. A reboot closes it too; for kind postgres, a restart of \
+            the database server does.
             """
     )
 

@@ -11,8 +11,9 @@ struct TableFenceCommand: AsyncParsableCommand {
         abstract: "Opens a fence in an emergency; installs, shows and removes the fence in a database.",
         discussion: """
             A fence in a database refuses writes to the tables while the region of the agents does not hold the write lease. Standbys get it from \
-            their primary. It is all of a fence of kind postgres. Beside an nftables fence it covers clients on the Unix socket: run these \
-            commands as root on the primary's host then, and change nothing in agent.yaml.
+            their primary. A fence of kind postgres relies on it alone. With an nftables fence, it covers clients on \
+            the Unix socket: in that case, run these commands as root on the primary's host, and change nothing in \
+            agent.yaml.
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,

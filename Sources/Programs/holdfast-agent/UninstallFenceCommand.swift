@@ -33,7 +33,9 @@ struct UninstallFenceCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("A copy of the configuration file that still has the fence.", valueName: "file"))
     var previous: String?
 
-    @Option(help: ArgumentHelp("The connection string of the role that installed the fence.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp("A file with the connection string of the role that installed the fence.", valueName: "file")
+    )
     var ownerDsnFile: String?
 
     @Option(help: "The configuration file.")

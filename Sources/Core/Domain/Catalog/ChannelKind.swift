@@ -69,7 +69,11 @@ package enum ChannelKind: String, Kind {
         meaning: "Opens an alert in PagerDuty, and resolves it when the problem clears.",
         parameters: [
             .required("key_file", .file, "the integration key of the service (Events API v2), in one line"),
-            .optional("token_file", .file, "a read-only API key, in one line: to acknowledge in PagerDuty then counts"),
+            .optional(
+                "token_file",
+                .file,
+                "a read-only API key, in one line: lets Holdfast see acknowledgements made in PagerDuty"
+            ),
             .optional("url", .url, "another address of PagerDuty, such as https://events.eu.pagerduty.com"),
             .optional("timeout", .duration, "for one request"),
         ],
@@ -95,7 +99,11 @@ package enum ChannelKind: String, Kind {
             .required("to", .list(.email), "who gets it"),
             .required("from", .email, "the sender's address, which the server must accept"),
             .required("server", .host, "the mail server; its port is 25 by default, and 587 with a login"),
-            .optional("login_file", .file, "a file with USER:PASSWORD, in one line; the connection is then encrypted"),
+            .optional(
+                "login_file",
+                .file,
+                "a file with USER:PASSWORD, in one line; TLS is required and verified only with it, or on port 465"
+            ),
             .optional("trust_file", .file, "the authorities to trust; default: the system's"),
             .optional("timeout", .duration, "for one e-mail; default: 30s"),
         ],

@@ -85,7 +85,11 @@ extension CheckKind {
                 .optional("period", .duration, "whole minutes; default: 1m"),
                 .optional("above", .decimal, "fails if the value is higher"),
                 .optional("below", .decimal, "fails if the value is lower"),
-                .optional("no_data", .choice(["passes", "fails"]), "what it means; default: the check has not run"),
+                .optional(
+                    "no_data",
+                    .choice(["passes", "fails"]),
+                    "the result if the metric has no data; default: unknown"
+                ),
             ] + ParameterDescription.ofCloudWatch,
             alternatives: [["above"], ["below"]],
             permissions: [AWSPermission("cloudwatch", ["GetMetricStatistics"], on: .any)]

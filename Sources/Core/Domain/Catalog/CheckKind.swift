@@ -149,7 +149,7 @@ extension CheckKind {
                 .optional(
                     "primary",
                     .host,
-                    "the zone's primary; fails if the server still lacks the version that it had one check before"
+                    "the zone's primary; fails if the server is behind the primary's serial of the previous run"
                 ),
             ]
         ),
@@ -160,7 +160,7 @@ extension CheckKind {
 
     private static let hookTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Runs a command that the agent defines under this name; exit code 0 is good.",
+            meaning: "Runs a hook of the agent: exit code 0 passes, 1 warns, 2 fails, and others are unknown.",
             parameters: [
                 .required("hook", .agents(.hook), "its name in agent.yaml"),
                 .optional("parameters", .settings, "given to the command as HOLDFAST_NAME in its environment"),
@@ -226,7 +226,11 @@ extension CheckKind {
             meaning: "Checks the backups of its region: age and size of the newest one, and how far back they go.",
             parameters: [
                 .required("backup", .agents(.backup), "its name in agent.yaml"),
-                .optional("age_above", .duration, "fails if a restore would lose more; default: the rpo"),
+                .optional(
+                    "age_above",
+                    .duration,
+                    "fails if a restore would lose more, now or just before the next backup; default: the rpo"
+                ),
                 .optional("keep", .duration, "fails if the backups do not go back that far"),
                 .optional(
                     "size_below",
@@ -301,7 +305,11 @@ extension CheckKind {
 extension ParameterDescription {
     /// The parameters for connecting to an AWS service.
     static let ofAWS: [ParameterDescription] = [
-        .optional("credentials_file", .file, "a file of the AWS command line; default: what that finds itself"),
+        .optional(
+            "credentials_file",
+            .file,
+            "an AWS credentials file; default: the environment, ~/.aws, or the host's role"
+        ),
         .optional("profile", .text, "the profile in that file; default: default"),
         .optional("endpoint", .url, "another URL of the service"),
     ]

@@ -44,7 +44,7 @@ package enum DNSProviderKind: String, Kind {
             .optional(
                 "resolver",
                 .host,
-                "with `steered`: who is asked where customers go; default: the controller's own"
+                "with `steered`: the DNS resolver that verifies the records; default: the controller's own"
             ),
         ] + ParameterDescription.ofAWS + [.optional("timeout", .duration, "for one request; default: 10s")],
         actsOutside: true,

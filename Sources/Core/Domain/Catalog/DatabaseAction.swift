@@ -69,7 +69,7 @@ extension DatabaseAction {
             )
         case .fence:
             entry(
-                "Stops all writes to a \(product) server at once; after a restart it is read-only too.",
+                "Stops all writes to a \(product) server, also after a restart; on RDS and Aurora it relies on the postgres fence.",
                 .optional("stop", .flag, "true: leave the server stopped"),
                 timeout: .seconds(60),
                 requirement: "with its server",

@@ -141,7 +141,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         .optional(
             "since",
             .either(.duration, .either(.time, .choice(["manifest"]))),
-            "when they were still right: so long before the runbook began, at that time, or at the last s3.manifest; default: 1h"
+            "the recovery point: a duration before the runbook began, a time, or the last s3.manifest; default: 1h"
         ),
         timeout: .seconds(6 * 3600),
         requirement: "as a bucket of S3",

@@ -10,13 +10,13 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case noPlan = "no-plan"
     /// The plan has no scenario for this move or verdict.
     case noScenario = "no-scenario"
-    /// The plan has no other region.
+    /// The plan has no other region that can become active.
     case noTarget = "no-target"
     /// The plan does not allow a move to that region.
     case invalidTarget = "invalid-target"
     /// The application is already in that region, or on its way there.
     case alreadyActive = "already-active"
-    /// A drill starts only from the home region.
+    /// A drill that moves the application starts only from the home region.
     case notHome = "not-home"
     /// The scenario is a rehearsal, which only a drill runs.
     case rehearsalOnly = "rehearsal-only"
@@ -50,7 +50,7 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case targetNotStandby = "target-not-standby"
     /// The target of a planned move did not replay a test write.
     case targetNotCatchingUp = "target-not-catching-up"
-    /// A database would not start again, or would refuse the application.
+    /// A database would not start again, would refuse the application, or cannot be queried by its agent.
     case serverMisconfigured = "server-misconfigured"
     /// The host of the old primary does not report, which prevents a rollback.
     case targetHostDown = "target-host-down"
@@ -90,7 +90,7 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case agentOutdated = "agent-outdated"
     /// A step needs something that the agents or controllers lack.
     case runbookWouldFail = "runbook-would-fail"
-    /// No agent with a required hook reports.
+    /// No agent with a required hook reports, or one is too old to hide secret inputs.
     case hookUnavailable = "hook-unavailable"
     /// A hook that builds the cold target would fail, or its last rehearsal failed.
     case coldBuildWouldFail = "cold-build-would-fail"

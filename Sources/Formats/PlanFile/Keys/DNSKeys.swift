@@ -41,7 +41,7 @@ extension DNSGroup {
 extension DNSRecordPlan {
     static let keys = KeyTable(
         DNSRecordPlan(name: "", type: .a, ttl: .seconds(60), values: [:]),
-        .required("name", \.name, .text, "the whole name"),
+        .required("name", \.name, .text, "the fully qualified name"),
         .required("type", \.type, .choice, "the type of the record"),
         .optional("ttl", \.ttl, .timeToLive, "how long resolvers may keep the values"),
         .optional("values", \.values, .table(of: .answer), "the values while each region is active"),

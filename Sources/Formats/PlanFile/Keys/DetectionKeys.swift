@@ -5,18 +5,28 @@ extension Detection {
         Detection(),
         .optional("report_every", \.reportEvery, .duration, "how often agents report"),
         .optional("silence_after", \.silenceAfter, .duration, "an agent that is silent for this long is missing"),
-        .optional("confirm", \.confirm, .duration, "how long the evidence of a failure must stand") { detection, _ in
+        .optional(
+            "confirm",
+            \.confirm,
+            .duration,
+            "how long a failure must last before it changes the region's verdict"
+        ) { detection, _ in
             detection.recover = Detection(confirm: detection.confirm).recover
         },
         .optional(
             "recover",
             \.recover,
             .duration,
-            "how long a region must then be healthy",
+            "how long a region must pass its checks before it counts as healthy again",
             default: "5 times `confirm`"
         ),
         .optional("lease", \.leaseSection, .section(LeaseSection.keys), "how long regions may write after a grant"),
-        .optional("cool_down", \.coolDown, .duration, "the time from one automatic failover to the next"),
+        .optional(
+            "cool_down",
+            \.coolDown,
+            .duration,
+            "the minimum time between failovers that a verdict triggers; an abandoned attempt may be retried sooner"
+        ),
         .optional("proposal_deadline", \.proposalDeadline, .duration, "how long a move may wait for votes"),
         namedFirst: ["lease"]
     )
@@ -29,12 +39,17 @@ extension Detection {
         static let keys = KeyTable(
             LeaseSection(),
             .optional("ttl", \.terms.ttl, .duration, "how long a lease lasts"),
-            .optional("fence_timeout", \.terms.fenceTimeout, .duration, "within which the agents' fences close"),
+            .optional(
+                "fence_timeout",
+                \.terms.fenceTimeout,
+                .duration,
+                "the longest that a fence may take to close after its lease expires"
+            ),
             .optional(
                 "handover",
                 \.handOver,
                 .duration,
-                "how long the extended leases last that a controller issues at graceful shutdown",
+                "the length of the extended leases that a controller grants at graceful shutdown",
                 default: Detection.defaultHandOver.text
             )
         )
@@ -51,10 +66,15 @@ extension CheckDefinition {
         CheckDefinition(id: "", uses: ""),
         .required("uses", \.uses, .kind(), "the kind of check") { check, _ in check.takeDefaultsOfItsKind() },
         .parameters(\.with, of: \.uses),
-        .optional("every", \.every, .duration, "how often each agent runs it"),
-        .optional("timeout", \.timeout, .duration, "a run that takes longer has failed"),
+        .optional("every", \.every, .duration, "how often each agent runs it; some kinds have another default"),
+        .optional("timeout", \.timeout, .duration, "the time limit of one run; some kinds have another default"),
         .optional("critical", \.isCritical, .flag, "whether its failure counts for the verdict on a region"),
-        .optional("from", \.from, .choices(), "run by agents of the region itself, or by those of all others"),
+        .optional(
+            "from",
+            \.from,
+            .choices(),
+            "who runs it: the region's own agents (`local`), or those of other regions (`vantage`)"
+        ),
         .optional(
             "only_active",
             \.isOnlyForActive,
@@ -62,9 +82,9 @@ extension CheckDefinition {
             "true: it does not count in a standby, as for an application that needs its database, or a shared CDN",
             default: "`false`"
         ),
-        .optional("down_after", \.downAfter, .wholeNumber, "so many failures in a row make it down"),
-        .optional("up_after", \.upAfter, .wholeNumber, "so many successes in a row make it up again"),
-        .optional("measures", \.measures, .choice, "what else it measures")
+        .optional("down_after", \.downAfter, .wholeNumber, "the number of consecutive failures that mark it down"),
+        .optional("up_after", \.upAfter, .wholeNumber, "the number of consecutive successes that mark it up again"),
+        .optional("measures", \.measures, .choice, "makes it a source of the data loss that is compared with the `rpo`")
     )
 
     private mutating func takeDefaultsOfItsKind() {

@@ -12,11 +12,16 @@ extension Plan {
             "watch_only",
             \.watchOnly,
             .flag,
-            "whether Holdfast only records what it would do, and changes nothing",
+            "whether Holdfast only records and reports what it would do; existing fences keep working",
             default: "`false`"
         ),
-        .optional("priority", \.priority, .wholeNumber, "of several applications the smaller number moves first"),
-        .optional("objectives", \.objectives, .section(Objectives.keys), "how much a failure may cost"),
+        .optional(
+            "priority",
+            \.priority,
+            .wholeNumber,
+            "when several applications fail over, the lowest number goes first"
+        ),
+        .optional("objectives", \.objectives, .section(Objectives.keys), "the limits on downtime and data loss"),
         .required("regions", \.regions, .named(PlannedRegion.keys, by: \.id), "where the application runs") { plan, _ in
             if plan.isSingleSite { plan.fencing = .none }
         },
@@ -40,10 +45,15 @@ extension Plan {
             "how long that hook may run",
             default: "`30s`"
         ),
-        .optional("detection", \.detection, .section(Detection.keys), "the times by which regions are judged"),
+        .optional(
+            "detection",
+            \.detection,
+            .section(Detection.keys),
+            "the timing of failure detection, leases and failovers"
+        ),
         .optional("checks", \.checks, .named(CheckDefinition.keys, by: \.id), "how regions are monitored"),
         .optional("dns", \.dns, .named(DNSGroup.keys, by: \.id), "records that move with the application"),
-        .optional("scenarios", \.scenarios, .named(Scenario.keys, by: \.id), "what happens when"),
+        .optional("scenarios", \.scenarios, .named(Scenario.keys, by: \.id), "the runbooks, and what triggers each"),
         .optional("drills", \.drills, .named(Drill.keys, by: \.id), "which scenarios are tested regularly"),
         .optional("communications", \.communications, .section(Communications.keys), "who is notified"),
         .optional("reviews", \.reviews, .duration, "how often operators are reminded to review the plan, such as 90d"),
@@ -57,22 +67,38 @@ extension Objectives {
     static let keys = KeyTable(
         Objectives(),
         .optional("rto", \.rto, .duration, "recovery time objective"),
-        .optional("rpo", \.rpo, .duration, "recovery point objective: a failover that would lose more is held"),
-        .optional("max_tolerable_downtime", \.maxTolerableDowntime, .duration, "at least the `rto`")
+        .optional(
+            "rpo",
+            \.rpo,
+            .duration,
+            "recovery point objective: a failover or restore that would lose more is held; a failover only if a check measures the loss"
+        ),
+        .optional(
+            "max_tolerable_downtime",
+            \.maxTolerableDowntime,
+            .duration,
+            "the longest tolerable outage, at least the `rto`; it is linted and reported, not enforced"
+        )
     )
 }
 
 extension PlannedRegion {
     static let keys = KeyTable(
         PlannedRegion(id: "", role: .witness),
-        .required("role", \.role, .choice, "what it is there for", remedy: "write active, standby or witness"),
+        .required(
+            "role",
+            \.role,
+            .choice,
+            "`active` is the home region, a `standby` can take over, and a `witness` never serves",
+            remedy: "write active, standby or witness"
+        ),
         .optional("endpoints", \.endpoints, .table(of: .text), "addresses by names of your own, for checks and steps"),
         .optional(
             "standby",
             \.standby,
             .choice,
             "`cold` if the application does not run there until a runbook builds it",
-            default: "`warm`; `cold` for a standby without the endpoints that checks need"
+            default: "`warm`; `cold` for a standby with no `endpoints`, if checks use endpoints"
         ),
         .optional(
             "run_from",
@@ -89,8 +115,13 @@ extension Drill {
         Drill(id: "", scenario: "", every: .zero),
         .required("scenario", \.scenario, .name, "the scenario to run"),
         .required("every", \.every, .duration, "how often", remedy: "write how often, such as every: 7d"),
-        .optional("window", \.window, .window, "when it may run, in UTC; needed where it moves the application"),
-        .optional("blocked", \.blocked, .list(of: .days), "days on which it does not run"),
+        .optional(
+            "window",
+            \.window,
+            .window,
+            "when scheduled runs may take place, in UTC; required if it moves the application"
+        ),
+        .optional("blocked", \.blocked, .list(of: .days), "days without scheduled runs"),
         .optional(
             "stay",
             \.stay,
@@ -135,7 +166,7 @@ extension Communications {
             "updates",
             \.updates,
             .duration,
-            "how often status updates on an open incident are sent, such as 15m"
+            "how often status updates are sent during an outage, such as 15m"
         ),
         .optional(
             "updates_to",
@@ -148,7 +179,7 @@ extension Communications {
             "post_mortem",
             \.postMortem,
             .duration,
-            "after a recovery the team gets a summary, and a post-mortem is due so much later"
+            "how long after a recovery its post-mortem is due; the team also gets a summary"
         ),
         .optional(
             "contacts",
@@ -156,18 +187,18 @@ extension Communications {
             .named(Contact.keys, by: \.id),
             "people whom `on_call` and `escalation` name"
         ),
-        .optional("on_call", \.onCall, .section(Rota.keys), "which of them gets every page at once"),
+        .optional("on_call", \.onCall, .section(Rota.keys), "the rotation that decides which contact is paged first"),
         .optional(
             "escalation",
             \.escalation,
             .list(of: .section(Escalation.keys)),
-            "who is paged next while customers are without the application and no one has acknowledged that"
+            "who is paged next while an outage is unacknowledged"
         ),
         .optional(
             "announcements",
             \.announcements,
             .named(Announcement.keys, by: \.channel),
-            "what customers read of a loss of service, by channel"
+            "outage announcements for customers, by channel"
         ),
         later: Plan.later + ["internal", "external"]
     )
@@ -180,7 +211,12 @@ extension Contact {
         .optional("role", \.role, .text, "such as DevOps Lead"),
         .optional("duties", \.duties, .text, "what the person does in an incident"),
         .optional("phone", \.phone, .text, "only shown: Holdfast makes no calls"),
-        .optional("email", \.email, .text, "where pages go, by the plan's first channel that uses `email`"),
+        .optional(
+            "email",
+            \.email,
+            .text,
+            "where pages go, through the first `email` channel that is not for customers"
+        ),
         .optional("channel", \.channel, .name, "the person's own channel, instead of `email`")
     )
 }
@@ -195,7 +231,7 @@ extension Rota {
             "zone",
             \.zone,
             .timeZone,
-            "the one of `from`, or of a calendar's whole days",
+            "the time zone of `from`, or of a calendar's all-day events",
             default: "UTC, or the calendar's own"
         ),
         .optional(
@@ -215,7 +251,7 @@ extension Escalation {
             "after",
             \.after,
             .duration,
-            "how long after the incident began",
+            "how long after the incident or the outage began, whichever is later",
             remedy: "write when, such as after: 15m"
         )
     )
@@ -224,9 +260,9 @@ extension Escalation {
 extension Announcement {
     static let keys = KeyTable(
         Announcement(channel: "", text: "", over: ""),
-        .required("text", \.text, .textOrFile, "what customers read while they are without the application"),
-        .required("over", \.over, .textOrFile, "what they read when they have it again"),
-        .optional("after", \.after, .duration, "how long they must have been without it"),
+        .required("text", \.text, .textOrFile, "the announcement of the outage"),
+        .required("over", \.over, .textOrFile, "the announcement that it is over"),
+        .optional("after", \.after, .duration, "how long the outage must last before it is announced"),
         .optional("approval", \.needsApproval, .flag, "whether an operator must approve it first"),
         .optional(
             "publish_after",

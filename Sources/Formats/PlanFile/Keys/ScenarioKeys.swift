@@ -20,13 +20,18 @@ extension Scenario {
             "whether the runbook moves the application to another region",
             default: "true if `when.verdict` has only failed and unreachable"
         ),
-        .optional("objectives", \.objectives, .section(Objectives.keys), "those that differ from the plan's"),
+        .optional(
+            "objectives",
+            \.objectives,
+            .section(Objectives.keys),
+            "overrides the plan's objectives for this scenario"
+        ),
         .optional(
             "max_downtime",
             \.maxDowntime,
             .duration,
-            "a planned move whose target is not promoted within this time is rolled back",
-            default: "1m if only `postgres.fence` precedes the promotion, otherwise no limit"
+            "a cluster rolls back a planned move whose target is not promoted in this time; needs fencing, self-hosted PostgreSQL and `at_least`",
+            default: "1m if only `postgres.fence` and `prepares` steps precede the promotion, otherwise no limit"
         ),
         .optional(
             "inputs",
@@ -46,7 +51,7 @@ extension Scenario {
             "skew",
             \.skew,
             .duration,
-            "how far apart in time the sets of backups may be that it switches to",
+            "the maximum time between the recovery points of backups that it restores together",
             default: Scenario.defaultSkew.text
         ),
         .required("runbook", \.runbook, .runbook, "what is done") { scenario, section in
@@ -85,14 +90,24 @@ extension Trigger {
         .constant("region", "active", "a scenario is about the region in which the application is active") {
             "invalid region \($0); a scenario is always about the active region, write region: active"
         },
-        .optional("verdict", \.verdicts, .choices(), "the verdicts that start it"),
-        .optional("checks", \.checks, .list(of: .name), "for `degraded`: one of these checks must be down"),
-        .optional("for", \.standing, .duration, "how long the verdict must stand after its own confirmation"),
+        .optional(
+            "verdict",
+            \.verdicts,
+            .choices(),
+            "the verdicts that start it: never `healthy`, and `isolated` or `unknown` only with `mode: approval`"
+        ),
+        .optional("checks", \.checks, .list(of: .name), "for `degraded`: one of these critical checks must be down"),
+        .optional(
+            "for",
+            \.standing,
+            .duration,
+            "how long the confirmed verdict must last; `degraded` requires at least `detection.confirm`"
+        ),
         .optional(
             "restart_grace",
             \.restartGrace,
             .duration,
-            "how long it must stand while all agents of the region report: the application may only be restarting"
+            "how long the verdict must last while all agents of the region report, so that a restart triggers nothing"
         )
     )
 
@@ -127,7 +142,7 @@ extension Step {
         .parameters(\.action.with, of: \.action.uses),
         .optional("needs", \.needs, .list(of: .name), "the steps that must have ended before"),
         .optional("if", \.condition, .text, "a condition; if it does not hold, the step is skipped"),
-        .optional("timeout", \.timeout, .duration, "how long one try may take"),
+        .optional("timeout", \.timeout, .duration, "the time limit of one attempt; some kinds have another default"),
         .optional("retry", \.retry, .section(RetryPolicy.keys), "how often it is tried"),
         .optional("on_failure", \.onFailure, .choice, "what a failure does to the rest of the runbook"),
         .optional("compensate", \.compensation, .section(Action.keys), "what undoes the step"),
@@ -173,7 +188,7 @@ extension Action {
 extension RetryPolicy {
     static let keys = KeyTable(
         RetryPolicy(),
-        .optional("attempts", \.attempts, .wholeNumber, "tries in all"),
+        .optional("attempts", \.attempts, .wholeNumber, "the total number of attempts"),
         .optional("backoff", \.backoff, .duration, "the first wait between two tries; it doubles each time"),
         .optional("longest_backoff", \.longestBackoff, .duration, "the longest wait")
     )

@@ -23,7 +23,7 @@ package struct ConnectionOptions: ParsableArguments, Sendable {
 
     @Option(
         help: ArgumentHelp(
-            "The file that has these four; by default $HOLDFAST_CONFIG or ~/.config/holdfast/config.yaml.",
+            "The file with the connection settings; by default $HOLDFAST_CONFIG or ~/.config/holdfast/config.yaml.",
             valueName: "file"
         )
     )

@@ -819,10 +819,10 @@ extension DocComments {
         ReasonCode/watch-only The plan is watch-only.
         ReasonCode/no-plan The application has no plan.
         ReasonCode/no-scenario The plan has no scenario for this move or verdict.
-        ReasonCode/no-target The plan has no other region.
+        ReasonCode/no-target The plan has no other region that can become active.
         ReasonCode/invalid-target The plan does not allow a move to that region.
         ReasonCode/already-active The application is already in that region, or on its way there.
-        ReasonCode/not-home A drill starts only from the home region.
+        ReasonCode/not-home A drill that moves the application starts only from the home region.
         ReasonCode/rehearsal-only The scenario is a rehearsal, which only a drill runs.
         ReasonCode/approval-required The scenario needs an operator's approval.
         ReasonCode/cool-down The cool-down after the last automatic failover has not ended.
@@ -839,7 +839,7 @@ extension DocComments {
         ReasonCode/target-checks-down Checks of the target are down.
         ReasonCode/target-not-standby The target's database is an old primary, or was promoted outside Holdfast.
         ReasonCode/target-not-catching-up The target of a planned move did not replay a test write.
-        ReasonCode/server-misconfigured A database would not start again, or would refuse the application.
+        ReasonCode/server-misconfigured A database would not start again, would refuse the application, or cannot be queried by its agent.
         ReasonCode/target-host-down The host of the old primary does not report, which prevents a rollback.
         ReasonCode/no-lease-holder No agent in the target can hold the write lease.
         ReasonCode/loss-exceeds-rpo The data loss would exceed the RPO.
@@ -859,7 +859,7 @@ extension DocComments {
         ReasonCode/fencing-hook-unavailable No agent outside the active region can run the fencing hook.
         ReasonCode/agent-outdated The target's agents are too old to open the fence inside the database.
         ReasonCode/runbook-would-fail A step needs something that the agents or controllers lack.
-        ReasonCode/hook-unavailable No agent with a required hook reports.
+        ReasonCode/hook-unavailable No agent with a required hook reports, or one is too old to hide secret inputs.
         ReasonCode/cold-build-would-fail A hook that builds the cold target would fail, or its last rehearsal failed.
         ReasonCode/cold-build-unproven No rehearsal of the cold target has passed, or the last one missed the RTO.
         ReasonCode/drill-failed The last run of a drill failed, or missed an objective.
