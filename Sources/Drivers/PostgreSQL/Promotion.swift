@@ -28,6 +28,8 @@ package struct Promotion: Sendable {
         case paused
         /// Its replay makes no progress, for example because sessions block it.
         case heldUp
+        /// It is still in recovery some seconds after the request.
+        case late
         /// It does not answer.
         case silent
     }
@@ -97,6 +99,7 @@ package struct Promotion: Sendable {
                         requestedAt = nil
                     } else {
                         if requestedAt != nil, standby.isStuck(at: replayed) { _ = try await help?(.heldUp) }
+                        if let requestedAt, .now - requestedAt > Self.reportInterval { _ = try await help?(.late) }
                         replayed = standby.replayed
                         // The request also resumes a paused replay.
                         let blocker = requestedAt == nil ? nil : standby.blocker

@@ -57,6 +57,21 @@ import Testing
         #expect(printed.output("summary")?.contains("max_connections from 100 to 200") == true, "\(printed.text)")
     }
 
+    @Test(arguments: ["walreceiver", "startup"]) func suspendedProcessIsResumed(type: String) async throws {
+        let source = try PostgresServer()
+        let standby = try PostgresServer(following: source)
+        try source.execute("CREATE TABLE orders (number int)")
+        #expect(try await received(by: standby, from: source))
+        let pid = try #require(
+            Int32(standby.execute("SELECT pid FROM pg_stat_activity WHERE backend_type = '\(type)'"))
+        )
+        kill(pid, SIGSTOP)
+        source.remove()
+        try await promote(standby)
+        #expect(try standby.execute("SELECT count(*) FROM orders") == "0")
+        #expect(printed.text.contains("resumed the suspended \(type) process"))
+    }
+
     @Test func sessionThatReadsWhatWasRemovedIsEnded() async throws {
         let source = try PostgresServer()
         let (standby, reader) = try await host.heldUpStandby(of: source)

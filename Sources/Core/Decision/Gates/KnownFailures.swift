@@ -6,7 +6,7 @@ import Runbook
 // doubtful recovery is better than none.
 extension GateEvaluator {
     func knownFailures(_ state: ApplicationState) -> [FoundObstacle] {
-        failedDrills(state) + misconfiguredStandbys(state) + inaccessibleStandbys(state)
+        failedDrills(state) + misconfiguredStandbys(state) + inaccessibleStandbys(state) + stoppedReplication(state)
     }
 
     func unverifiedDrills(_ state: ApplicationState) -> [String] {
@@ -64,6 +64,22 @@ extension GateEvaluator {
                     regions: [region]
                 )
             }
+        }
+    }
+
+    /// A planned move would be refused, and a failover would lose more with every second. A standby needs a moment to
+    /// reconnect after a restart or a move.
+    private func stoppedReplication(_ state: ApplicationState) -> [FoundObstacle] {
+        guard monitoring.isKnownHealthy(state) else { return [] }
+        let stops: [StoppedStandby] = monitoring.stoppedStandbys(of: state, at: now.instant)
+        return stops.filter { now.instant - $0.since >= .seconds(10) }.map(\.region).unique.map { region in
+            let reason: String = "\(region) receives no writes from \(state.assignment.region)"
+            let remedy: Remedy = .inspect("holdfast status \(state.plan.application)")
+            return FoundObstacle(
+                .shortfall,
+                .init(reason, code: .targetNotCatchingUp, remedy: remedy),
+                regions: [region]
+            )
         }
     }
 

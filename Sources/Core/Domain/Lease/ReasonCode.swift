@@ -48,7 +48,7 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case targetChecksDown = "target-checks-down"
     /// The target's database is an old primary, or was promoted outside Holdfast.
     case targetNotStandby = "target-not-standby"
-    /// The target of a planned move did not replay a test write.
+    /// The target has stopped replicating, or did not replay the test write of a planned move.
     case targetNotCatchingUp = "target-not-catching-up"
     /// A database would not start again, would refuse the application, or cannot be queried by its agent.
     case serverMisconfigured = "server-misconfigured"

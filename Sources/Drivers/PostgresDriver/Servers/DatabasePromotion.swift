@@ -185,6 +185,11 @@ actor StandbyPreparation {
             case .heldUp:
                 endSessions()
                 return false
+            case .late:
+                for type in ServerProcesses(data: files.data).resumeRecovery() {
+                    files.report("resumed the suspended \(type) process, which held up the promotion")
+                }
+                return false
             case .silent: return try await startAgain()
             }
         } catch {

@@ -63,6 +63,19 @@ struct ServerProcesses: Sendable {
         return victims.count
     }
 
+    /// Continues the suspended processes that the end of recovery waits for.
+    ///
+    /// - Returns: their types.
+    func resumeRecovery() -> [String] {
+        living.filter { $0.state == "T" }.compactMap { process in
+            guard let type = process.backendType, ["walreceiver", "startup", "checkpointer"].contains(type) else {
+                return nil
+            }
+            Glibc.kill(process.pid, SIGCONT)
+            return type
+        }
+    }
+
     /// Sends a signal to the first process of the server (PostgreSQL 15, 19.5). Returns whether all have ended.
     private func end(_ victims: [ProcessEntry], by signal: Int32, within limit: Duration) -> Bool {
         for process in victims.heads { Glibc.kill(process.pid, signal) }

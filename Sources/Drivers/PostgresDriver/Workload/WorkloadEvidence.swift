@@ -61,6 +61,8 @@ struct WorkloadEvidence: Sendable {
                     errors,
                 ]
             case .unavailable: [messages, changed, problem.facts, errors]
+            case .stoppedReplication where messages.contains { $0.contains("has already been removed") }:
+                [Array(messages.prefix(1)), [Self.adviceWithoutWAL], Array(messages.dropFirst()), changed]
             case .stoppedReplication, .archiving, .pausedReplay: [problem.facts, messages, changed]
             case .stuckReplay: [problem.facts, activity, messages, changed]
             }
@@ -78,6 +80,9 @@ struct WorkloadEvidence: Sendable {
         return new.filter { values[key($0)] != $0.value }.map { "set \($0.text)" }
             + old.filter { !kept.contains(key($0)) }.map { "reset \($0.name)" }
     }
+
+    private static let adviceWithoutWAL: String =
+        "it cannot catch up by streaming: rebuild it on its host with holdfast-agent database rejoin"
 
     /// A change takes effect as a pool replaces its connections, typically within half an hour.
     private static let changeRetention: Duration = .seconds(1800)

@@ -838,7 +838,7 @@ extension DocComments {
         ReasonCode/target-unseen No other region sees the target up.
         ReasonCode/target-checks-down Checks of the target are down.
         ReasonCode/target-not-standby The target's database is an old primary, or was promoted outside Holdfast.
-        ReasonCode/target-not-catching-up The target of a planned move did not replay a test write.
+        ReasonCode/target-not-catching-up The target has stopped replicating, or did not replay the test write of a planned move.
         ReasonCode/server-misconfigured A database would not start again, would refuse the application, or cannot be queried by its agent.
         ReasonCode/target-host-down The host of the old primary does not report, which prevents a rollback.
         ReasonCode/no-lease-holder No agent in the target can hold the write lease.

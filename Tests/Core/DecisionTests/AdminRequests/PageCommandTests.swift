@@ -44,6 +44,16 @@ import Testing
         #expect(Self.holds(cluster).first?.reason.hasSuffix("holdfast failover app --reason …") == true)
     }
 
+    @Test func readyFailsOnceAStandbyHasStoppedReplicatingForAWhile() {
+        let cluster = Cluster.healthy(.measured())
+        cluster.gauges = ["a": 0, "b": 0]
+        cluster.logs["b"] = [.stopped: 1]
+        for (seconds, isFailing) in [(5, false), (10, true)] {
+            cluster.run(for: .seconds(seconds))
+            #expect(Self.obstacles(cluster).contains { $0.code == .targetNotCatchingUp } == isFailing)
+        }
+    }
+
     @Test func readySaysWhyDNSCannotBeRead() {
         var plan = Plan.example()
         plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: ["zone": "example.com"], records: [])]
