@@ -17,6 +17,7 @@ from testbed.bench import overload
 from testbed.bench import restore
 from testbed.bench import soak
 from testbed.bench import switchover
+from testbed.bench import throttle
 from testbed.bench.runs import apart, failures, spread
 from testbed.bench.times import TIMES, named
 from testbed.support.programs import NEEDS_PROGRAMS, Failure
@@ -57,6 +58,7 @@ def main():
     one.set_defaults(measure=measure_failover)
     beside.add_command(commands)
     many.add_command(commands)
+    throttle.add_command(commands)
     one = commands.add_parser("console", help="the console with many applications and agents, and failovers with and without it")
     one.add_argument("--applications", type=int, default=200)
     one.add_argument("--agents", type=crowd_size, default=10_000)

@@ -47,9 +47,9 @@ def memory_cgroup(megabytes: int) -> Iterator[Path | None]:
     cgroup = None
     try:
         try:
-            parent, limit = memory_hierarchy()
+            parent, is_unified = hierarchy("memory")
             cgroup = Path(tempfile.mkdtemp(prefix="holdfast-bench-", dir=parent))
-            (cgroup / limit).write_text(str(megabytes * MB))
+            (cgroup / ("memory.max" if is_unified else "memory.limit_in_bytes")).write_text(str(megabytes * MB))
         except OSError as failure:
             raise Failure(f"cannot make a memory cgroup: {failure}; --memory 0 measures without memory pressure") from failure
         yield cgroup
@@ -58,17 +58,21 @@ def memory_cgroup(megabytes: int) -> Iterator[Path | None]:
             remove_cgroup(cgroup)
 
 
-def memory_hierarchy() -> tuple[Path, str]:
-    """The cgroup nearest to that of this process whose children can have a memory limit, and the name of the limit's file."""
+def own_cgroup(controller: str) -> Path:
     own = {kind: path.lstrip("/") for _, kinds, path in (line.split(":", 2) for line in Path("/proc/self/cgroup").read_text().splitlines())
            for kind in kinds.split(",")}
-    if "memory" in own:
-        return CGROUPS / "memory" / own["memory"], "memory.limit_in_bytes"
-    path = Path(own.get("", ""))
-    for parent in (CGROUPS / one for one in (path, *path.parents)):
-        if "memory" in (parent / "cgroup.subtree_control").read_text().split():
-            return parent, "memory.max"
-    raise OSError("the memory controller is not enabled")
+    return CGROUPS / controller / own[controller] if controller in own else CGROUPS / own.get("", "")
+
+
+def hierarchy(controller: str) -> tuple[Path, bool]:
+    """The cgroup nearest to that of this process whose children can have such a limit, and whether it is of cgroup v2."""
+    own = own_cgroup(controller)
+    if not (own / "cgroup.subtree_control").exists():
+        return own, False
+    for parent in (own, *own.parents):
+        if parent.is_relative_to(CGROUPS) and controller in (parent / "cgroup.subtree_control").read_text().split():
+            return parent, True
+    raise OSError(f"the {controller} controller is not enabled")
 
 
 def remove_cgroup(cgroup: Path) -> None:

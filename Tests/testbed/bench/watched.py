@@ -11,7 +11,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from testbed.bench import alone, many
+from testbed.bench import alone, fleet
 from testbed.bench.crowd import PLAIN_TLS, Crowd, figures
 from testbed.bench.usage import Usage
 from testbed.clients.browser import Browser
@@ -36,7 +36,7 @@ ANSWERED = "const one = performance.getEntriesByType('navigation')[0]; return on
 def measure(lab: Any, applications: int, agents: int) -> dict[str, Any]:
     lab.cluster.environment |= PLAIN_TLS
     # Checks every 5 s, and the shops that answer them, would take one of two processors.
-    priorities = many.prepare(lab, applications, every="15s")
+    priorities = fleet.prepare(lab, applications, every="15s")
     add_agents(lab, agents - len(AGENTS))
     # On a workstation it would not compete with the cluster's programs, which saturate both CPUs here.
     os.nice(-10)
@@ -64,14 +64,14 @@ def add_agents(lab: Any, number: int) -> None:
     address = lab.cluster.seats[0].address
     # A plan may name only a region that has agents.
     crowd = Crowd(lab, region, address)
-    first = crowd.report_to(address, 2, many.PATIENCE)
+    first = crowd.report_to(address, 2, fleet.PATIENCE)
     figures(first)
     lab.order("plan", "apply", lab.cluster.plan_file(plan)).must_be(DONE)
     first.kill()
     crowd.assigned = crowd.assignment(address)
-    figures(crowd.report_to(address, number, 2 * many.PATIENCE))
-    time.sleep(many.SETTLING)
-    lab.wait("all to be well again", many.PATIENCE, lambda: all(
+    figures(crowd.report_to(address, number, 2 * fleet.PATIENCE))
+    time.sleep(fleet.SETTLING)
+    lab.wait("all to be well again", fleet.PATIENCE, lambda: all(
         one["briefing"]["service"] == "served" for one in lab.ask("status")["applications"]))
 
 

@@ -60,7 +60,7 @@ class Cluster:
         self.standbys = {}
         # Fences of other agents than the guards of the shops.
         self.fences = {}
-        # The fences that these guards have for other applications.
+        # The fences that each agent has for other applications.
         self.more_fences = {}
         # What the files of a region's agents say besides, as YAML.
         self.equipment = {}
@@ -126,13 +126,15 @@ class Cluster:
         if region.serves and agent == region.agents[0]:
             content["fences"] = {APPLICATION: {
                 "kind": "nftables", "ports": self.guarded_ports, "standbys": self.standbys.get(region.name, []),
-                "fence_timeout": self.fence_timeout, "limit": self.fence_limit}} | self.more_fences
+                "fence_timeout": self.fence_timeout, "limit": self.fence_limit}}
             servers = self.servers.get(region.name, {})
             content["databases"] = {
                 name: database | ({"server": servers[name]} if name in servers else {})
                 for name, database in content["databases"].items()}
         if agent in self.fences:
             content["fences"] = {APPLICATION: self.fences[agent]}
+        if agent in self.more_fences:
+            content["fences"] = content.get("fences", {}) | self.more_fences[agent]
         for folder in ("state_dir", "runtime_dir"):
             Path(content[folder]).mkdir(parents=True)
         self.write(agent, content, self.equipment.get(region.name, ""))
