@@ -76,6 +76,8 @@ extension Controller {
             if let damage { throw damage }
             if let led = term {
                 try await renew(led, process)
+            } else if defersToLeader {
+                handle(.storeAnswered(ago: ports.store.silence))
             } else if !isRefolding, !isStopping, isMember, let won = try await win(process) {
                 try await lead(in: won, process)
             }
@@ -85,6 +87,15 @@ extension Controller {
     }
 
     private var isMember: Bool { machine?.snapshot.controllerSet.includes(settings.id) ?? false }
+
+    /// A busy controller sees heartbeats late, and would lead no better. So it takes over only from a leader whose
+    /// session has expired, or that has been silent for much longer than usual.
+    private var defersToLeader: Bool {
+        guard meter.load != .normal, let snapshot = machine?.snapshot, let leader = snapshot.leader else {
+            return false
+        }
+        return leader != settings.id && snapshot.publications[leader] != nil && ports.store.silence < .seconds(10)
+    }
 
     private func win(_ process: ControllerProcess) async throws(PortError) -> Term? {
         do throws(PortError) {
@@ -200,7 +211,8 @@ extension Controller {
 
     // MARK: The journal
 
-    func foldJournal() async throws(PortError) -> ClusterState {
+    /// Off the actor, because a long journal takes seconds.
+    nonisolated func foldJournal() async throws(PortError) -> ClusterState {
         var cluster = ClusterState()
         while true {
             let records = try await ports.store.records(after: cluster.position, limit: Self.recordsAtOnce)

@@ -63,22 +63,9 @@ extension Controller {
             offer.overrides = overrides ?? []
             handle(.planOffered(number, by: name, offer, key: key))
         case .status, .ready, .census, .someAgents:
-            guard let machine else { return }
-            let effects = await Self.effects(of: .asked(number, by: name, command), in: machine, at: ports.time.now)
-            for case .answer(let number, let answer) in effects { reply(answer, to: number) }
+            views.add(ViewRequest(command: command, name: name, number: number, queuedAt: ports.time.now.instant))
         case _: handle(.asked(number, by: name, command, key: key))
         }
-    }
-
-    /// Queries a copy of the state machine, off the actor: some queries visit every agent or every application.
-    private static func effects(
-        of question: ControllerMachine.Event,
-        in machine: ControllerMachine,
-        at now: Moment
-    ) async -> [ControllerMachine.Effect] {
-        var copy = machine
-        let outcome = copy.handle(question, at: now)
-        return outcome.immediate + outcome.afterCommit
     }
 
     /// Validates the plan and the files it references, off the actor, which must stay responsive to agents.

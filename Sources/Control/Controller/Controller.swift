@@ -46,6 +46,11 @@ package actor Controller {
     let publications: (stream: AsyncStream<Publication>, continuation: AsyncStream<Publication>.Continuation) =
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     let asked = WorkQueue<OperatorRequest>()
+    let views = WorkQueue<ViewRequest>()
+    private let renewer = LeaseRenewer()
+    private(set) var meter = LoadMeter()
+    /// How many scrapes are being computed.
+    var scrapes: Int = 0
 
     /// Records that must be in the journal before their effects are carried out.
     private struct Commit: Sendable {
@@ -76,6 +81,7 @@ package actor Controller {
 
     private func work() async throws {
         try await register()
+        ports.gateway.setResponder { [renewer] in renewer.answer($0) }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.watchSnapshots() }
             group.addTask { try await self.followJournal() }
@@ -85,6 +91,7 @@ package actor Controller {
             group.addTask { await self.publishOpinions() }
             group.addTask { await self.answerRequests() }
             group.addTask { await self.runJobs() }
+            group.addTask { await self.answerViews() }
             if let deadMan = settings.deadMan { group.addTask { try await self.sendHeartbeats(to: deadMan) } }
             _ = try await group.next()
             group.cancelAll()
@@ -94,10 +101,20 @@ package actor Controller {
     // MARK: Feeding the machine
 
     /// The only entry point into the state machine.
-    func handle(_ event: ControllerMachine.Event) {
+    func handle(_ event: ControllerMachine.Event, received message: ReceivedMessage? = nil) {
+        let renewals: [LeaseRenewal] = renewer.takeRenewals(before: event)
         let now = ports.time.now
+        for renewal in renewals { _ = machine?.handle(.leasesRenewed(renewal), at: now) }
+        tally.renewals += renewals.count
         guard let outcome = machine?.handle(event, at: now) else { return }
-        for effect in outcome.immediate { dispatch(effect) }
+        let due: Instant = message.map { min($0.time + Self.batchingDelay, now.instant) } ?? now.instant
+        meter.noteBusy(from: due, to: ports.time.now.instant)
+        for effect in outcome.immediate {
+            if let message, case .send(.ack(let ack), to: message.agent) = effect {
+                renewer.adopt(ack, to: message, at: now.instant)
+            }
+            dispatch(effect)
+        }
         guard !outcome.records.isEmpty || !outcome.afterCommit.isEmpty else { return }
         guard let term else { return outcome.afterCommit.forEach(dispatchUncommitted) }
         if isPlanted(.effectsBeforeRecords) { outcome.afterCommit.forEach(dispatch) }
@@ -105,6 +122,9 @@ package actor Controller {
         decided.append(Commit(term: term, folding: foldings, records: records, effects: outcome.afterCommit))
         decisions.add(())
     }
+
+    /// An idle gateway too holds messages back for a moment.
+    private static var batchingDelay: Duration { .milliseconds(20) }
 
     private func receiveAgentEvents() async {
         for await batch in ports.gateway.events {
@@ -121,7 +141,8 @@ package actor Controller {
             logger.info("agent disconnected", metadata: ["agent": "\(id)", "reason": "\(reason)"])
             handle(.agentDisconnected(id))
         case .connected, .disconnected: break
-        case .received(let received): handle(.agentMessageReceived(received.agent, received.region, received.message))
+        case .received(let received):
+            handle(.agentMessageReceived(received.agent, received.region, received.message), received: received)
         case .requested(let request): asked.add(request)
         case .certificateShown(let peer, let fault): handle(.certificateShown(peer, fault))
         }
@@ -141,10 +162,17 @@ package actor Controller {
                 known = probe
                 handle(.storeProbed(probe))
             }
+            let began: Instant = ports.time.now.instant
+            if meter.sample(at: began) {
+                logger.notice("load changed", metadata: ["load": "\(meter.load.rawValue)"])
+                handle(.loadChanged(meter.load))
+            }
             handle(.ticked)
             ports.supervisor.loopRan()
             reportReadiness()
-            let next: Instant = ports.time.now.instant + Self.tick
+            // Slow reviews leave half of the time to reports, votes and steps.
+            let ended: Instant = ports.time.now.instant
+            let next: Instant = ended + min(max(Self.tick, ended - began), .seconds(1))
             // One extra tick at most, however many applications are moving.
             if let due = machine?.lastVoteDue(before: next) {
                 try await ports.time.sleep(until: due)

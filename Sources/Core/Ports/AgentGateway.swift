@@ -17,6 +17,32 @@ package protocol AgentGateway: Sendable {
 
     /// Answers a request of an operator, once. Dropped when the connection has gone.
     func answer(_ request: OperatorRequest.ID, with body: [UInt8])
+
+    /// Has the responder called for each report as it arrives, on any thread. Its answer is sent at once, and the report
+    /// is queued as usual.
+    func setResponder(_ responder: @escaping ReportResponder)
+}
+
+extension AgentGateway {
+    /// For a gateway whose agents hold no leases.
+    package func setResponder(_ responder: @escaping ReportResponder) {}
+}
+
+package typealias ReportResponder = @Sendable (ReportArrival) -> ReportAck?
+
+/// What is known of a report before it is decoded.
+package struct ReportArrival: Hashable, Sendable {
+    package var agent: AgentID
+    package var process: ProcessNumber
+    package var number: ReportNumber
+    package var time: Instant
+
+    package init(agent: AgentID, process: ProcessNumber, number: ReportNumber, at time: Instant) {
+        self.agent = agent
+        self.process = process
+        self.number = number
+        self.time = time
+    }
 }
 
 package enum GatewayEvent: Hashable, Sendable {

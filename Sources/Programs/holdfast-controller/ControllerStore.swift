@@ -42,11 +42,14 @@ enum ControllerStore {
             initialControllers: etcd.initialControllers ?? [],
             leaderSilence: etcd.leaderSilence?.value ?? EtcdCoordinationStore.defaultLeaderSilence,
             bounds: bounds,
-            time: SystemTime(),
+            time: etcdThread,
             logger: logger
         )
         return .etcd(store, copy)
     }
+
+    /// Heartbeats, the session and the watch must not wait for the threads that decide and compute views.
+    private static let etcdThread = PriorityThread(named: "etcd")
 
     /// Returns whether there was a store to migrate.
     private static func move(
@@ -88,7 +91,8 @@ enum ControllerStore {
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             if case .etcd(let store, let copy) = self {
-                group.addTask { try await store.run() }
+                group.addTask(executorPreference: Self.etcdThread) { try await store.run() }
+                group.addTask(executorPreference: Self.etcdThread) { try await store.keepLeadership() }
                 group.addTask { try await store.probeMembers(besideCopyIn: copy.place) }
             }
             if let rotation { group.addTask { try await keep(rotation, logger) } }

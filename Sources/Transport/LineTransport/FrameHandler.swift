@@ -21,6 +21,9 @@ final class FrameHandler: ChannelDuplexHandler {
     private var isDelivering = false
     private var isEnded = false
 
+    /// Whether long reports are fired as ``EncodedReport`` user events, in order with the frames.
+    var defersReports: Bool = false
+
     /// - Parameter mostChecks: how many the other side took in its last connection.
     init(mostChecks: Int = AgentReport.guaranteedChecks) { memory = ReportMemory(mostChecks: mostChecks) }
 
@@ -63,7 +66,11 @@ final class FrameHandler: ChannelDuplexHandler {
     private func deliver(_ line: LineBuffer.Line, _ context: ChannelHandlerContext) {
         do throws(FrameFault) {
             switch line {
-            case .complete(let bytes): context.fireChannelRead(wrapInboundOut(try codec.decode(bytes, &memory)))
+            case .complete(let bytes):
+                if defersReports, let report = memory.deferring(bytes) {
+                    return context.fireUserInboundEventTriggered(report)
+                }
+                context.fireChannelRead(wrapInboundOut(try codec.decode(bytes, &memory)))
             case .tooLong: throw FrameFault.lineTooLong
             }
         } catch {

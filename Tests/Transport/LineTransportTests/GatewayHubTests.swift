@@ -38,7 +38,7 @@ struct GatewayHubTests {
             .connected(2, identity),
             .disconnected(2, identity, reason: "closed"),
         ]
-        #expect(await hub.inbox.next() == expected)
+        #expect(await hub.nextEvents() == expected)
     }
 
     @Test func reportNumbersAreKeptForEachProcess() throws {
@@ -55,7 +55,7 @@ struct GatewayHubTests {
     @Test func readerGetsPendingEventsAndThenTheEnd() async throws {
         try hub.enter(peer(1))
         hub.inbox.finish()
-        #expect(await hub.inbox.next()?.count == 1)
-        #expect(await hub.inbox.next() == nil)
+        #expect(await hub.nextEvents()?.count == 1)
+        #expect(await hub.nextEvents() == nil)
     }
 }

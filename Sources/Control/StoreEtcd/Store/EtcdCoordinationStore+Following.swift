@@ -214,7 +214,7 @@ extension EtcdCoordinationStore {
         }
     }
 
-    private func isLed(by state: CoordinationState) -> Bool {
+    func isLed(by state: CoordinationState) -> Bool {
         guard let process = warm.withLock({ $0.process }) else { return false }
         return state.snapshot.leader == process.controller && state.leadingProcess == process.process
     }

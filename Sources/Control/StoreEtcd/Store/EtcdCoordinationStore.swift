@@ -30,6 +30,8 @@ package final class EtcdCoordinationStore: CoordinationStore {
         var process: ControllerProcess?
         /// Whether the cluster was found, or made: until then nothing is known.
         var isOpen = false
+        /// When the controller last campaigned; `nil` once it has resigned.
+        var campaignedAt: Instant?
         var upkeep: StoreUpkeep?
         var probe: StoreProbe?
         /// It is logged already that etcd refuses to be compacted.
@@ -374,6 +376,7 @@ extension EtcdCoordinationStore {
 
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
         _ = try known()
+        warm.withLock { $0.campaignedAt = time.now.instant }
         let (image, sign) = warm.withLock { ($0.image, $0.sign) }
         guard isAnotherLeading(process, image.state) else { return try await perform(.campaign(process)).answer }
         if sign.seen.duration(to: time.now.instant) >= leaderSilence { return try await takeOver(process, on: image) }
@@ -384,6 +387,7 @@ extension EtcdCoordinationStore {
     package var silence: Duration { warm.withLock { $0.heardAt }.duration(to: time.now.instant) }
 
     package func resign(_ process: ControllerProcess, term: Term) async throws(PortError) {
+        warm.withLock { $0.campaignedAt = nil }
         _ = try await perform(.resign(process, term: term))
     }
 

@@ -323,7 +323,7 @@ extension GraphBuilder {
     }
 
     private func fence(of agent: AgentView) -> FenceDescription? {
-        agent.hello?.fences.first { $0.application == application }
+        agent.fence(of: application)
     }
 
     /// Whether controllers mean to grant leases there.

@@ -21,7 +21,7 @@ extension GateEvaluator {
         let reported = monitoring.agents.allWithGaps.map { agent in
             (
                 agent,
-                agent.hello?.fences.first { $0.application == state.plan.application }.flatMap {
+                agent.fence(of: state.plan.application).flatMap {
                     finder.gap(in: $0, monitoring)
                 }
             )
@@ -57,7 +57,7 @@ extension GateEvaluator {
         var agents: [String: [AgentID]] = [:]
         for agent in monitoring.agents.all(where: { $0.hello?.fences.contains { $0.warning != nil } == true })
         where agent.isConnected && !agent.isDrained {
-            let fence: FenceDescription? = agent.hello?.fences.first { $0.application == state.plan.application }
+            let fence: FenceDescription? = agent.fence(of: state.plan.application)
             if let warning = fence?.warning { agents[warning, default: []].append(agent.id) }
         }
         return agents.compactMap { warning, ids in

@@ -92,7 +92,7 @@ package struct LeaseGrantor: Sendable {
         prune(at: now)
         var answer: LeaseAnswer = answerWithoutGrant
         if let terms = grantableTerms(for: leaseHolder) {
-            enter(leaseHolder, terms: terms, at: now)
+            enterGrant(to: leaseHolder.process, for: leaseHolder.report, terms: terms, at: now)
             answer.grant = Grant(
                 epoch: snapshot.assignment.epoch,
                 terms: terms,
@@ -158,7 +158,8 @@ extension LeaseGrantor {
 
     /// Whether the epoch is one that may be granted at all (rule 8).
     private var isGrantable: Bool {
-        snapshot.assignment.epoch > heldEpoch && (leaseHoldersAhead.isEmpty || isPlanted(.laterEpochsAreIgnored))
+        snapshot.assignment.epoch > heldEpoch
+            && (laterEpochs.isEmpty || leaseHoldersAhead.isEmpty || isPlanted(.laterEpochsAreIgnored))
     }
 
     /// Whether there is no vote, and none is about to be cast.
@@ -194,14 +195,15 @@ extension LeaseGrantor {
         return isPlanted(.confirmsByTheLatestReport) ? leaseHolder.report : since
     }
 
-    private mutating func enter(_ leaseHolder: ReportingLeaseHolder, terms: LeaseTerms, at now: Instant) {
-        let old = ledger[leaseHolder.process]
-        ledger[leaseHolder.process] = LedgerEntry(
-            grantedAt: now,
-            report: max(leaseHolder.report, old?.report ?? 0),
+    /// Renewals are entered late, so neither the time nor the report may go back.
+    mutating func enterGrant(to holder: AgentProcess, for report: ReportNumber, terms: LeaseTerms, at time: Instant) {
+        let old: LedgerEntry? = ledger[holder]
+        ledger[holder] = LedgerEntry(
+            grantedAt: max(time, old?.grantedAt ?? time),
+            report: max(report, old?.report ?? 0),
             terms: terms.union(old?.terms ?? terms),
             fencedSince: old?.fencedSince ?? 0,
-            heardAt: now,
+            heardAt: max(time, old?.heardAt ?? time),
             left: old?.left
         )
     }
@@ -357,7 +359,7 @@ extension LeaseGrantor {
     /// When the last possible write under this controller's grants ends, if it issues no more; `nil` without leases.
     var grantsEnd: Instant? {
         guard case .leases? = guarding else { return nil }
-        return end(of: Array(ledger.values))
+        return end(of: ledger.values)
     }
 
     /// When it is certain that no lease holder can write under a grant of this controller: in the past, in the future
@@ -372,8 +374,8 @@ extension LeaseGrantor {
     }
 
     /// When all of these grants have expired, and also any that this process does not know of.
-    private func end(of grants: [LedgerEntry]) -> Instant {
-        grants.map(\.expiresAt).reduce(unknownHoldersMayWriteUntil, max)
+    private func end(of grants: some Sequence<LedgerEntry>) -> Instant {
+        grants.reduce(unknownHoldersMayWriteUntil) { max($0, $1.expiresAt) }
     }
 }
 

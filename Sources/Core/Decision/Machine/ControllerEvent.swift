@@ -19,6 +19,8 @@ extension ControllerMachine {
         case agentConnected(AgentID, RegionID)
         case agentDisconnected(AgentID)
         case agentMessageReceived(AgentID, RegionID, AgentMessage)
+        case leasesRenewed(LeaseRenewal)
+        case loadChanged(ControllerLoad)
         indirect case asked(RequestNumber, by: OperatorName, OperatorCommand, key: IdempotencyKey? = nil)
         /// An operator's plan, already parsed.
         indirect case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: IdempotencyKey? = nil)
@@ -72,14 +74,33 @@ extension ControllerMachine.Event {
     /// Whether the event leaves the next review's result unchanged, unless a layer schedules a review.
     var isRoutine: Bool {
         switch self {
-        case .ticked, .storeAnswered, .storeFailed, .agentMessageReceived(_, _, .report): true
+        case .ticked, .storeAnswered, .storeFailed, .leasesRenewed, .agentMessageReceived(_, _, .report): true
         case .snapshotChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
             .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
             .dnsAdopted, .resumeRequested, .secretsGiven,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
-            .storeProbed, .storeTidied, .certificateShown, .ownCertificatesChecked,
+            .storeProbed, .storeTidied, .certificateShown, .ownCertificatesChecked, .loadChanged,
             .notifiedWithoutQuorum, .notificationEnded, .stopRequested, .left, .forgotten:
             false
+        }
+    }
+
+    /// Whether it is the result of a periodic probe, which no move waits for.
+    var isProbeResult: Bool {
+        switch self {
+        case .dnsSeen(_, _, isAfterRepair: false), .dnsNeighboursSeen, .channelTried: true
+        case .dnsClockMeasured(let task, _): !task.isBeforeMove
+        default: false
+        }
+    }
+}
+
+extension ControllerEffect {
+    var isProbe: Bool {
+        switch self {
+        case .observeDNS, .tryChannel: true
+        case .measureDNSClock(let task): !task.isBeforeMove
+        default: false
         }
     }
 }

@@ -32,7 +32,7 @@ package struct ControllerMachine: Sendable {
 
     package mutating func handle(_ event: Event, at now: Moment) -> Outcome {
         layers.context.beginEvent(at: now)
-        if !event.isRoutine { idle = nil }
+        if !event.isRoutine, !(event.isProbeResult && layers.batchesProbes) { idle = nil }
         route(event)
         layers.recordKeys()
         let outcome = layers.context.outcome
@@ -66,6 +66,8 @@ package struct ControllerMachine: Sendable {
         case .agentMessageReceived(let agent, let region, let message):
             monitoring(.agentMessageReceived(agent, region, message))
         case .leaseStoreAnswered(let application, let answer): monitoring(.leaseStoreAnswered(application, answer))
+        case .leasesRenewed(let renewal): monitoring(.leasesRenewed(renewal))
+        case .loadChanged(let load): monitoring(.loadChanged(load))
         case .storeAnswered(let age): monitoring(.storeAnswered(ago: age))
         case .storeFailed(let reason): monitoring(.storeFailed(reason))
         case .storeProbed(let probe): monitoring(.storeProbed(probe))
@@ -125,7 +127,8 @@ package struct ControllerMachine: Sendable {
         review()
         let outcome = layers.context.outcome
         idle = nil
-        guard outcome.records.isEmpty, outcome.immediate.isEmpty, outcome.afterCommit.isEmpty else { return }
+        let hasActed: Bool = outcome.immediate.contains { !($0.isProbe && layers.batchesProbes) }
+        guard outcome.records.isEmpty, !hasActed, outcome.afterCommit.isEmpty else { return }
         // Monitoring's deadlines are computed last, because they cover thousands of agents.
         let due = min(layers.context.nextReviewAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
         guard due > now else { return }
@@ -165,6 +168,7 @@ extension ControllerMachine {
     package var isHandedOver: Bool { layers.monitoring.isHandedOver }
     package var needed: [String] { layers.monitoring.needed }
     package var measures: Metrics { layers.measures }
+    package var roleMeasures: Metrics { Metrics(isConfirmed: layers.isConfirmed, isLeader: isLeader) }
     package static var measuresBeforeStart: Metrics { Metrics(isConfirmed: false, isLeader: false) }
     package var leadsForCertain: Bool { layers.isLeader && layers.isConfirmed }
 
@@ -179,6 +183,8 @@ extension ControllerMachine {
     }
     /// The last instant between the latest event and `end` at which grants expire that an open proposal waits for.
     package func lastVoteDue(before end: Instant) -> Instant? {
+        // It is never idle while a proposal is open.
+        guard idle == nil else { return nil }
         let expiries: [Instant] = layers.monitoring.leases.grantors.values.compactMap {
             $0.snapshot.openProposal == nil ? nil : $0.grantsEnd
         }

@@ -9,6 +9,8 @@ package struct AgentLiveness: Hashable, Sendable {
     package internal(set) var hasReported = false
     /// Until then this controller heard only its own region: silence in that time proves nothing about this agent.
     package internal(set) var blindUntil = Instant.boot
+    /// When a report last arrived that had to wait: the agent is not silent, though what it said is unknown.
+    var unreadAt: Instant = .boot
     /// The end of an announced absence.
     package internal(set) var awayUntil: Instant?
     package internal(set) var isDrained = false
@@ -30,7 +32,7 @@ package struct AgentLiveness: Hashable, Sendable {
     /// Whether it is silent, for any reason; not during an announced absence.
     func isUnheard(for silence: Duration, at now: Instant) -> Bool {
         if let awayUntil, awayUntil > now { return false }
-        return heardAt + silence <= now
+        return max(heardAt, unreadAt) + silence <= now
     }
 
     /// When the first missed report was due: not before the end of an announced absence or of this controller's own
@@ -53,6 +55,7 @@ package struct AgentLiveness: Hashable, Sendable {
         for silence in silences {
             note(heardAt + silence)
             note(blindUntil + silence)
+            note(unreadAt + silence)
         }
         note(heardAt + Self.forgottenAfter)
         if let awayUntil { note(awayUntil) }

@@ -61,6 +61,9 @@ package struct AgentView: Hashable, Sendable {
         var report: AgentReport?
         /// The positions of each application's and region's checks in the report.
         var indices: [CheckedPlace: [Int]] = [:]
+        /// The position of each application's lease in the report, and of its fence in the hello.
+        var leaseIndices: SortedDictionary<ApplicationID, Int> = [:]
+        var fenceIndices: [ApplicationID: Int] = [:]
         var hello: AgentHello?
         /// When an older process of the agent last came back after a newer one.
         var olderReturnedAt: Instant?
@@ -156,6 +159,10 @@ package struct AgentView: Hashable, Sendable {
         } else {
             changeCount += 1
             findChecks()
+            reported.leaseIndices = [:]
+            for (index, lease) in (report?.leases ?? []).enumerated() {
+                reported.leaseIndices[lease.application] = index
+            }
         }
     }
 
@@ -213,6 +220,7 @@ package struct AgentView: Hashable, Sendable {
     @discardableResult
     mutating func take(_ hello: AgentHello, at now: Instant) -> Bool {
         defer { (reported.hello, helloAt, awaitsHello) = (hello, now, false) }
+        reported.fenceIndices = Dictionary(zip(hello.fences.map(\.application), 0...)) { first, _ in first }
         guard let known = reported.hello?.process, hello.process < known else { return false }
         defer { reported.olderReturnedAt = now }
         return reported.olderReturnedAt.map { now - $0 < Self.duplicateDetectionWindow } ?? false
@@ -229,8 +237,15 @@ package struct AgentView: Hashable, Sendable {
     }
 
     package func lease(of application: ApplicationID) -> LeaseReport? {
-        report?.leases.first { $0.application == application }
+        reported.leaseIndices[application].flatMap { reported.report?.leases[$0] }
     }
+
+    func fence(of application: ApplicationID) -> FenceDescription? {
+        reported.fenceIndices[application].flatMap { reported.hello?.fences[$0] }
+    }
+
+    /// The applications whose leases it reports, in order.
+    var guarded: [ApplicationID] { reported.leaseIndices.keys }
 
     /// Whether writes can pass its fence: it was open in the last report, and the lease reported then has not expired.
     func isOpen(for application: ApplicationID, at now: Instant) -> Bool {

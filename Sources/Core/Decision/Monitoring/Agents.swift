@@ -104,6 +104,10 @@ struct KnownAgents: Sendable {
     /// The agent probes other regions once in this many intervals.
     func outsideTurns(of agent: AgentView) -> Int { agent.liveness.isObserver ? 1 : observers.turns(in: agent.region) }
 
+    mutating func noteUnreadReport(of agent: AgentID, at time: Instant) {
+        views.change(agent) { $0.liveness.unreadAt = time }
+    }
+
     /// Attributes the silence of all agents to this controller's own isolation.
     mutating func excuseSilence(at now: Instant) { views.changeAll { _, view in view.blindUntil = now } }
 
@@ -210,7 +214,7 @@ extension Monitoring {
         if result.hasChanged { scheduleReview() }
         if result.older == nil { noteClosedFences(of: view) }
         reviewPermits(of: view, by: report)
-        let leases = Set(report.leases.map(\.application)).sorted().compactMap { answer(report, of: view, for: $0) }
+        let leases: [LeaseAnswer] = view.guarded.compactMap { answer(report, of: view, for: $0) }
         let ack = ReportAck(
             process: report.process,
             number: report.number,
@@ -254,7 +258,7 @@ extension AgentView {
 
     /// Whether its fence closes within the timeout that the plan requires.
     func hasSoundFence(for plan: Plan) -> Bool {
-        guard let fence = hello?.fences.first(where: { $0.application == plan.application }) else { return false }
+        guard let fence = fence(of: plan.application) else { return false }
         if fence.isStateless, plan.objectionToStatelessFence(among: []) != nil { return false }
         return fence.defect == nil && fence.bound <= plan.detection.lease.fenceTimeout
     }
@@ -312,7 +316,7 @@ extension Monitoring {
                 id: agent.id,
                 region: agent.region,
                 hooks: plan.flatMap { hooks(of: agent, for: $0) } ?? agent.hello?.hooks ?? [],
-                fence: agent.hello?.fences.first { $0.application == application },
+                fence: application.flatMap(agent.fence),
                 fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
                     cluster.applications.index(of: $0) == nil
                 },

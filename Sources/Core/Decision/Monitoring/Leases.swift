@@ -116,7 +116,7 @@ extension Monitoring {
         for application: ApplicationID,
         mayGrant: Bool = true
     ) -> LeaseAnswer? {
-        guard let lease = report.leases.first(where: { $0.application == application }),
+        guard let lease = agent.lease(of: application),
             let plan = cluster.applications[application]?.plan
         else { return nil }
         let leaseHolder = ReportingLeaseHolder(
@@ -145,6 +145,17 @@ extension Monitoring {
         }
         carryOut(effects, of: application)
         return answer
+    }
+
+    mutating func note(_ renewal: LeaseRenewal) {
+        agents.noteUnreadReport(of: renewal.agent, at: renewal.time)
+        let holder = AgentProcess(agent: renewal.agent, process: renewal.ack.process)
+        for answer in renewal.ack.leases where !isPlanted(.renewalsAreNotRecorded) {
+            guard let terms = answer.grant?.terms else { continue }
+            leases.grantors.change(answer.application) {
+                $0.enterGrant(to: holder, for: renewal.ack.number, terms: terms, at: renewal.time)
+            }
+        }
     }
 
     /// A `wake` effect needs no timer: it only brings the next review forward.

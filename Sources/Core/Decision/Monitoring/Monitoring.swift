@@ -16,6 +16,8 @@ struct Monitoring: Layer {
         case agentDisconnected(AgentID)
         case agentMessageReceived(AgentID, RegionID, AgentMessage)
         case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
+        case leasesRenewed(LeaseRenewal)
+        case loadChanged(ControllerLoad)
         case storeAnswered(ago: Duration)
         case storeFailed(String)
         case storeProbed(StoreProbe)
@@ -94,6 +96,8 @@ struct Monitoring: Layer {
         case .agentDisconnected(let agent): agents.disconnect(agent)
         case .agentMessageReceived(let agent, let region, let message): return hear(message, from: agent, of: region)
         case .leaseStoreAnswered(let application, let answer): inform(grantorOf: application, answer)
+        case .leasesRenewed(let renewal): note(renewal)
+        case .loadChanged(let load): health.load = load
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .storeProbed(let probe): health.note(probe)
@@ -138,7 +142,8 @@ struct Monitoring: Layer {
             snapshot.controllerSet.outgoing != nil || snapshot.applications.values.contains { $0.openProposal != nil }
         guard !isChanging, quorumWatch.problem == nil, leases.handOver == .nothing else { return now.instant }
         let livenessDues = agents.dues(after: silences, from: now.instant, until: latestDue)
-        let due: Instant = first(of: livenessDues + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
+        let probeDues: [Instant] = batchesProbes ? [] : needs.dues
+        let due: Instant = first(of: livenessDues + verdictDues + quorumDues + healthDues + probeDues + leases.dues)
         return min(due, first(of: disruptions.dues))
     }
 

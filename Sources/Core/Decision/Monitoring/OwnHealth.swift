@@ -9,6 +9,7 @@ struct OwnHealth: Sendable {
     /// The position at which journal replay has stalled, and since when, while the store has later records.
     fileprivate var stall: (position: JournalPosition, since: Instant)?
     fileprivate var expiring: [ExpiringCertificate]?
+    var load: ControllerLoad = .normal
 
     mutating func note(_ probe: StoreProbe) { self.probe = probe }
 
@@ -41,9 +42,10 @@ extension Monitoring {
             storeMembers: health.probe?.members ?? [],
             unheard: unheardAgents,
             awaitedGrants: leases.grantors.values.compactMap { $0.awaitedGrant(at: now.instant) },
-            defects: [stalledJournal, fullDisk, wrongClock].compactMap(\.self),
+            defects: [stalledJournal, fullDisk, wrongClock, overloadDefect].compactMap(\.self),
             configurationDefect: settings.configurationDefect,
-            expiring: health.expiring
+            expiring: health.expiring,
+            isBusy: health.load == .normal ? nil : true
         )
     }
 

@@ -121,9 +121,8 @@ extension Monitoring {
         publication.shortfalls = needs.shortfalls
         publication.health = healthToPublish
         publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
-        let isShown = snapshot.publications[settings.id] == publication
-        let isAwaited = now.instant - verdicts.publishedAt < Self.maxSnapshotLag
-        guard publication != verdicts.published || !isShown && !isAwaited else { return }
+        let isAwaited = now.instant - verdicts.publishedAt < maxSnapshotLag
+        guard publication != verdicts.published || !isAwaited && !isPublicationShown else { return }
         publication.number += 1
         verdicts.published = publication
         verdicts.publishedAt = now.instant
@@ -131,7 +130,14 @@ extension Monitoring {
     }
 
     /// Until then a snapshot may be older than what was published.
-    private static let maxSnapshotLag = Duration.seconds(1)
+    private var maxSnapshotLag: Duration { .seconds(health.load == .normal ? 1 : 10) }
+
+    /// An earlier copy counts too: if the store is always a repetition behind, the repetitions would never end.
+    private var isPublicationShown: Bool {
+        var shown: Publication? = snapshot.publications[settings.id]
+        shown?.number = verdicts.published?.number ?? 0
+        return shown == verdicts.published
+    }
 
     /// The leader writes the verdict of the cluster into the journal.
     mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
@@ -222,8 +228,7 @@ extension Monitoring {
 
     /// When time alone may make a verdict take effect, or the publication count as lost.
     var verdictDues: [Instant] {
-        var dues =
-            snapshot.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.maxSnapshotLag]
+        var dues: [Instant] = isPublicationShown ? [] : [verdicts.publishedAt + maxSnapshotLag]
         for (pair, judge) in verdicts.judges {
             guard let detection = cluster.applications[pair.application]?.plan.detection else { continue }
             dues += judge.dues(by: detection)

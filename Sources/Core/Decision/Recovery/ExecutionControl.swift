@@ -167,10 +167,11 @@ extension Recovery {
         guard context.isMajorityOnline else {
             return "too few controllers are connected: the others may not know that its agent is drained"
         }
-        // The others hear of the drain when it is committed.
+        // The others hear of the drain when it is committed, and an overloaded one may go on repeating its last grant.
+        let delay: Duration = QuorumWatch.doubt + LeaseRenewal.maxAge
         let rest =
             leaseHolders.keys.compactMap { monitoring.leases.drainedSince[$0] }
-            .map { now.instant.duration(to: $0 + QuorumWatch.doubt + maxHold(of: plan)) }.max() ?? .zero
+            .map { now.instant.duration(to: $0 + delay + maxHold(of: plan)) }.max() ?? .zero
         return rest > .zero
             ? "the last lease of its drained agent may last for \(rest.roundedText) more: skip the step after that"
             : nil

@@ -3,7 +3,7 @@ import OperatorAPI
 
 /// The obstacles to each application's next failover, as found by the leader.
 struct ObstacleWatch: Sendable {
-    /// When the next application is checked. They are checked one at a time, because each check visits all agents.
+    /// When the next application is checked. Few are checked at a time, because each check visits all agents.
     fileprivate(set) var dueAt = Instant.boot
     /// Those that are left in this round.
     fileprivate var round: [ApplicationID] = []
@@ -45,8 +45,12 @@ extension Recovery {
             pageAboutObstacles()
             obstacleWatch.round = Array(cluster.applications.keys)
         }
-        obstacleWatch.dueAt = now.instant + Self.interval / max(cluster.applications.count, 1)
-        if let next = obstacleWatch.round.popLast(), let state = cluster.applications[next] {
+        let step: Duration = Self.interval / max(cluster.applications.count, 1)
+        // A second's worth, unless more urgent work is waiting.
+        let count: Int = batchesProbes && monitoring.health.load == .normal ? Int((.seconds(1) / step).rounded(.up)) : 1
+        obstacleWatch.dueAt = now.instant + (batchesProbes ? .seconds(1) : step)
+        for _ in 0..<count {
+            guard let next = obstacleWatch.round.popLast(), let state = cluster.applications[next] else { continue }
             if monitoring.isKnownHealthy(state) { noteRepairedCauses(of: state) }
             checkObstacles(at: state)
         }

@@ -66,7 +66,7 @@ extension Recovery {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state) + steeringNotes(of: state) + gates.fencingNotes(state)
-            + [store].compactMap(\.self) + alerting.configurationProblems(of: state)
+            + [store, monitoring.loadWarning].compactMap(\.self) + alerting.configurationProblems(of: state)
             + monitoring.dnsWarnings(of: state) + state.rehearsalNotes + gates.fileWarnings(of: state) + protection
     }
 

@@ -144,7 +144,8 @@ struct Recovery: Layer {
         }
         guard !waits, cluster.freeze == nil else { return now.instant }
         let steps = executions.wakes.values + hooks.inspections.values.map(\.deadline)
-        return first(of: steps + dnsWatch.dues + drillDues(at: now) + [obstacleWatch.dueAt])
+        let probes: [Instant] = batchesProbes ? [] : dnsWatch.dues + [obstacleWatch.dueAt]
+        return first(of: steps + probes + drillDues(at: now))
     }
 
     /// Lifts expired freezes.

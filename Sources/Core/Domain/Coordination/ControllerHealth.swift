@@ -12,6 +12,8 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
     package var configurationDefect: String?
     /// Its certificates that operators have to renew; `nil` if there are none.
     package var expiring: [ExpiringCertificate]?
+    /// Set while its load is above ``ControllerLoad/normal``.
+    package var isBusy: Bool?
 
     package init(
         storeMembers: [StoreMember] = [],
@@ -19,7 +21,8 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
         awaitedGrants: [AwaitedGrant] = [],
         defects: [ControllerDefect] = [],
         configurationDefect: String? = nil,
-        expiring: [ExpiringCertificate]? = nil
+        expiring: [ExpiringCertificate]? = nil,
+        isBusy: Bool? = nil
     ) {
         self.storeMembers = storeMembers
         self.unheard = unheard
@@ -27,6 +30,7 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
         self.defects = defects
         self.configurationDefect = configurationDefect
         self.expiring = expiring
+        self.isBusy = isBusy
     }
 
     /// Whether it receives the agent's reports; `nil` if unknown.
@@ -42,6 +46,15 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
     package func lacksMajority(in region: RegionID) -> Bool {
         unheard?.contains { $0.region == region && !$0.hearsMajority } ?? false
     }
+}
+
+/// How much of its capacity a controller has used recently.
+package enum ControllerLoad: String, Hashable, Sendable {
+    case normal
+    /// It keeps up, but may not when a region fails.
+    case high
+    /// It does not keep up.
+    case overloaded
 }
 
 /// A certificate on a controller's host that expires soon, or has expired.

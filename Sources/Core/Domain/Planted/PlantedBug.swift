@@ -155,6 +155,13 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case downtimeIsUnlimited
     /// A move is rolled back although its target may have been promoted.
     case silentTargetsAreRolledBack
+
+    // MARK: 3.15, overload
+
+    /// Every grant waits for the controller's other work.
+    case grantsWaitInLine
+    /// Grants that were renewed ahead of that work do not reach the ledger.
+    case renewalsAreNotRecorded
 }
 
 extension PlantedBug {

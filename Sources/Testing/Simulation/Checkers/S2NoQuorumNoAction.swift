@@ -271,7 +271,7 @@ struct OwnSilence: Checker {
             break
         case .powerLoss, .slowPath, .serviceDown, .notReady, .replicationStalled, .agentKilled, .agentFrozen,
             .agentDiskFull, .agentTearsRecord, .agentRecordDamaged, .agentFenceUnsound, .agentDiskLost, .hostStopped,
-            .hostClockStepped, .controllerFrozen, .controllerClockStepped, .storeDown,
+            .hostClockStepped, .controllerFrozen, .controllerOverloaded, .controllerClockStepped, .storeDown,
             .storeSlow, .storeDiskFull, .leadershipTaken, .controlPlaneLost, .glassBroken:
             for region in setting.regions { lastFault[region.id] = now }
         }
@@ -421,7 +421,8 @@ extension Fault {
             false
         case .powerLoss, .cut, .slowPath, .serviceDown, .notReady, .replicationStalled, .agentFrozen, .agentDiskFull,
             .agentTearsRecord, .agentRecordDamaged,
-            .agentDiskLost, .agentFenceUnsound, .hostStopped, .controllerFrozen, .storeDown, .storeSlow, .storeDiskFull,
+            .agentDiskLost, .agentFenceUnsound, .hostStopped, .controllerFrozen, .controllerOverloaded, .storeDown,
+            .storeSlow, .storeDiskFull,
             .controlPlaneLost, .nameServerDown,
             .nameServerThrottles:
             true

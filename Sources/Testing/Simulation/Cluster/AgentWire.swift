@@ -194,6 +194,7 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
     private var connections: [AgentID: Connection] = [:]
     private var waiting: [OperatorRequest.ID: (OperatorAnswer?) -> Void] = [:]
     private var lastRequest: UInt64 = 0
+    private var responder: ReportResponder?
     private var refusedAt: [AgentID: Instant] = [:]
 
     init(of host: ControllerHost, process: SimulatedProcess, scheduler: Scheduler) {
@@ -232,8 +233,21 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
             message: message,
             at: host.clock.now.instant
         )
+        if case .report(let report) = message, process.isRunning || host.overloadedSince != nil {
+            let arrival = ReportArrival(
+                agent: agent.id,
+                process: report.process,
+                number: report.number,
+                at: received.time
+            )
+            if let ack = responder?(arrival) { connection.carry(.ack(ack)) }
+            // The worst case of a backlog: no report that arrives during a stall is ever read.
+            guard process.isRunning else { return }
+        }
         input.yield([.received(received)])
     }
+
+    func setResponder(_ responder: @escaping ReportResponder) { self.responder = responder }
 
     func lost(_ connection: Connection, reason: String) {
         let agent = connection.agent.host.id

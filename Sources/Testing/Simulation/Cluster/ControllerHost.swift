@@ -15,6 +15,7 @@ final class ControllerHost: @unchecked Sendable {
     private(set) var gateway: SimulatedGateway?
     private var instance: Controller?
     private var isPowered = false
+    private(set) var overloadedSince: Instant?
     /// An operator has turned it off permanently.
     private(set) var isGone = false
 
@@ -45,6 +46,29 @@ final class ControllerHost: @unchecked Sendable {
         guard isUp else { return }
         endProcess()
         restart()
+    }
+
+    func overload() {
+        overloadedSince = world.scheduler.now
+        stall(inOverloadSince: world.scheduler.now)
+    }
+
+    private func stall(inOverloadSince start: Instant) {
+        guard overloadedSince == start else { return }
+        process?.freeze()
+        let length: Duration = min(world.setting.detection.lease.maxHold * 2, LeaseRenewal.maxAge / 2)
+        world.scheduler.after(length) {
+            guard self.overloadedSince == start else { return }
+            self.process?.thaw()
+            self.world.scheduler.after(self.world.setting.detection.reportEvery * 1.5) {
+                self.stall(inOverloadSince: start)
+            }
+        }
+    }
+
+    func relieve() {
+        overloadedSince = nil
+        process?.thaw()
     }
 
     /// An operator stops it, and it is not restarted automatically.

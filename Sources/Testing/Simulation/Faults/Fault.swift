@@ -34,6 +34,8 @@ package enum Fault: Hashable, Sendable {
     /// An operator restarts it, as for an upgrade; it is away for this long.
     case controllerStopped(ControllerID, away: Duration)
     case controllerFrozen(ControllerID)
+    /// Its work waits for longer than a lease lasts, again and again. Only its gateway keeps running.
+    case controllerOverloaded(ControllerID)
     case controllerClockStepped(ControllerID, by: Duration)
 
     case storeDown
@@ -125,6 +127,7 @@ extension Fault: CustomStringConvertible {
         case .controllerStopped(let controller, let away):
             "controller \(controller) is stopped by plan for \(away.text)"
         case .controllerFrozen(let controller): "controller \(controller) is frozen"
+        case .controllerOverloaded(let controller): "controller \(controller) is overloaded"
         case .controllerClockStepped(let controller, let step): "the wall clock of \(controller) jumps by \(step.text)"
         case .storeDown: "the store is down"
         case .storeSlow(let delay): "the store is slower by \(delay.text)"

@@ -42,6 +42,7 @@ package struct Swarm {
         case controllerStopped
         case agentRecord, agentDiskLost, agentFence
         case glass
+        case overload
 
         var likelihood: Double {
             switch self {
@@ -54,7 +55,7 @@ package struct Swarm {
                 .storeFull, .nameServer, .throttling, .record, .freeze, .plan, .flapping, .agentRecord, .agentDiskLost,
                 .agentFence:
                 0.2
-            case .token: 0.1
+            case .token, .overload: 0.1
             case .glass: 0.05
             }
         }
@@ -68,7 +69,8 @@ package struct Swarm {
             case .slow, .service, .readiness, .replication, .agentDisk, .agentClock, .controllerClock, .storeDown,
                 .storeSlow, .storeFull, .nameServer, .throttling, .record, .token, .move, .freeze, .answer, .steer,
                 .plan,
-                .controllerSet, .restore, .controllerStopped, .agentRecord, .agentDiskLost, .agentFence, .glass:
+                .controllerSet, .restore, .controllerStopped, .agentRecord, .agentDiskLost, .agentFence, .glass,
+                .overload:
                 false
             }
         }
@@ -78,7 +80,7 @@ package struct Swarm {
             switch self {
             case .agentKilled, .controllerKilled, .controllerStopped, .leadership, .oneWay, .siteCut, .controllerSet: 4
             case .agentFrozen, .controllerFrozen, .move, .steer, .answer, .regionCutOff, .agentRecord, .agentDiskLost: 3
-            case .restore, .glass: 1
+            case .restore, .glass, .overload: 1
             case .regionDies, .regionHalfCut, .slow, .service, .readiness, .replication, .agentDisk, .agentClock,
                 .controllerClock, .storeDown, .storeSlow, .storeFull, .nameServer, .throttling, .record, .freeze, .plan:
                 2
@@ -109,6 +111,18 @@ package struct Swarm {
         [TimedFault(at: when(), lasting: longest.map { randomDuration($0) }, fault)]
     }
 
+    /// All controllers get the same reports, so they are overloaded together.
+    private mutating func overload() -> [TimedFault] {
+        let start: Duration = when()
+        return setting.controllers.map {
+            TimedFault(
+                at: start,
+                lasting: random.duration(in: .seconds(1)...(.seconds(20))),
+                .controllerOverloaded($0.id)
+            )
+        }
+    }
+
     private mutating func draw(_ kind: Kind) -> [TimedFault] {
         switch kind {
         case .regionDies: one(.powerLoss(servingRegion()), atMost: .seconds(40))
@@ -136,6 +150,7 @@ package struct Swarm {
         case .controllerKilled: one(.controllerKilled(controller()), atMost: nil)
         case .controllerStopped:
             one(.controllerStopped(controller(), away: randomDuration(.seconds(20))), atMost: nil)
+        case .overload: overload()
         case .controllerFrozen: one(.controllerFrozen(controller()), atMost: .seconds(15))
         case .controllerClock:
             one(.controllerClockStepped(controller(), by: random.pick([.seconds(5), .seconds(-5)])), atMost: nil)

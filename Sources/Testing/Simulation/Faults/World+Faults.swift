@@ -42,6 +42,7 @@ extension World {
         case .controllerKilled(let id): controller(id)?.killController()
         case .controllerStopped(let id, let away): controller(id)?.stopController(away: away)
         case .controllerFrozen(let id): controller(id)?.process?.freeze()
+        case .controllerOverloaded(let id): controller(id)?.overload()
         case .controllerClockStepped(let id, let step): controller(id)?.clock.stepWall(by: step)
         case .storeDown: store.outages += 1
         case .storeSlow(let delay): store.slowness = delay
@@ -88,6 +89,7 @@ extension World {
         case .agentDiskLost(let id): replaceHost(of: id)
         case .hostStopped(let id): agent(id)?.resumeHost()
         case .controllerFrozen(let id): controller(id)?.process?.thaw()
+        case .controllerOverloaded(let id): controller(id)?.relieve()
         // After a break-glass the old store does not come back, and the new one may be lost.
         case .storeDown: store.outages = max(controlPlaneLosses > 0 ? 1 : 0, store.outages - 1)
         case .storeSlow: store.slowness = .zero
@@ -137,7 +139,7 @@ extension World {
         names.throttlings = 0
         for customer in customers { customer.stalls = [:] }
         for controller in controllers {
-            controller.process?.thaw()
+            controller.relieve()
             controller.boot()
         }
         for agent in agents {

@@ -267,6 +267,19 @@ extension FaultSchedule {
         case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
             .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:
             return disturbDatabase(for: bug)
+        case .grantsWaitInLine:
+            after(.seconds(3)) {
+                for host in self.world.controllers { self.strike(.controllerOverloaded(host.id), for: .seconds(60)) }
+            }
+            return .seconds(200)
+        case .renewalsAreNotRecorded:
+            // The followers' renewals make a lease, and their votes a majority.
+            for host in world.controllers where host.id != world.leader?.id {
+                strike(.controllerOverloaded(host.id), for: .seconds(7))
+            }
+            move(in: .milliseconds(500))
+            after(.milliseconds(6900)) { self.cutOutbound(region, to: self.everywhere, for: .seconds(8)) }
+            return .seconds(35)
         case .nobodyIsToldWithoutQuorum:
             strike(.storeDown, for: .seconds(80))
             return .seconds(200)

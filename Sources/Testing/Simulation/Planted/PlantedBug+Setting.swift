@@ -68,7 +68,7 @@ extension Setting {
             detection.lease = LeaseTerms(ttl: .seconds(4), fenceTimeout: .seconds(4))
             fence = .command
         case .confirmsByTheLatestReport, .leaseFromReceipt: hidesProposals = true
-        case .lateVotesCount: (hidesProposals, fence) = (true, .kernel)
+        case .lateVotesCount, .renewalsAreNotRecorded: (hidesProposals, fence) = (true, .kernel)
         case .commitsOnVotesItSaw: controllerRegions = ["x1"]
         case .grantsBeforeItIsWithdrawn:
             detection.lease.ttl = .seconds(12)
@@ -123,7 +123,7 @@ extension Setting {
             .verdictBeforeConfirm, .recoversAtOnce, .ownSilenceCounts, .staleTermsAreObeyed, .effectWindowIsIgnored,
             .acknowledgedRecordsAreLost, .interruptedStepsAreNotInspected, .executionsAreNotResumed,
             .dnsChangesAreUnconditional, .foreignTokensAreReplaced, .dnsIsDoneUnasked, .dnsIsRepairedBeforeActivation,
-            .nobodyIsToldWithoutQuorum:
+            .nobodyIsToldWithoutQuorum, .grantsWaitInLine:
             break
         }
     }

@@ -39,7 +39,7 @@ package struct Situations: Hashable, Sendable {
             if world.isServing(agent) { crashes += 1 }
         case .controllerKilled, .controllerStopped: crashes += 1
         case .agentFrozen(let agent), .hostStopped(let agent): if world.isServing(agent) { pauses += 1 }
-        case .controllerFrozen, .leadershipTaken: pauses += 1
+        case .controllerFrozen, .controllerOverloaded, .leadershipTaken: pauses += 1
         case .slowPath, .serviceDown, .notReady, .replicationStalled, .gaugeStopped, .tokenReplaced, .agentDiskFull,
             .agentTearsRecord, .agentRecordDamaged, .hostClockStepped,
             .controllerClockStepped, .storeDown, .storeSlow, .storeDiskFull, .controlPlaneLost, .glassBroken,

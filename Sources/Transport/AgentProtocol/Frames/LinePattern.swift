@@ -72,14 +72,14 @@ extension ArraySlice<UInt8> {
     }
 
     /// Takes these bytes away if it begins with them.
-    fileprivate mutating func take(_ bytes: [UInt8]) -> Bool {
+    mutating func take(_ bytes: [UInt8]) -> Bool {
         guard starts(with: bytes) else { return false }
         removeFirst(bytes.count)
         return true
     }
 
     /// `nil` if no number is there that a line of ours could have.
-    fileprivate mutating func takeNumber() -> UInt64? {
+    mutating func takeNumber() -> UInt64? {
         let digits = prefix(while: \.isDigit)
         guard digits.first != UInt8(ascii: "0") || digits.count == 1, digits.count < 19 else { return nil }
         removeFirst(digits.count)

@@ -5,7 +5,7 @@ import Domain
 ///
 /// The controller caches the last full report. Once it has confirmed that in an acknowledgement, the reports after a full
 /// one say `same_as` until something has changed.
-package struct ReportMemory {
+package struct ReportMemory: Sendable {
     /// At the agent, its last full report; at the controller, the cached one.
     private var whole: AgentReport?
     /// At the agent: whether the controller has confirmed that it caches reports. One confirmation is enough, since the
@@ -14,7 +14,10 @@ package struct ReportMemory {
     private var repetitionsLeft = 0
     /// At the controller.
     private(set) var repetition: RepetitionPattern?
-    private var answer: AckPattern?
+    /// At the controller, in place of `whole`: a full report that may not have been decoded.
+    private var encoded: EncodedReport.Base?
+    /// The last acknowledgement that confirmed caching, and the last that did not.
+    private var answers: (confirming: AckPattern?, plain: AckPattern?)
     /// How many checks the peer accepts in one message, as far as it has advertised.
     package private(set) var mostChecks: Int
     /// How many it accepts for certain: an agent advertises it in its first message, a controller only when it
@@ -63,17 +66,23 @@ package struct ReportMemory {
 
     /// Whether an acknowledgement must confirm that reports are cached. A controller that has fallen behind has cached
     /// a later one by the time it answers.
-    private func confirmsCaching(_ ack: ReportAck) -> Bool { whole.map { ack.number <= $0.number } ?? false }
+    private func confirmsCaching(_ ack: ReportAck) -> Bool {
+        (encoded?.number ?? whole?.number).map { ack.number <= $0 } ?? false
+    }
 
     /// The line of an answer that differs from the last one in its number alone.
     func knownLine(of frame: ProtocolFrame) -> [UInt8]? {
-        guard case .controller(.ack(let ack)) = frame, !confirmsCaching(ack) else { return nil }
-        return answer?.line(of: ack)
+        guard case .controller(.ack(let ack)) = frame else { return nil }
+        return (confirmsCaching(ack) ? answers.confirming : answers.plain)?.line(of: ack)
     }
 
     mutating func learn(_ line: [UInt8], of frame: ProtocolFrame) {
-        guard case .controller(.ack(let ack)) = frame, !confirmsCaching(ack) else { return }
-        answer = AckPattern(line, ack)
+        guard case .controller(.ack(let ack)) = frame else { return }
+        if confirmsCaching(ack) {
+            answers.confirming = AckPattern(line, ack)
+        } else {
+            answers.plain = AckPattern(line, ack)
+        }
     }
 
     /// The cached report with the same check results; `nil` if this one must be sent in full, and then replaces it.
@@ -87,6 +96,13 @@ package struct ReportMemory {
     }
 
     // MARK: Receiving
+
+    /// The line as a report to decode later; `nil` if it has to be decoded now.
+    package mutating func deferring(_ line: [UInt8]) -> EncodedReport? {
+        guard let report = EncodedReport(line, after: encoded) else { return nil }
+        (encoded, whole, repetition) = (report.base, nil, nil)
+        return report
+    }
 
     mutating func completed(
         _ frame: ProtocolFrame,
@@ -109,7 +125,7 @@ package struct ReportMemory {
             report.checks = try checks(of: wire.report)
             repetition = RepetitionPattern(line, report)
         } else {
-            (whole, repetition) = (report, nil)
+            (whole, repetition, encoded) = (report, nil, nil)
         }
         return .agent(.report(report))
     }

@@ -21,8 +21,7 @@ package final class AgentServer: AgentGateway {
         self.listener = listener
         self.loops = loops
         port = listener.localAddress?.port ?? parts.configuration.port
-        let inbox = parts.hub.inbox
-        events = AsyncStream(unfolding: { await inbox.next() })
+        events = AsyncStream(unfolding: { [hub = parts.hub] in await hub.nextEvents() })
     }
 
     /// Separate from the process's shared loops: behind thousands of reports, its requests to DNS, the store and pagers
@@ -72,6 +71,8 @@ package final class AgentServer: AgentGateway {
         let chunks = ChunkSequence(of: body, request: request.number)
         parts.hub.loop(ofOperator: request.connection)?.post(.answer(request, chunks))
     }
+
+    package func setResponder(_ responder: @escaping ReportResponder) { parts.hub.setResponder(responder) }
 
     /// Reloads certificates and revocation lists. New connections use them. Open ones go on, except those whose
     /// certificate is now revoked.

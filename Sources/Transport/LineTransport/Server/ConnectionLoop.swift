@@ -95,6 +95,12 @@ extension ConnectionLoop {
             written.insert(id)
         case .answer(let request, let chunks): connections[request.connection]?.answer(request.number, with: chunks)
         case .close(let id, let refusal): connections[id]?.end(with: refusal)
+        case .refuse(let id, let fault):
+            if fault.endsConnection {
+                connections[id]?.end(with: fault.refusal)
+            } else {
+                connections[id]?.refuse(fault.refusal)
+            }
         case .closeRevoked(let context): for connection in connections.values { connection.closeIfRevoked(by: context) }
         case .closeAll(let refusal): for connection in connections.values { connection.end(with: refusal) }
         case .resumeReading: for connection in connections.values { connection.resumeReading() }
@@ -107,6 +113,8 @@ enum LoopCommand: Sendable {
     case send(ControllerMessage, ConnectionID)
     case answer(OperatorRequest.ID, ChunkSequence)
     case close(ConnectionID, Refusal)
+    /// Answers a report that was found invalid after it had left the event loop.
+    case refuse(ConnectionID, FrameFault)
     /// Closes the connections whose certificates the context revokes.
     case closeRevoked(TLSContext)
     case closeAll(Refusal)

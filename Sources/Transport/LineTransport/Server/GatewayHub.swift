@@ -1,3 +1,4 @@
+import AgentProtocol
 import Domain
 import Ports
 import Synchronization
@@ -10,13 +11,19 @@ import Synchronization
 final class GatewayHub: Sendable {
     /// The result for an agent's message.
     enum Delivery {
-        case delivered(mayReadOn: Bool)
+        case delivered(mayReadOn: Bool, answer: ReportAck?)
         case refused(Refusal)
         /// Another connection has replaced this one.
         case replaced
     }
 
+    enum Queued: Sendable {
+        case event(GatewayEvent)
+        case report(EncodedReport, from: AgentPeer, at: Instant)
+    }
+
     fileprivate struct State {
+        var responder: ReportResponder?
         var agents = AgentRegistry()
         var operators: [ConnectionID: ConnectionLoop] = [:]
         var lastConnection: ConnectionID = 0
@@ -24,7 +31,7 @@ final class GatewayHub: Sendable {
         var certificates: [PeerIdentity: (fault: CertificateFault, at: Instant)] = [:]
     }
 
-    let inbox: Inbox<GatewayEvent>
+    let inbox: Inbox<Queued>
     private let maxOperators: Int
     private let state = Mutex(State())
 
@@ -34,6 +41,22 @@ final class GatewayHub: Sendable {
             capacity: configuration.maxWaitingEvents,
             capacityPerSource: configuration.maxWaitingEventsPerPeer
         )
+    }
+
+    func setResponder(_ responder: @escaping ReportResponder) { state.withLock { $0.responder = responder } }
+
+    /// The pending events, with long reports decoded on the reader's thread.
+    func nextEvents() async -> [GatewayEvent]? {
+        await inbox.next()?.compactMap { queued in
+            switch queued {
+            case .event(let event): return event
+            case .report(let report, let peer, let time):
+                do throws(FrameFault) { return peer.received(.report(try report.decode()), at: time) } catch {
+                    peer.loop.post(.refuse(peer.connection, error))
+                    return nil
+                }
+            }
+        }
     }
 
     func nextConnection() -> ConnectionID {
@@ -78,21 +101,27 @@ extension GatewayHub {
     }
 
     func deliver(_ message: AgentMessage, from peer: AgentPeer, at time: Instant) -> Delivery {
+        let event: Queued = .event(peer.received(message, at: time))
+        guard case .report(let report) = message else { return deliver(event, nil, from: peer) }
+        let arrival = ReportArrival(agent: peer.agent, process: report.process, number: report.number, at: time)
+        return deliver(event, arrival, from: peer)
+    }
+
+    func deliver(_ report: EncodedReport, from peer: AgentPeer, at time: Instant) -> Delivery {
+        let arrival = ReportArrival(agent: peer.agent, process: report.process, number: report.number, at: time)
+        return deliver(.report(report, from: peer, at: time), arrival, from: peer)
+    }
+
+    private func deliver(_ event: Queued, _ report: ReportArrival?, from peer: AgentPeer) -> Delivery {
         state.withLock { state in
             guard state.agents.isCurrent(peer) else { return .replaced }
-            do throws(Refusal) {
-                try state.accept(message, of: peer.agent)
-            } catch {
-                return .refused(error)
+            var answer: ReportAck?
+            if let report {
+                do throws(Refusal) { try state.agents.accept(report) } catch { return .refused(error) }
+                answer = state.responder?(report)
             }
-            let received = ReceivedMessage(
-                agent: peer.agent,
-                region: peer.region,
-                connection: peer.connection,
-                message: message,
-                at: time
-            )
-            return .delivered(mayReadOn: push(.received(received), from: peer, isReport: message.isReport))
+            let mayReadOn: Bool = inbox.push(event, from: peer.connection, isReport: report != nil, for: peer.loop)
+            return .delivered(mayReadOn: mayReadOn, answer: answer)
         }
     }
 
@@ -100,9 +129,8 @@ extension GatewayHub {
         push(.disconnected(peer.connection, peer.identity, reason: reason), from: peer)
     }
 
-    @discardableResult
-    private func push(_ event: GatewayEvent, from peer: AgentPeer, isReport: Bool = false) -> Bool {
-        inbox.push(event, from: peer.connection, isReport: isReport, for: peer.loop)
+    private func push(_ event: GatewayEvent, from peer: AgentPeer) {
+        push(event, from: peer.connection, on: peer.loop)
     }
 }
 
@@ -133,24 +161,6 @@ extension GatewayHub {
 
     private static let pause = Duration.seconds(60)
     private static let maxReported = 16_384
-}
-
-extension GatewayHub.State {
-    fileprivate mutating func accept(_ message: AgentMessage, of agent: AgentID) throws(Refusal) {
-        switch message {
-        case .report(let report): try agents.accept(report, of: agent)
-        case .hello, .hookOutput, .hookStatus, .bye: return
-        }
-    }
-}
-
-extension AgentMessage {
-    fileprivate var isReport: Bool {
-        switch self {
-        case .report: true
-        case .hello, .hookOutput, .hookStatus, .bye: false
-        }
-    }
 }
 
 // MARK: - Operators
@@ -185,7 +195,7 @@ extension GatewayHub {
 
     @discardableResult
     private func push(_ event: GatewayEvent, from connection: ConnectionID, on loop: ConnectionLoop) -> Bool {
-        inbox.push(event, from: connection, for: loop)
+        inbox.push(.event(event), from: connection, for: loop)
     }
 }
 
@@ -226,12 +236,13 @@ struct AgentRegistry {
     /// Registers a report.
     ///
     /// - Throws: a refusal when it is not newer than the last one of its process.
-    mutating func accept(_ report: AgentReport, of agent: AgentID) throws(Refusal) {
-        try Self.accept(report, after: &lastReports[agent, default: [:]])
+    mutating func accept(_ report: ReportArrival) throws(Refusal) {
+        try Self.accept(report, after: &lastReports[report.agent, default: [:]])
         if lastReports.count > Self.maxAgents { lastReports = lastReports.filter { peers[$0.key] != nil } }
     }
 
-    private static func accept(_ report: AgentReport, after last: inout [ProcessNumber: ReportNumber]) throws(Refusal) {
+    private static func accept(_ report: ReportArrival, after last: inout [ProcessNumber: ReportNumber]) throws(Refusal)
+    {
         if let number = last[report.process], report.number <= number {
             throw Refusal(
                 .outOfOrder,
@@ -258,4 +269,8 @@ struct AgentPeer: Sendable {
     let loop: ConnectionLoop
 
     var identity: PeerIdentity { .agent(region: region, id: agent) }
+
+    fileprivate func received(_ message: AgentMessage, at time: Instant) -> GatewayEvent {
+        .received(ReceivedMessage(agent: agent, region: region, connection: connection, message: message, at: time))
+    }
 }

@@ -40,6 +40,7 @@ final class ServerConnection: ChannelInboundHandler {
     private var lastSign = NIODeadline.now()
     /// Whether the rest of a response waits for its next turn on the event loop.
     private var isSendingLater = false
+    private var lastAssignment: (UInt64, Int) = (0, 0)
     private var silenceTimer: Scheduled<Void>?
     private var expiryTimer: Scheduled<Void>?
 
@@ -58,6 +59,7 @@ final class ServerConnection: ChannelInboundHandler {
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if let report = event as? EncodedReport { return receive(report) }
         guard let completed = event as? TLSHandshakeCompleted else {
             return context.fireUserInboundEventTriggered(event)
         }
@@ -123,6 +125,7 @@ extension ServerConnection {
             return
         }
         phase = .agent(peer, hello.process)
+        frames.defersReports = true
         watchForSilence()
         deliver(.hello(hello), from: peer)
         reportExpiringCertificates()
@@ -130,13 +133,15 @@ extension ServerConnection {
 
     private func receive(_ frame: ProtocolFrame, from peer: AgentPeer, _ process: ProcessNumber) throws(Refusal) {
         guard let message = try message(in: frame) else { return }
-        if let named = message.process, named != process {
-            throw Refusal(
-                .outOfOrder,
-                "the message is of process \(named), but process \(process) has said hello; reconnect"
-            )
-        }
+        if let named = message.process, named != process { throw .otherProcess(named, than: process) }
         deliver(message, from: peer)
+    }
+
+    private func receive(_ report: EncodedReport) {
+        guard case .agent(let peer, let process) = phase else { return }
+        lastSign = .now()
+        guard report.process == process else { return refuse(.otherProcess(report.process, than: process)) }
+        follow(server.hub.deliver(report, from: peer, at: server.clock.now.instant))
     }
 
     /// One signature for each handshake: the connection ends either way.
@@ -166,8 +171,16 @@ extension ServerConnection {
     }
 
     private func deliver(_ message: AgentMessage, from peer: AgentPeer) {
-        switch server.hub.deliver(message, from: peer, at: server.clock.now.instant) {
-        case .delivered(let mayReadOn): if !mayReadOn { frames.pause() }
+        follow(server.hub.deliver(message, from: peer, at: server.clock.now.instant))
+    }
+
+    private func follow(_ delivery: GatewayHub.Delivery) {
+        switch delivery {
+        case .delivered(let mayReadOn, let answer):
+            if !mayReadOn { frames.pause() }
+            guard let answer else { return }
+            write(.ack(answer))
+            flush()
         case .refused(let refusal): refuse(refusal)
         case .replaced: return
         }
@@ -330,6 +343,11 @@ extension ServerConnection {
 extension ServerConnection {
     func write(_ message: ControllerMessage) {
         guard case .agent = phase else { return }
+        // Each waiting report with an old version asks for the assignment again, but the connection is reliable.
+        if case .assignment(let assignment) = message, assignment.checks.count > AgentReport.guaranteedChecks {
+            let identity: (UInt64, Int) = (assignment.version, assignment.checks.count)
+            guard Swift.exchange(&lastAssignment, with: identity) != identity else { return }
+        }
         context?.write(wrapOutboundOut(.controller(message)), promise: nil)
         // A large batch must not accumulate unchecked.
         if context?.channel.isWritable == false { flush() }
@@ -345,7 +363,7 @@ extension ServerConnection {
     func resumeReading() { frames.resume() }
 
     /// Answers an invalid frame. The connection goes on.
-    private func refuse(_ refusal: Refusal) {
+    func refuse(_ refusal: Refusal) {
         log("a frame was refused", refusal)
         context?.write(wrapOutboundOut(.controller(.refusal(refusal))), promise: nil)
         flush()
@@ -463,6 +481,10 @@ extension PeerIdentity {
 
 extension Refusal {
     static var revoked: Refusal { Refusal(.wrongIdentity, "the certificate is revoked; issue a new one") }
+
+    fileprivate static func otherProcess(_ named: ProcessNumber, than process: ProcessNumber) -> Refusal {
+        Refusal(.outOfOrder, "the message is of process \(named), but process \(process) has said hello; reconnect")
+    }
 
     static func expired(_ certificate: Certificate) -> Refusal {
         Refusal(.wrongIdentity, "the certificate expired at \(certificate.notAfter); issue a new one")

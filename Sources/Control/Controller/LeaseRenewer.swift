@@ -1,0 +1,101 @@
+import Decision
+import Domain
+import Ports
+import Synchronization
+
+/// Repeats the state machine's last answer to an agent whose reports wait for it (safety contract, 3.15).
+///
+/// It runs on the gateway's threads, reads only a report's number, and costs the same for any number of applications.
+final class LeaseRenewer: Sendable {
+    private struct Standing {
+        var ack: ReportAck
+        /// When the report arrived that the state machine answered, and when it did so.
+        let arrivedAt: Instant
+        let answeredAt: Instant
+        /// Of its shortest grant.
+        let ttl: Duration
+        var renewedAt: Instant
+    }
+
+    private struct Peer {
+        var latest: ReportNumber = 0
+        var standing: Standing?
+
+        mutating func renew(_ report: ReportArrival) -> ReportAck? {
+            let previous: ReportNumber = exchange(&latest, with: report.number)
+            guard let last = standing, last.ack.process == report.process, previous > last.ack.number,
+                report.time - last.arrivedAt >= last.ack.reportEvery * 1.5,
+                report.time < min(last.renewedAt + last.ttl, last.answeredAt + LeaseRenewal.maxAge)
+            else { return nil }
+            standing?.renewedAt = report.time
+            var ack: ReportAck = last.ack
+            ack.number = report.number
+            return ack
+        }
+    }
+
+    private struct State {
+        var peers: [AgentID: Peer] = [:]
+        /// The latest renewal of each standing answer, which covers the earlier ones.
+        var latest: [AgentID: LeaseRenewal] = [:]
+        /// Those of answers that have since been replaced.
+        var replaced: [LeaseRenewal] = []
+    }
+
+    private let state = Mutex(State())
+
+    /// The answer to send at once; `nil` while the state machine keeps up.
+    func answer(_ report: ReportArrival) -> ReportAck? {
+        state.withLock { state in
+            guard !isPlanted(.grantsWaitInLine), let ack = state.peers[report.agent, default: Peer()].renew(report)
+            else { return nil }
+            state.latest[report.agent] = LeaseRenewal(agent: report.agent, ack: ack, at: report.time)
+            return ack
+        }
+    }
+
+    /// Takes the state machine's answer to a report as the one to repeat.
+    func adopt(_ answer: ReportAck, to report: ReceivedMessage, at now: Instant) {
+        var ack: ReportAck = answer
+        ack.leases.removeAll { $0.openProposal != nil }
+        let ttl: Duration = ack.leases.reduce(LeaseRenewal.maxAge) { min($0, $1.grant?.terms.ttl ?? $0) }
+        let standing = Standing(ack: ack, arrivedAt: report.time, answeredAt: now, ttl: ttl, renewedAt: now)
+        state.withLock { state in
+            if let renewal = state.latest.removeValue(forKey: report.agent) { state.replaced.append(renewal) }
+            state.peers[report.agent, default: Peer()].standing = standing
+        }
+    }
+
+    /// The renewals that the state machine must record before the event. In the same step, it stops renewing whatever
+    /// the event may lead to a vote on, so that no grant is missing from the ledger when a vote is decided.
+    func takeRenewals(before event: ControllerMachine.Event) -> [LeaseRenewal] {
+        state.withLock { state in
+            switch event {
+            case .snapshotChanged(let snapshot):
+                for index in Array(state.peers.indices) { state.peers.values[index].standing?.ack.follow(snapshot) }
+            case .agentDisconnected(let agent): state.peers[agent] = nil
+            case .stopRequested: state.peers = [:]
+            default: break
+            }
+            guard !state.latest.isEmpty || !state.replaced.isEmpty else { return [] }
+            defer { (state.latest, state.replaced) = ([:], []) }
+            return state.replaced + state.latest.values.sorted { $0.agent < $1.agent }
+        }
+    }
+}
+
+extension ReportAck {
+    /// Drops the applications that are moving or have moved. Grants carry the newest controller set (rule 7).
+    fileprivate mutating func follow(_ snapshot: CoordinationSnapshot) {
+        leases.removeAll { answer in
+            guard let stored = snapshot.applications[answer.application] else { return true }
+            return stored.openProposal != nil || stored.assignment.epoch != answer.assignment.epoch
+        }
+        for index in leases.indices {
+            guard let known = leases[index].grant?.controllerSet.version, known < snapshot.controllerSet.version else {
+                continue
+            }
+            leases[index].grant?.controllerSet = snapshot.controllerSet
+        }
+    }
+}
