@@ -26,8 +26,13 @@ struct ParameterFile: ParameterPlace {
         for (place, line) in lines.enumerated() {
             guard let assignment = Assignment(line, of: key) else { continue }
             guard let changed = assignment.line(with: value) else {
-                let remedy = "write the value of \(key) there once in 'single quotes', on one line"
-                throw PortError(.rejected, "\(path): the new value does not fit into its quotes; \(remedy)")
+                let remedy: String =
+                    Assignment.quotes(for: value).map { "write the value of \(key) there once in \($0)" }
+                    ?? "no quotes can hold it without escapes, so use a file for this value alone"
+                throw PortError(
+                    .rejected,
+                    "\(path):\(place + 1): the new value does not fit into its quotes; \(remedy)"
+                )
             }
             lines[place] = changed
         }
@@ -37,9 +42,7 @@ struct ParameterFile: ParameterPlace {
     func has(_ value: String) throws(PortError) -> Bool {
         let text = try read()
         guard let key else { return text == "\(value)\n" }
-        return text.fields(separatedBy: "\n").compactMap { Assignment($0, of: key) }.allSatisfy {
-            $0.isWhole && $0.value == value
-        }
+        return text.fields(separatedBy: "\n").compactMap { Assignment($0, of: key) }.allSatisfy { $0.value == value }
     }
 
     /// The text, if it contains the parameter as configured.
@@ -49,18 +52,47 @@ struct ParameterFile: ParameterPlace {
             throw PortError(.rejected, "\(path) cannot be read: \(errorText(errno)); \(remedy)")
         }
         // A file that cannot be read to its end, or as text, could not be written back.
-        guard bytes.count <= Self.maxSize, let text = String(validating: bytes, as: UTF8.self) else {
+        guard bytes.count <= Self.maxSize else {
             throw PortError(.rejected, "\(path) is not a text file of at most 1 MiB")
         }
+        guard let text = String(validating: bytes, as: UTF8.self) else {
+            throw PortError(
+                .rejected,
+                "\(path) is not UTF-8 text: convert it, for example with iconv -f latin1 -t utf-8"
+            )
+        }
         if let key {
-            guard text.fields(separatedBy: "\n").contains(where: { Assignment($0, of: key) != nil }) else {
-                throw PortError(.rejected, "\(path) has no line \(key)=…: write it once, as the application reads it")
-            }
+            try requireOneSetting(key, in: text)
         } else if text.split(whereSeparator: \.isNewline).count > 1 {
             let cause = "\(path) has several lines, and all but the value would be lost"
             throw PortError(.rejected, "\(cause): \(Self.remedy("NAME"))")
         }
         return text
+    }
+
+    /// Repeated lines are one setting, unless they are in different INI sections.
+    private func requireOneSetting(_ key: String, in text: String) throws(PortError) {
+        var section: Int = 0
+        var first: Int?
+        for (number, line) in zip(1..., text.fields(separatedBy: "\n")) {
+            if line.contains("["), line.wholeMatch(of: /\s*\[+[^\]]+\]+\s*([#;].*)?\s*/) != nil { section = number }
+            guard let assignment = Assignment(line, of: key) else { continue }
+            guard assignment.isWhole else {
+                let remedy: String = "write it alone on one line, in quotes if it contains a space or a semicolon"
+                throw PortError(.rejected, "\(path):\(number): cannot tell where the value of \(key) ends; \(remedy)")
+            }
+            if let first, first < section {
+                let remedy: String = "move the one to change into a file of its own, or edit it with a hook"
+                throw PortError(
+                    .rejected,
+                    "\(path):\(number): \(key) is also in another section, on line \(first); \(remedy)"
+                )
+            }
+            first = first ?? number
+        }
+        guard first != nil else {
+            throw PortError(.rejected, "\(path) has no line \(key)=…: write it once, as the application reads it")
+        }
     }
 
     private static func remedy(_ name: some StringProtocol) -> String {
@@ -73,7 +105,7 @@ struct ParameterFile: ParameterPlace {
 /// A line `NAME=value` of a shell, of systemd's `EnvironmentFile` or of an `.env` file.
 struct Assignment {
     let value: String
-    /// Whether the value ends on its line, and has no quote in it.
+    /// Whether the value ends on its line, and at most a comment follows it.
     let isWhole: Bool
     private let before: Substring
     private let after: Substring
@@ -86,6 +118,7 @@ struct Assignment {
         guard rest.hasPrefix(key) else { return nil }
         rest = rest.dropFirst(key.count).drop(while: \.isWhitespace)
         guard rest.unicodeScalars.first == "=" else { return nil }
+        let tail: Substring = Substring(rest.unicodeScalars.dropFirst())
         let scalars = rest.unicodeScalars.dropFirst().drop(while: \.properties.isWhitespace)
         rest = Substring(scalars)
         let (opening, inside) = (scalars.first.flatMap { $0 == "\"" || $0 == "'" ? $0 : nil }, scalars.dropFirst())
@@ -95,26 +128,41 @@ struct Assignment {
             before = Substring(line.unicodeScalars[..<inside.startIndex])
             after = Substring(inside[end...])
             isWhole = after.dropFirstScalars(1).wholeMatch(of: /\s*(#.*)?\s*/) != nil
+        } else if tail.wholeMatch(of: /\r|\s+#\s.*\s*/) != nil {
+            (quote, value, isWhole) = (nil, "", true)
+            before = line[..<tail.startIndex]
+            after = tail
         } else {
             quote = nil
-            isWhole = opening == nil
-            let end = rest.firstRange(of: /\s+(#.*)?$/)?.lowerBound ?? rest.endIndex
+            let end = rest.firstRange(of: /\s+(#.*\s*)?$/)?.lowerBound ?? rest.endIndex
             value = String(rest[..<end])
             before = line[..<rest.startIndex]
             after = rest[end...]
+            // A shell reads `A=1 B=2` and `A= B=2` as two settings, and other programs as one.
+            let isNextSetting: Bool = before.hasSuffix("\(key)= ") && Self.name(in: String(rest)) != nil
+            isWhole = opening == nil && !isNextSetting && rest[..<end].firstRange(of: /[\s;]|&&|\|\||\\$/) == nil
         }
     }
 
     /// The line with another value and everything else unchanged; `nil` for a value that would need other quotes.
     func line(with value: String) -> String? {
-        guard isWhole else { return nil }
+        Self.fits(value, in: quote) ? "\(before)\(value)\(after)" : nil
+    }
+
+    /// The quotes to recommend for a value; `nil` if it fits into neither kind.
+    static func quotes(for value: String) -> String? {
+        if fits(value, in: "'") { return "'single quotes'" }
+        return fits(value, in: "\"") ? "\"double quotes\"" : nil
+    }
+
+    private static func fits(_ value: String, in quote: Unicode.Scalar?) -> Bool {
         let special =
             switch quote {
             case "'"?: "'"
             case "\""?: "\"\\$`"
             case _: " \t\"'\\$`#&;|<>()"
             }
-        return value.contains(anyOf: special) ? nil : "\(before)\(value)\(after)"
+        return !value.contains(anyOf: special)
     }
 
     /// The variable that a single line sets, in the usual capitals; connection strings begin with small letters.

@@ -88,6 +88,7 @@ struct ParameterFileTests {
         ("A=1\n", "B", "3", "no line B=…"), ("A=1\n", "A", "3 4", "quotes"), ("A=\"1\"\n", "A", "$3", "quotes"),
         ("A=\"1\\\"2\"\n", "A", "3", "on one line"), ("A=\"1\n2\"\n", "A", "3", "on one line"),
         ("A=1\n", "A", "\u{600};id", "quotes"), ("A='1'\n", "A", "3'\u{301}", "quotes"),
+        ("A='1'\n", "A", "it's", "double quotes"), ("A='1'\n", "A", "it's $3", "this value alone"),
     ])
     func changeThatWouldDamageTheFileIsRefused(file: String, key: String?, value: String, message: String) async throws
     {
@@ -96,6 +97,32 @@ struct ParameterFileTests {
         let refusal = await #expect(throws: PortError.self) { try await parameter.set(to: value) }
         #expect(refusal?.message.contains(message) == true, "\(refusal?.message ?? "")")
         #expect(scratch.text("host") == file)
+    }
+
+    @Test(arguments: [
+        ("[main]\nK = 1\n[cache] ; second\nK = 2\n", 4), ("K=1\r\n[[a]]\r\nK=1\r\n", 3), ("export K=1 P=x\n", 1),
+        ("K=1; export K\n", 1), ("K=\"1\" P=\"x\"\n", 1), ("K= P=x\n", 1), ("K=1&&run\n", 1), ("K=1\\\n2\n", 1),
+    ])
+    func anAmbiguousSettingIsRefusedInThePreflightToo(file: String, line: Int) async throws {
+        try scratch.write("host", file)
+        #expect(settings("K").place.defect()?.hasPrefix("\(path):\(line): ") == true)
+        await #expect(throws: PortError.self) { try await settings("K").set(to: "new") }
+        #expect(scratch.text("host") == file)
+    }
+
+    @Test(
+        arguments: ["[a]\nP=1\n[b]\nK=@\nK=@\n[c]\n", "K=@ # kept\n", "K=@ # kept\r\n", "K=@\r\n"],
+        ["", "a?b=1&c=2"]
+    )
+    func everythingAroundTheValueIsKept(file: String, old: String) async throws {
+        try scratch.write("host", file.replacing("@", with: old))
+        try await settings("K").set(to: "new")
+        #expect(scratch.text("host") == file.replacing("@", with: "new"))
+    }
+
+    @Test func anotherEncodingIsNamedAsTheCause() throws {
+        try Data([0x4B, 0x3D, 0xE4]).write(to: URL(fileURLWithPath: path))
+        #expect(settings("K").place.defect()?.contains("not UTF-8") == true)
     }
 
     /// Users often keep configuration in one place for several programs.
