@@ -471,7 +471,7 @@ let unitSuites: [Target] = [
         exclude: ["python_agent.py"]
     ),
     suite("Drivers/DriverTests", ["Driver", "TestSupport"]),
-    suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures"]),
+    suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures", "NetworkFixtures"]),
     suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),
     suite("Drivers/PostgresDriverTests", ["PostgresDriver", "TestSupport"]),
     suite("Node/ChecksTests", ["Checks", "HostFixtures", "NetworkFixtures", "Runbook"]),

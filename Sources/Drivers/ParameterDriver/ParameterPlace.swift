@@ -54,16 +54,10 @@ extension ParameterDefinition {
 
 /// A parameter in the Parameter Store of AWS Systems Manager.
 struct ParameterStore: ParameterPlace {
-    private let parameter: StoredParameter
-    private let client: AWSClient
-
-    /// - Parameters:
-    ///   - name: the full name of the parameter, with its path.
-    ///   - service: the store.
-    init(_ name: String, of service: AWSServiceDefinition) {
-        parameter = StoredParameter(name, region: service.regionCode, endpoint: service.origin)
-        client = service.makeClient(of: "ssm", over: WebClient())
-    }
+    let parameter: StoredParameter
+    let client: AWSClient
+    /// How long AWS may take to validate a value. It reports a rejection only to EventBridge.
+    var validationLimit: Duration = .seconds(120)
 
     /// The store is asked only when the value is set.
     func defect() -> String? { nil }
@@ -84,11 +78,27 @@ struct ParameterStore: ParameterPlace {
         guard present.value != value else { return }
         do throws(AWSFailure) {
             let key = present.isSecure ? try await self.key() : nil
-            _ = try await ask(parameter.setting(to: value, encryptedWith: key))
+            _ = try await ask(parameter.setting(to: value, encryptedWith: key, dataType: present.dataType))
         } catch {
             // It may have been set although the answer was lost.
             if (try? await has(value)) == true { return }
             throw PortError(error, about: parameter.name)
+        }
+        if let dataType = present.dataType { try await awaitValidation(of: value, as: dataType) }
+    }
+
+    /// AWS accepts such a value at once, and creates the version only if it proves valid.
+    private func awaitValidation(of value: String, as dataType: String) async throws(PortError) {
+        let context: StepContext = StepContext(parameter.name) { _ in }
+        let pending: String =
+            "AWS has not validated the new value of \(parameter.name) as \(dataType); "
+            + "if that lasts, check that it is available to this account in \(parameter.region)"
+        do throws(PortError) {
+            try await context.wait(.api, within: validationLimit) { () async throws(PortError) -> String? in
+                try await has(value) ? nil : pending
+            }
+        } catch {
+            throw PortError(.outcomeUnknown, error.message)
         }
     }
 
@@ -105,5 +115,15 @@ struct ParameterStore: ParameterPlace {
 
     private func ask(_ request: AWSRequest) async throws(AWSFailure) -> [UInt8] {
         try await client.ask(request) { AWSFailure(status: $0.status ?? 0, $0.body, about: parameter) }
+    }
+}
+
+extension ParameterStore {
+    /// - Parameters:
+    ///   - name: the full name of the parameter, with its path.
+    ///   - service: the store.
+    init(_ name: String, of service: AWSServiceDefinition) {
+        parameter = StoredParameter(name, region: service.regionCode, endpoint: service.origin)
+        client = service.makeClient(of: "ssm", over: WebClient())
     }
 }

@@ -21,14 +21,18 @@ package struct StoredParameter: Hashable, Sendable {
         package var value: String
         /// Whether it is kept encrypted.
         package var isSecure: Bool
+        /// Such as `aws:ec2:image`; `nil` for plain text.
+        package var dataType: String?
 
         package init(from decoder: any Decoder) throws {
             let container = try decoder.container(keyedBy: CodingKeys.self)
             value = try container.decode(String.self, forKey: .value)
             isSecure = try container.decode(String.self, forKey: .type) == "SecureString"
+            dataType = try container.decodeIfPresent(String.self, forKey: .dataType).flatMap { $0 == "text" ? nil : $0 }
         }
 
         private enum CodingKeys: String, CodingKey {
+            case dataType = "DataType"
             case type = "Type"
             case value = "Value"
         }
@@ -46,8 +50,8 @@ package struct StoredParameter: Hashable, Sendable {
     }
 
     /// Changes its value. An existing parameter keeps its type, but not its key.
-    package func setting(to value: String, encryptedWith key: String? = nil) -> AWSRequest {
-        request("PutParameter", Question(name: name, value: value, overwrite: true, key: key))
+    package func setting(to value: String, encryptedWith key: String? = nil, dataType: String? = nil) -> AWSRequest {
+        request("PutParameter", Question(name: name, value: value, overwrite: true, key: key, dataType: dataType))
     }
 
     /// The response to ``reading``.
@@ -108,6 +112,7 @@ package struct StoredParameter: Hashable, Sendable {
         var value: String?
         var overwrite: Bool?
         var key: String?
+        var dataType: String?
         var filters: [Filter]?
         var token: String?
 
@@ -117,6 +122,7 @@ package struct StoredParameter: Hashable, Sendable {
             case value = "Value"
             case overwrite = "Overwrite"
             case key = "KeyId"
+            case dataType = "DataType"
             case filters = "ParameterFilters"
             case token = "NextToken"
         }
