@@ -62,7 +62,9 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     )? {
         var findings = PreflightFindings()
         do throws(PortError) {
-            if !changes.isEmpty, !group.isSteered {
+            if group.isSteered {
+                try await route53.provider(for: group).findDelegations(over: changes, into: &findings)
+            } else if !changes.isEmpty {
                 let provider: any PreflightProvider = try makeProvider(for: group)
                 try await provider.preflight(changes, into: &findings)
                 // Last, or the secondaries would be found behind it.

@@ -1,3 +1,4 @@
+import DNSProviders
 import Decision
 import Domain
 import MockAWS
@@ -45,6 +46,18 @@ import Testing
         #expect(refusal?.code == .conditionFailed, "\(what): \(refusal?.message ?? "accepted")")
         let left = try zone.sets
         #expect(!left.contains { $0.contains("198.51.100.7") || $0.contains("epoch=2") }, "\(left)")
+    }
+
+    @Test func thePreflightReportsNamesThatADelegationHides() async throws {
+        let zone = try zone(["sub.example.com. NS 300 ns.example.net."])
+        let factory = DNSGroupProviderFactory(time: WallClock())
+        for (prefix, count) in [("sub.", 1), ("a.b.sub.", 1), ("nosub.", 0), ("", 0)] {
+            let record = DNSRecordSnapshot(key: .a("\(prefix)example.com"), values: [], ttl: nil, token: nil)
+            let change = record.change(to: ["198.51.100.7"], epoch: 1)
+            let found = await factory.preflight([change], in: try zone.group(), isBeforeMove: false)
+            #expect(found?.obstacles.count == count, "\(prefix)")
+            #expect(found?.warnings == [])
+        }
     }
 
     @Test func anotherTTLIsNoReasonToRefuse() async throws {

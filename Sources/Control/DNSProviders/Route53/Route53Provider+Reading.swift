@@ -24,6 +24,28 @@ extension Route53Provider {
         return try await self.records(at: ids).neighbours(of: ids)
     }
 
+    /// Route 53 accepts records at or below an NS record, but answers for them with a referral.
+    func findDelegations(over changes: [DNSChange], into findings: inout PreflightFindings) async {
+        let names: [DNSName] = changes.compactMap { DNSName($0.expected.key.name) }.unique
+        let ancestors: [DNSName] = names.flatMap { name in
+            name.labels.indices.dropLast(settings.zone.labels.count).compactMap {
+                DNSName(labels: Array(name.labels[$0...]))
+            }
+        }
+        do throws(PortError) {
+            let found: Route53Records = try await records(named: Set(ancestors))
+            for cut in ancestors.unique where !found.sets(at: cut, "NS").isEmpty {
+                let hidden: String = names.filter { $0.isWithin(cut) }.map(\.description).joined(separator: ", ")
+                findings.obstacles.append(
+                    "\(cut) is delegated, so resolvers do not see the records of \(hidden) in zone \(settings.zone): "
+                        + "use a DNS group of the delegated zone, or delete the NS record"
+                )
+            }
+        } catch {
+            findings.warnings.append("delegations in zone \(settings.zone) could not be read: \(error.message)")
+        }
+    }
+
     // MARK: Propagation
 
     /// Route 53 reports when a change has reached all its name servers. For a change made by another controller, only
@@ -111,8 +133,11 @@ extension Route53Provider {
     /// The record sets at these names and at those of their tokens. Listings are sorted by name, so one page often
     /// contains them all.
     func records(at ids: [DNSRecordSetID]) async throws(PortError) -> Route53Records {
+        try await records(named: Set(ids.flatMap { [$0.name, $0.tokenName] }))
+    }
+
+    private func records(named names: Set<DNSName>) async throws(PortError) -> Route53Records {
         let zone = try await zone()
-        let names = Set(ids.flatMap { [$0.name, $0.tokenName] })
         var missing = names.sorted { $0.listPosition < $1.listPosition }
         var found: [DNSName: [RecordSet]] = [:]
         var start: RecordSetPage.Position?

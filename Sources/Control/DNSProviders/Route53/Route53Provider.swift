@@ -143,8 +143,9 @@ final class Route53Provider: PreflightProvider {
     }
 
     /// Route 53 itself tracks whether its name servers have a change.
-    func preflight(_ changes: [DNSChange], into findings: inout PreflightFindings) throws(PortError) {
+    func preflight(_ changes: [DNSChange], into findings: inout PreflightFindings) async throws(PortError) {
         try requireThatTheyCanMove(changes)
+        await findDelegations(over: changes, into: &findings)
     }
 
     /// A failover batch is larger than an adoption, since it also deletes tokens. An oversized one must be detected
