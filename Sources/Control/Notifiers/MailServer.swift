@@ -59,8 +59,9 @@ struct MailServer: Sendable {
             settings.append(("resolve", "\(host):\(port):\(addresses.joined(separator: ","))"))
         }
         // Servers without authentication often have a self-signed certificate; unverified TLS is still better than
-        // none.
-        let flags = login == nil && port != 465 ? ["ssl", "insecure"] : ["ssl-reqd"]
+        // none, unless the plan says whom to trust.
+        let opportunistic: [String] = trustFile == nil ? ["ssl", "insecure"] : ["ssl"]
+        let flags = login == nil && port != 465 ? opportunistic : ["ssl-reqd"]
         return (flags + ["verbose"]).map { "\($0)\n" }.joined()
             + settings.map { "\($0.0) = \"\(Self.escape($0.1))\"\n" }.joined()
     }

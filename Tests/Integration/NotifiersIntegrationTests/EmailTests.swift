@@ -131,6 +131,19 @@ struct EmailTests {
         #expect(unprotected?.code == .rejected && plain.mails.isEmpty, "\(unprotected?.message ?? "sent")")
     }
 
+    @Test func aTrustFileCountsWithoutALoginToo() async throws {
+        let server = try await MailServer(isSecure: true)
+        defer { server.stop() }
+        // The certificate is for localhost. Only a client that accepts it is asked to log in.
+        for (host, reason) in [("127.0.0.1", "curl: (60)"), ("localhost", ": 530 ")] {
+            let place: Parameters = [
+                "server": .text("\(host):\(server.port)"), "trust_file": .text(server.scratch.file("mail.crt")),
+            ]
+            let refusal = try await deliver("hello", [], place)
+            #expect(refusal?.message.contains(reason) == true, "\(refusal?.message ?? "sent")")
+        }
+    }
+
     /// As greylisting does with strangers.
     @Test func aDeferredRecipientGetsTheMessageLater() async throws {
         let server = try await MailServer()
