@@ -5,6 +5,7 @@ import Testing
 
 @testable import Checks
 @testable import AgentState
+@testable import Ports
 
 /// A resource shortage is reported hours ahead, and not again with each byte.
 @Suite struct HostResourceTests {
@@ -24,6 +25,15 @@ import Testing
             #expect(watch.shortages(of: [supply(percent)]) == expected, "at \(percent)")
         }
         #expect(watch.shortages(of: [supply(40, enough: 50)]).count == 1, "the log for a slot is told of earlier")
+    }
+
+    @Test(arguments: [(50, 3, true), (2, 3, true), (5, 50, false), (50, 20, false)])
+    func aLargeDiskRunsLowOnlyOnInodes(blocks: Int, inodes: Int, isLow: Bool) {
+        var system = statvfs()
+        (system.f_frsize, system.f_blocks, system.f_files) = (1 << 40, 100, 100)
+        (system.f_bavail, system.f_favail) = (UInt(blocks), UInt(inodes))
+        let space = DiskSpace(system, device: 0)
+        #expect((space.percentLeft < space.threshold) == isLow)
     }
 
     @Test func fullDisksOfTheAgentAreNamedOnce() async throws {
