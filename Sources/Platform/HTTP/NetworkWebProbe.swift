@@ -8,7 +8,7 @@ import Ports
 ///
 /// Figures: `dns_ms`, `connect_ms`, `tls_ms`, `first_byte_ms`, `total_ms`, `status`, `body_bytes`,
 /// `certificate_days_left`; each only if the probe came so far. A result that says nothing about the server (an invalid
-/// URL or trust file, a resolver that does not answer) is `notRun`.
+/// URL or trust file, a resolver that does not answer, rejected credentials) is `notRun`.
 package final class NetworkWebProbe: WebProbe {
     private let client: WebClient
 
@@ -89,6 +89,9 @@ struct ProbeRecord {
         guard let status = response.status else { return observation(.failed, "no answer") }
         let isExpected = request.statuses.isEmpty ? (200...299).contains(status) : request.statuses.contains(status)
         guard isExpected else {
+            if status == 401, let file = request.credentialsFile {
+                return observation(.notRun, "status 401: the server rejects the credentials in \(file); update them")
+            }
             let leads = response.header("location").map { ", which leads to \($0.prefix(200))" } ?? ""
             return observation(.failed, "status \(status)\(leads); expected \(request.expectedStatuses)")
         }

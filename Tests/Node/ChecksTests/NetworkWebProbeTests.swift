@@ -2,7 +2,9 @@ import Checks
 import Domain
 import Foundation
 import HTTP
+import NIOHTTP1
 import Ports
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
@@ -132,6 +134,19 @@ struct NetworkWebProbeTests {
             }
             #expect(await ask(port, "/ok") { $0.credentialsFile = "/no/such/file" }.outcome == .notRun)
         }
+    }
+
+    @Test func rejectedCredentialsSayNothingAboutTheServer() async throws {
+        let scratch = try Scratch()
+        try scratch.write("login", "ada:expired\n")
+        let server = try await WebhookReceiver { _ in (.unauthorized, [:], "") }
+        let rejected = await ask(server.port, "/") { $0.credentialsFile = scratch.file("login") }
+        let expected = await ask(server.port, "/") {
+            ($0.credentialsFile, $0.statuses) = (scratch.file("login"), [401])
+        }
+        let anonymous = await ask(server.port, "/")
+        #expect([rejected.outcome, expected.outcome, anonymous.outcome] == [.notRun, .passed, .failed])
+        try await server.stop()
     }
 
     @Test func aPinnedAddressKeepsTheNameInTheRequest() async throws {
