@@ -1,3 +1,4 @@
+import ConfigurationFile
 import Domain
 import Driver
 import Foundation
@@ -5,6 +6,7 @@ import Ports
 import TestSupport
 import Testing
 
+@testable import AgentFile
 @testable import PostgresDriver
 @testable import PostgresFixtures
 
@@ -33,6 +35,16 @@ import Testing
         #expect(failure?.code == .damaged)
         _ = try await site.restore(backups, to: .backup("one"), query: "SELECT count(*) FROM sound")
         #expect(site.host.printed.text.contains("can be read: postgres.public.broken"))
+    }
+
+    @Test func drillRefusesSQLThatNamesNoDatabaseToReplace() async throws {
+        let site = try RestoreSite()
+        try site.backUp("pg_dump -Fp >one")
+        var restore = site.restoreDefinition()
+        restore.replaces = "main"
+        let definition = BackupDefinition(directory: ConfiguredPath(site.path("backups")), restore: restore)
+        let backups = definition.postgres(replacing: try site.database(), at: site.server.place())
+        await site.expectRefusal("set backups.main.restore.database") { try await site.drill(backups) }
     }
 
     @Test func omittedSequencesAndLargeObjectsAreFound() async throws {

@@ -39,7 +39,7 @@ struct DumpLoad: Sendable {
     private func load() async throws(PortError) {
         let reader: String = dump.layers.pipeline()
         // An SQL file without CREATE DATABASE does not say which database a switch is to replace.
-        let isNameNeeded = !copy.isTest && copy.definition.replaces != nil
+        let isNameNeeded: Bool = copy.definition.replaces != nil
         let variables: [String] = [
             "bin=\(copy.definition.programsPath)", "file=\(file)", "reader=\(reader)", "survey=\(Self.survey)",
             "filter=\(Self.filter)", "trailer=\(dump.trailer)", "superuser=\(copy.definition.superuser)",
