@@ -73,7 +73,7 @@ struct UnfenceCommand: AsyncParsableCommand {
 
     @OptionGroup var options: DatabaseOptions
 
-    @Flag(help: "Skip the check that no other server accepts writes. Use this only if you are certain.")
+    @Flag(help: "Proceed without the lease, and ignore unreachable servers. Be certain that none accepts writes.")
     var alone = false
 
     func run() async throws {

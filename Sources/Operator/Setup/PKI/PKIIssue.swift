@@ -48,8 +48,8 @@ private struct PKIIssueControllerCommand: RunnableCommand {
         commandName: "controller",
         abstract: "Issues a certificate for a controller.",
         discussion: """
-            Give every name and address by which agents and operators reach it, with --dns and --ip. Copy the files \
-            to its host. A renewed certificate keeps them, unless you give others.
+            Copy the files to its host. Agents and the holdfast command do not check its host names or addresses, so \
+            --dns and --ip are optional. A renewed certificate keeps them, unless you give others.
             """
     )
 
