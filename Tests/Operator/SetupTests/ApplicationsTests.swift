@@ -83,6 +83,11 @@ struct ApplicationsTests {
         #expect(try [files("hosts"), files("agents")] == before)
     }
 
+    @Test func addHostWarnsAgainstExemptingApplicationHosts() async throws {
+        let added = await bench.run(["add-host", "us-west-2=10.2.0.7", "--dir", bench.path("acme")])
+        #expect(added.output.contains("if they run the application, keep them out of standbys"), "\(added.output)")
+    }
+
     @Test func aLaterHostGetsTheAddedApplication() async throws {
         #expect(await run(Self.wiki).code == 0)
         #expect(await bench.run(["add-host", "us-west-2=10.2.0.7", "--dir", bench.path("acme")]).code == 0)

@@ -42,10 +42,18 @@ private struct AddHostReport: Encodable {
     var server: String?
 
     var lines: [StyledText] {
-        let admission = server.map {
-            "first admit them on \($0), like the region's other agents: in pg_hba.conf, and as standbys in /etc/holdfast/agent.yaml"
+        var admission: [StyledText] = []
+        if let server {
+            admission = [
+                StyledText(
+                    "if they only monitor PostgreSQL, first admit them on \(server): in pg_hba.conf, and as standbys in /etc/holdfast/agent.yaml"
+                ),
+                StyledText(
+                    "if they run the application, keep them out of standbys, which bypass the fence, and remove databases from their agent.yaml"
+                ),
+            ]
         }
-        return (admission.map { [StyledText($0)] } ?? [])
+        return admission
             + hosts.flatMap { host in
                 [
                     StyledText("install the package holdfast-agent on \(host.host), then:"),
