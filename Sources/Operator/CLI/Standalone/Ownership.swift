@@ -6,6 +6,7 @@ import Runbook
 /// The evidence that a cluster, or another journal, is in charge of an application (safety contract, 3.8).
 struct Ownership {
     private var guards: [String] = []
+    private var guardRemedy: String = "send the command to that cluster instead"
     private var otherMoves: [String] = []
     private var doubts: [String] = []
     /// What would make `dns.failover` fail. As in a cluster, a failover reports that, and proceeds as far as it can.
@@ -26,6 +27,9 @@ struct Ownership {
         for group in state.plan.dns {
             var region: RegionID?
             switch await engine.ownership(of: group) {
+            case .guarded(let evidence) where group.isSteered:
+                guards.append("DNS \(group.id) needs a cluster: \(evidence)")
+                guardRemedy = "send the command to a cluster, or use plain records without steered: true"
             case .guarded(let evidence): guards.append("a cluster guards \(application): \(evidence)")
             case .unusable(let reason, let found):
                 region = found
@@ -58,7 +62,7 @@ struct Ownership {
         guard guards.isEmpty else {
             throw CommandFailure(
                 .refused,
-                "\(guards.joined(separator: "; ")); send the command to that cluster instead"
+                "\(guards.joined(separator: "; ")); \(guardRemedy)"
             )
         }
         let reasons: [String] = otherMoves + (isInPlace ? [] : doubts)
