@@ -3,11 +3,11 @@ import SwiftProtobuf
 
 /// Reads single fields of received messages. Each function throws a fault with the field's name.
 enum Field {
-    static func name<Name: Identifier>(_ text: String, _ field: String) throws(FieldFault) -> Name {
+    static func name<Name: Identifier>(_ text: String, _ field: @autoclosure () -> String) throws(FieldFault) -> Name {
         let name = Name(text)
         guard name.isWellFormed else {
             throw FieldFault(
-                field,
+                field(),
                 "is not a name: 1 to 63 letters, digits, '-', '_' or '.', not beginning with a sign"
             )
         }
@@ -16,11 +16,11 @@ enum Field {
 
     static func counter<Number: Counter>(
         _ number: UInt64,
-        _ field: String,
+        _ field: @autoclosure () -> String,
         atLeast least: UInt64 = 0
     ) throws(FieldFault) -> Number {
         guard (least...ProtocolLimits.highestCounter).contains(number) else {
-            throw FieldFault(field, "is \(number), but must be from \(least) to 2^63 - 1")
+            throw FieldFault(field(), "is \(number), but must be from \(least) to 2^63 - 1")
         }
         return Number(number)
     }
@@ -104,7 +104,8 @@ enum Field {
         nouns.reserveCapacity(messages.count)
         var keys: Set<Key> = []
         for (index, message) in messages.enumerated() {
-            let noun = try Field.message(message, "\(field)[\(index)]")
+            let noun: Message.Noun
+            do { noun = try message.read() } catch { throw error.within("\(field)[\(index)]") }
             guard keys.insert(key(noun)).inserted else {
                 throw FieldFault("\(field)[\(index)]", "repeats an earlier entry")
             }

@@ -245,7 +245,7 @@ package struct AgentView: Hashable, Sendable {
     }
 
     /// The applications whose leases it reports, in order.
-    var guarded: [ApplicationID] { reported.leaseIndices.keys }
+    var leased: [ApplicationID] { reported.leaseIndices.keys }
 
     /// Whether writes can pass its fence: it was open in the last report, and the lease reported then has not expired.
     func isOpen(for application: ApplicationID, at now: Instant) -> Bool {

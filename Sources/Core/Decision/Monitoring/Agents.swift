@@ -214,7 +214,7 @@ extension Monitoring {
         if result.hasChanged { scheduleReview() }
         if result.older == nil { noteClosedFences(of: view) }
         reviewPermits(of: view, by: report)
-        let leases: [LeaseAnswer] = view.guarded.compactMap { answer(report, of: view, for: $0) }
+        let leases: [LeaseAnswer] = view.leased.compactMap { answer(report, of: view, for: $0) }
         let ack = ReportAck(
             process: report.process,
             number: report.number,
@@ -309,17 +309,21 @@ extension Monitoring {
         )
     }
 
-    private func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {
+    func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {
         let plan = application.flatMap { cluster.applications[$0]?.plan }
         let known = agents.filter { $0.hello != nil && !$0.isDrained }.map { agent in
-            LintFacts.Agent(
+            // Fences without a plan only serve to point out a misspelt name.
+            let isGuarded: Bool = application.flatMap(agent.fence) != nil
+            return LintFacts.Agent(
                 id: agent.id,
                 region: agent.region,
                 hooks: plan.flatMap { hooks(of: agent, for: $0) } ?? agent.hello?.hooks ?? [],
                 fence: application.flatMap(agent.fence),
-                fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
-                    cluster.applications.index(of: $0) == nil
-                },
+                fencesWithoutPlan: isGuarded
+                    ? []
+                    : (agent.hello?.fences ?? []).map(\.application).filter {
+                        cluster.applications.index(of: $0) == nil
+                    },
                 hookDefects: agent.hello?.hookDefects ?? [:],
                 mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
                 databases: application.map { databases(of: $0, on: agent) } ?? []

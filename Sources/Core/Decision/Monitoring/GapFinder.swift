@@ -10,7 +10,12 @@ struct GapFinder {
         guard fence.isStateless else { return fence.gap }
         if let known = objections[fence.application] { return known }
         guard let plan = monitoring.cluster.applications[fence.application]?.plan else { return nil }
-        let objection: String? = plan.objectionToStatelessFence(among: monitoring.capabilities(for: plan).agents ?? [])
+        let regions: [RegionID] = plan.regions.map(\.id) + plan.regions.compactMap(\.runFrom)
+        let suspects: [AgentView] = monitoring.agents.all(in: regions).filter {
+            $0.hello?.databases.isEmpty == false || $0.fence(of: fence.application)?.isStateless == false
+        }
+        let facts: [LintFacts.Agent] = monitoring.facts(of: suspects, for: fence.application) ?? []
+        let objection: String? = plan.objectionToStatelessFence(among: facts)
         objections[fence.application] = .some(objection)
         return objection
     }
