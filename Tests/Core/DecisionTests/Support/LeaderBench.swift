@@ -85,6 +85,11 @@ struct LeaderBench {
         run(for: .milliseconds(200))
     }
 
+    mutating func show(_ publication: Publication, of controller: ControllerID) {
+        snapshot.publications[controller] = publication
+        handle(.snapshotChanged(snapshot))
+    }
+
     /// Someone has acknowledged an incident by a link at this controller.
     mutating func publish(_ acknowledgement: LinkAcknowledgement, by controller: ControllerID) {
         snapshot.publications[controller] = Publication(number: 2, opinions: [], acknowledgements: [acknowledgement])

@@ -67,6 +67,20 @@ import Testing
         }
     }
 
+    @Test func aBusyLeaderStaysAndOneThatHangsIsReplaced() async throws {
+        try await withTwo { first, second, clock throws in
+            let one = try await first.register("c1", at: .somewhere).process
+            let two = try await second.register("c2", at: .somewhere).process
+            #expect(try await first.campaign(one) == 1)
+            for seconds in 1...11 {
+                clock.advance(by: .seconds(1))
+                await first.sendOverdueHeartbeat()
+                try await sees(second, asMuchAs: first)
+                #expect(try await second.campaign(two) == (seconds < 11 ? nil : 2), "after \(seconds) s")
+            }
+        }
+    }
+
     @Test func followerReportsItsStalenessAndRefreshesInTime() async throws {
         try await withTwo { first, _, _ throws in
             let one = try await first.register("c1", at: .somewhere).process

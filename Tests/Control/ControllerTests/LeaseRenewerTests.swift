@@ -1,0 +1,98 @@
+import Decision
+import Domain
+import Ports
+import Testing
+
+@testable import Controller
+
+/// Report N arrives in second N. The state machine has answered report 1 (safety contract, 3.15).
+struct LeaseRenewerTests {
+    private let renewer = LeaseRenewer()
+    private let assignment = Assignment(epoch: 1, region: "a", activatedEpoch: 1)
+    private var snapshot = CoordinationSnapshot(controllerSet: ControllerSetDescription(version: 1, members: ["c1"]))
+
+    init() {
+        for application: ApplicationID in ["blog", "shop"] {
+            snapshot.applications[application] = ApplicationSnapshot(assignment: assignment)
+        }
+        arrive(1)
+        answer(1)
+    }
+
+    private func time(_ second: UInt64) -> Instant { Instant(sinceBoot: .seconds(second)) }
+
+    @discardableResult
+    private func arrive(_ number: UInt64, from process: ProcessNumber = 1) -> ReportAck? {
+        renewer.answer(ReportArrival(agent: "a1", process: process, number: ReportNumber(number), at: time(number)))
+    }
+
+    private func answer(_ number: UInt64, changing change: (inout LeaseAnswer) -> Void = { _ in }) {
+        let terms = LeaseTerms(ttl: .seconds(5), fenceTimeout: .seconds(1))
+        let grant = Grant(epoch: 1, terms: terms, controllerSet: snapshot.controllerSet, proposalsOver: 0)
+        var leases = ["blog", "shop"].map { LeaseAnswer(application: $0, assignment: assignment, grant: grant) }
+        change(&leases[1])
+        let report = AgentReport(process: 1, number: ReportNumber(number))
+        renewer.adopt(
+            ReportAck(process: 1, number: report.number, reportEvery: .seconds(1), leases: leases),
+            to: ReceivedMessage(agent: "a1", region: "a", connection: 1, message: .report(report), at: time(number)),
+            at: time(number)
+        )
+    }
+
+    @Test func nothingIsRenewedWhileTheMachineKeepsUp() {
+        for number: UInt64 in 2...9 {
+            #expect(arrive(number) == nil)
+            answer(number)
+        }
+    }
+
+    @Test func renewalsBeginWithTheSecondWaitingReportAndEndForAMachineThatHangs() {
+        #expect((2...30).compactMap { arrive($0)?.number.rawValue } == Array(3...20))
+        #expect(renewer.takeRenewals(before: .ticked).map(\.time) == [time(20)])
+        #expect(renewer.takeRenewals(before: .ticked).isEmpty)
+    }
+
+    @Test func neitherAnExpiredGrantNorAnotherProcessIsRenewed() {
+        arrive(2)
+        #expect(arrive(3, from: 2) == nil)
+        #expect(arrive(6) == nil)
+    }
+
+    @Test func aRenewalIsRecordedEvenIfANewerAnswerHasNoGrant() {
+        arrive(2)
+        arrive(3)
+        answer(2) { $0.grant = nil }
+        arrive(4)
+        #expect(renewer.takeRenewals(before: .ticked).map { $0.ack.leases.compactMap(\.grant).count } == [2, 1])
+    }
+
+    @Test(arguments: ["proposal", "epoch", "answer"]) mutating func onlyTheMovingApplicationStops(learnedBy: String) {
+        let proposal = Proposal(
+            number: 1,
+            application: "shop",
+            epoch: 1,
+            source: "a",
+            target: "b",
+            cause: .scenario("region-failure", verdict: .failed),
+            proof: .confirmationOrWait,
+            deadline: Timestamp(milliseconds: 60_000)
+        )
+        switch learnedBy {
+        case "proposal": snapshot.applications["shop"]?.openProposal = proposal
+        case "epoch": snapshot.applications["shop"]?.assignment.epoch = 2
+        default: answer(1) { $0.openProposal = 1 }
+        }
+        arrive(2)
+        _ = renewer.takeRenewals(before: .snapshotChanged(snapshot))
+        #expect(arrive(3)?.leases.map(\.application) == ["blog"])
+    }
+
+    @Test mutating func renewalsCarryTheNewestControllerSetAndEndAtShutdown() {
+        snapshot.controllerSet = ControllerSetDescription(version: 2, members: ["c2"], outgoing: ["c1"])
+        arrive(2)
+        _ = renewer.takeRenewals(before: .snapshotChanged(snapshot))
+        #expect(arrive(3)?.leases.map(\.grant?.controllerSet.version) == [2, 2])
+        #expect(renewer.takeRenewals(before: .stopRequested).count == 1)
+        #expect(arrive(4) == nil && arrive(5) == nil)
+    }
+}

@@ -1,0 +1,34 @@
+import Domain
+import Testing
+
+@testable import Controller
+
+struct LoadMeterTests {
+    private var meter = LoadMeter()
+    private var now = Instant(sinceBoot: .seconds(100))
+
+    init() { _ = meter.sample(at: now) }
+
+    private mutating func run(_ seconds: Int, busy share: Double) -> ControllerLoad {
+        for _ in 0..<seconds {
+            // Two reports that wait together count once.
+            for _ in 1...2 { meter.noteBusy(from: now, to: now + .seconds(share)) }
+            now = now + .seconds(1)
+            _ = meter.sample(at: now)
+        }
+        return meter.load
+    }
+
+    @Test mutating func loadRisesInStepsAndFallsWithHysteresis() {
+        let shares = [0.4, 0.6, 1, 0.8, 0.4, 0.1]
+        let loads = shares.map { run(30, busy: $0) }
+        #expect(loads == [.normal, .high, .overloaded, .overloaded, .high, .normal])
+    }
+
+    @Test mutating func oneLongStallIsNoOverload() {
+        meter.noteBusy(from: now, to: now + .seconds(600))
+        now = now + .seconds(600)
+        let loads = (1...20).map { _ in run(1, busy: 0) }
+        #expect(Set(loads) == [.normal])
+    }
+}
