@@ -124,6 +124,7 @@ struct InitTests {
     @Test(arguments: [
         ([String](), true, "5s"), (["--start-time", "1s"], true, "5s"), (["--start-time", "30s"], true, "30s"),
         (["--controllers", "1"], false, ""), (["--fencing", "confirmed", "--start-time", "1s"], false, "1s"),
+        (["--timings", "standard"], true, "5s"), (["--timings", "tolerant"], false, ""),
     ])
     func fastTimingsAlwaysComeWithARestartGrace(options: [String], isFast: Bool, grace: String) async throws {
         let bench = try Bench()
@@ -131,6 +132,19 @@ struct InitTests {
         let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
         #expect(text.contains("fence_timeout") == isFast && text.contains("down_after") == isFast)
         #expect(text.contains(grace.isEmpty ? "unreachable]}" : "restart_grace: \(grace)}"))
+    }
+
+    @Test(arguments: ["standard", "tolerant"])
+    func onlyTolerantTimingsAreStoredForLaterApplications(preset: String) async throws {
+        let bench = try Bench()
+        #expect(await set(bench, Self.regions + ["--timings", preset]).code == 0)
+        let text = try String(contentsOfFile: bench.path("acme/set-up.json"), encoding: .utf8)
+        #expect(text.contains(preset) == (preset == "tolerant"))
+    }
+
+    @Test func timingsAreRefusedForAnExistingPlan() throws {
+        let options = try InitOptions.parse(["acme", "--timings", "tolerant"])
+        #expect(throws: (any Error).self) { try MonitoredHosts.refusePlanSettings(in: options) }
     }
 
     /// Operators read it there first.
@@ -335,6 +349,9 @@ struct InitTests {
         (regions + ["--start-time", "soon"], "--start-time: write a duration"),
         (regions + ["--start-time", "6m"], "--start-time: write at most 5m"),
         (regions + ["--fencing", "none"], "--fencing: write lease or confirmed"),
+        (regions + ["--timings", "fast"], "--timings: write standard or tolerant"),
+        (regions + ["--timings", "standard", "--controllers", "1"], "--timings standard needs three controllers"),
+        (["--timings", "tolerant", "--kubernetes"], "--kubernetes has its own timings"),
         (regions + ["--files", "uploads"], "--files: write an absolute path"),
         (regions + ["--files", "/srv", "--files", "/srv/a"], "/srv/a is part of another"),
         (regions + ["--files-exclude", "/log"], "needs --files"),

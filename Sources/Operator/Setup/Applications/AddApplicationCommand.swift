@@ -115,7 +115,13 @@ struct AddApplicationCommand: RunnableCommand {
             ),
             hasSingleController: status.controllers.count == 1
         )
-        return try await settings.outline(of: application, prefix: application.filePrefix, placement, interview)
+        return try await settings.outline(
+            of: application,
+            prefix: application.filePrefix,
+            placement,
+            interview,
+            defaultTimings: edit.setUp.timings
+        )
     }
 
     private static func firstPlan(_ edit: DirectoryEdit) -> Plan? {

@@ -13,6 +13,15 @@ struct ApplicationOptions: ParsableArguments {
     )
     var fencing: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "standard: short timings, for automatic failover with three controllers. tolerant: the built-in timings, "
+                + "which fail over later but ride out more packet loss. By default standard where it applies, or as given to holdfast init.",
+            valueName: "preset"
+        )
+    )
+    var timings: String?
+
     @Flag(
         help: "Only record what Holdfast would have done: no fences, and no change to PostgreSQL, files, units or DNS."
     )
@@ -111,8 +120,10 @@ extension ApplicationOptions {
         of application: ApplicationID,
         prefix: String,
         _ placement: Placement,
-        _ interview: Interview
+        _ interview: Interview,
+        defaultTimings: Timings? = nil
     ) async throws(CommandFailure) -> ApplicationOutline {
+        let preset: Timings = try chosenTimings(for: placement) ?? defaultTimings ?? .standard
         let writes = try await interview.answer(Questions.writes, given: writes, as: Self.ports)
         let postgres = try await interview.answer(Questions.postgres, given: postgres) { text throws(CommandFailure) in
             try text.isEmpty ? nil : PostgresSetUp(text, port: writes[0], prefix: prefix)
@@ -135,6 +146,7 @@ extension ApplicationOptions {
             application: application,
             prefix: prefix,
             placement: placement,
+            timings: preset,
             isWatchOnly: watchOnly,
             writePorts: writes,
             postgres: postgres,
@@ -146,6 +158,18 @@ extension ApplicationOptions {
             directories: watchOnly ? [] : try await directories(of: application, interview),
             jobs: try await interview.answers(Questions.jobs, given: job, as: Self.unit)
         )
+    }
+
+    private func chosenTimings(for placement: Placement) throws(CommandFailure) -> Timings? {
+        guard let timings else { return nil }
+        guard let preset = Timings(rawValue: timings) else {
+            throw CommandFailure(.usage, "--timings: write standard or tolerant")
+        }
+        guard preset == .tolerant || placement.allowsFastTimings else {
+            let needs: String = "three controllers, lease fencing, a witness and two hosts in every region"
+            throw CommandFailure(.usage, "--timings standard needs \(needs): add what is missing, or remove the option")
+        }
+        return preset
     }
 
     private func startup(_ interview: Interview) async throws(CommandFailure) -> Startup {

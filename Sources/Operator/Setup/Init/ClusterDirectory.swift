@@ -53,7 +53,8 @@ struct ClusterDirectory: Hashable, Sendable {
                 primary: first.postgres == nil || first.isWatchOnly ? nil : first.active.first.description,
                 hasDNS: first.dns != nil && !first.isWatchOnly,
                 fencing: first.placement.fencing,
-                isWatchOnly: first.isWatchOnly
+                isWatchOnly: first.isWatchOnly,
+                timings: first.timings == .standard ? nil : first.timings
             )
             try save(setUp)
             return setUp

@@ -30,6 +30,7 @@ struct ApplicationOutline: Hashable, Sendable {
     /// What the names of its files on the hosts begin with; empty for the application of `holdfast init`.
     let prefix: String
     let placement: Placement
+    let timings: Timings
     let isWatchOnly: Bool
     /// The ports that accept writes. Fences close them.
     let writePorts: [UInt16]

@@ -1,5 +1,13 @@
 import Domain
 
+/// The values of `--timings`.
+enum Timings: String, Codable, Sendable {
+    /// `FastTimings`, where they apply.
+    case standard
+    /// The built-in defaults, which fail over later but ride out more packet loss.
+    case tolerant
+}
+
 /// The timings of a first plan that fails over automatically, with three controllers and nftables fences.
 ///
 /// They confirm the loss of a region while its lease runs out, so that the lease alone determines the failover time.
@@ -30,8 +38,12 @@ enum FastTimings {
     static let minRestartGrace: Duration = .seconds(5)
 }
 
+extension Placement {
+    var allowsFastTimings: Bool { isAutomatic && !hasSingleController }
+}
+
 extension ApplicationOutline {
-    var hasFastTimings: Bool { workload == nil && placement.isAutomatic && !placement.hasSingleController }
+    var hasFastTimings: Bool { workload == nil && timings == .standard && placement.allowsFastTimings }
 
     /// Whether other regions also probe the page's port by TCP.
     var hasHostCheck: Bool { startup.needsDatabase || hasFastTimings }

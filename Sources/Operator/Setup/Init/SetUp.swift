@@ -35,6 +35,8 @@ struct SetUp: Codable, Hashable, Sendable {
     var added: [ApplicationID]?
     /// Whether the first application has been removed, even if its name is in use again.
     var isRemoved: Bool?
+    /// The default for `holdfast add-application`; `nil` means standard.
+    var timings: Timings?
     /// Only from `holdfast init --aws`.
     var aws: StackLayout?
     /// Only from `holdfast init --kubernetes`.

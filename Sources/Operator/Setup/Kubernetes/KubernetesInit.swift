@@ -56,6 +56,12 @@ struct KubernetesInit {
         if let option = unsupported.first(where: \.value) {
             throw CommandFailure(.usage, "--\(option.key) cannot be combined with --kubernetes: remove it")
         }
+        guard settings.timings == nil else {
+            throw CommandFailure(
+                .usage,
+                "--kubernetes has its own timings, which outlast a busy node: remove --timings"
+            )
+        }
         _ = try InitOptions.name(answers.cluster ?? "", example: "--kubernetes")
         guard answers.active != nil, answers.standby.count == 1, answers.witness.count == 1, answers.witness != [""]
         else { throw CommandFailure(.usage, "--kubernetes needs three regions: \(addresses)") }
