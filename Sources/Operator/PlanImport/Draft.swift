@@ -92,7 +92,7 @@ package struct Draft {
         let leftOut: [Doubt] = search.doubts + omissions(from: procedures, answers: answers)
         var writer = ScenarioWriter(document: document, commandsFile: commandsFile, backup: dumps == nil ? nil : backup)
         for (procedure, objectives) in zip(procedures, own) {
-            writer.add(procedure, objectives: objectives.lines)
+            writer.add(procedure, objectives: objectives)
         }
         let contacts: [StatedContact] = StatedContact.all(in: outline, of: document)
         let map = SectionMap(
@@ -114,7 +114,8 @@ package struct Draft {
         plan = Self.file([
             (["Imported from \(source), to which the line numbers refer. Every imported step is manual."]
                 + (writer.hooks.isEmpty ? [] : help)).commented,
-            ["version: 1", "application: \(YAMLScalar.text(name))"], general.lines,
+            ["version: 1", "application: \(YAMLScalar.text(name))"],
+            general.doubts.map(\.note).commented + general.lines,
             ["main: {role: active}"].under("regions"),
             checks,
             (writer.scenarios + (dumps?.scenario(of: backup) ?? [])).under("scenarios"), dumps?.drills ?? [],
@@ -158,26 +159,38 @@ package struct Draft {
         let introduction: Set<Int> = Set(outline.top.ownBlocks.flatMap(\.lines))
         let (general, specific): ([StatedObjective], [[StatedObjective]]) =
             reader.divided(among: procedures, introduction: introduction)
-        let plan = ObjectiveChoice(among: general, of: "the plan", in: document, answers: answers)
+        let rto: Duration? = ObjectiveChoice(among: general, of: "the plan", in: document, answers: [:])[.rto]
+        let heirs: [Bool] = zip(procedures, specific).map { procedure, stated in
+            procedure.purpose != .routine && !stated.contains { $0.kind == .rto }
+        }
+        let times: [[StatedObjective]] = zip(procedures, heirs).map { procedure, inherits in
+            inherits ? reader.otherTimes(in: procedure, besides: introduction, than: rto) : []
+        }
+        // A scenario cannot refuse the plan's value. If one may have another, the rest get it one by one.
+        let contested: [StatedObjective] = general + (rto == nil ? [] : times.flatMap(\.self))
+        let plan = ObjectiveChoice(among: contested, of: "the plan", in: document, answers: answers)
         let assigned: Set<Int> = Set(specific.joined().map(\.line))
         let unassigned: [StatedObjective] = general.filter {
             $0.scope != .other && $0.kind != .downtime && !assigned.contains($0.line)
         }
-        let own: [ObjectiveChoice] = zip(procedures, specific).map { procedure, stated in
-            let inherits: Bool = plan[.rto] != nil && !stated.contains { $0.kind == .rto }
-            let times: [StatedObjective] = inherits ? reader.otherTimes(in: procedure, besides: introduction) : []
+        let withheld: [StatedObjective] = plan[.rto] == nil ? unassigned.filter { $0.kind == .rto } : []
+        let own: [ObjectiveChoice] = procedures.enumerated().map { index, procedure in
+            var stated: [StatedObjective] = specific[index]
+            if heirs[index], let value = plan[.rto] ?? rto {
+                stated += times[index].allSatisfy { $0.value == value } ? withheld : times[index]
+            }
             return ObjectiveChoice(
                 among: stated,
                 of: "\"\(procedure.title)\"",
                 in: document,
                 answers: answers,
                 plan: plan,
-                unassigned: procedure.purpose == .routine ? [] : times + unassigned
+                unassigned: procedure.purpose == .routine ? [] : unassigned
             )
         }
         let longest: Duration = own.compactMap { $0[.rto] }.max() ?? .zero
         return (
-            ObjectiveChoice(among: general, of: "the plan", in: document, answers: answers, longestRTO: longest), own
+            ObjectiveChoice(among: contested, of: "the plan", in: document, answers: answers, longestRTO: longest), own
         )
     }
 

@@ -40,7 +40,7 @@ struct ConditionTests {
     ])
     func otherRecoveryTimePutsTheInheritedOneInDoubt(text: String, isDoubted: Bool) throws {
         let result = try draft("## Objectives\nRTO: 6 hours\n\n\(start)\n\(text)")
-        #expect(result.plan.contains("the plan's 6h applies") == isDoubted)
+        #expect(result.summary.objectives.isEmpty == isDoubted)
     }
 
     @Test func escalationTimesAreNoPhoneNumbers() throws {

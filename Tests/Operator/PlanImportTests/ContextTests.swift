@@ -13,7 +13,7 @@ struct ContextTests {
         let summary = try draft("RTO: 1h, RPO: 5m\n## Disk loss\n1. Swap\n\(other)").summary
         #expect(summary.objectives == ["rpo": "5m"])
         #expect(
-            summary.doubts.contains { $0.text.contains("\"Disk loss\" is unclear, and is not set. Candidates: 1h") }
+            summary.doubts.contains { $0.text.contains("the plan is unclear, and is not set. Candidates: 1h") }
         )
     }
 

@@ -191,7 +191,7 @@ struct MeaningTests {
         let table = "| Case | RTO |\n|-|-|\n| Queue failure | 2h |\n| Mail relay failure | 5m |"
         let draft = try draft("## Goals\n\(table)\n## Queue recovery\n1. Load\n## Mail failover\n1. Swap")
         #expect(try linted(draft.plan).scenarios.map(\.objectives?.rto) == [.seconds(7200), nil])
-        #expect(draft.plan.contains("failover\" is unclear, and is not set. Candidates: 5m"))
+        #expect(draft.plan.contains("Candidates: 5m") && draft.plan.contains("No rto is set"))
     }
 
     @Test func twoRowsForOneIncidentSetNoObjective() throws {

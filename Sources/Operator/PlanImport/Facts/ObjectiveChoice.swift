@@ -6,6 +6,8 @@ struct ObjectiveChoice {
     /// The values of the objectives that were not taken.
     private(set) var candidates: [StatedObjective] = []
     private(set) var doubts: [Doubt] = []
+    /// The objectives of a scenario that only the plan has candidates for. One note on them is enough.
+    private var deferred: [StatedObjective.Kind] = []
     private let document: Markdown
 
     /// More would not fit on a screen.
@@ -27,9 +29,10 @@ struct ObjectiveChoice {
             let own: [StatedObjective] = stated.filter { $0.kind == kind }
             let open: [StatedObjective] = unassigned.filter { $0.kind == kind }
             guard let first = own.first else {
-                if open.contains(where: { $0.value == nil || $0.value != plan?[kind] }) {
+                if plan?[kind] == nil, !open.isEmpty { deferred.append(kind) }
+                if let inherited = plan?[kind], open.contains(where: { $0.value != inherited }) {
                     doubts.append(
-                        Doubt(line: open[0].line, text: Self.note(on: open, of: owner, inheriting: plan?[kind]))
+                        Doubt(line: open[0].line, text: Self.note(on: open, of: owner, inheriting: inherited))
                     )
                 }
                 continue
@@ -75,7 +78,7 @@ struct ObjectiveChoice {
         let open: [String] = candidates.map {
             "\($0.kind.rawValue): \($0.value?.text ?? "DURATION")  # \(document.quote($0.line))"
         }
-        return doubts.map(\.note).commented
+        return deferred.map { "No \($0.rawValue) is set: see the plan's candidates." }.commented
             + (set.isEmpty ? open.under("objectives").commented : (set + open.commented).under("objectives"))
     }
 

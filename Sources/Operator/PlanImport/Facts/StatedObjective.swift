@@ -88,29 +88,41 @@ struct ObjectiveReader {
         }
     }
 
-    /// What may be the procedure's recovery time under another name: any labelled duration, or one near such a word.
-    func otherTimes(in procedure: Procedure, besides introduction: Set<Int>) -> [StatedObjective] {
+    /// What may be the procedure's recovery time under another name: any duration that is not shown to be
+    /// that of a step, a stage or something else.
+    func otherTimes(in procedure: Procedure, besides introduction: Set<Int>, than rto: Duration?) -> [StatedObjective] {
         let lines: Set<Int> = procedure.lines.subtracting(introduction).subtracting(stated.map(\.line))
-        return procedure.section.descendants.flatMap { section in
-            section.ownBlocks.filter { $0.kind != .code }.flatMap { block in
-                block.lines.filter(lines.contains).flatMap { otherTimes(at: $0, of: block, in: section) }
+        // What ends the last stage may be about all of them.
+        let stages: Set<Int> = Set(
+            procedure.section.descendants.flatMap { parent in
+                parent.children.dropLast().filter { $0.mark != nil || $0.opens }.flatMap(\.descendants).map(\.line)
+            }
+        ).subtracting(procedure.branches.flatMap(\.descendants).map(\.line))
+        return procedure.section.descendants.flatMap { section -> [StatedObjective] in
+            guard !stages.contains(section.line), !section.phrase.has(Self.otherDurations) else { return [] }
+            let isStage: Bool = section.line != procedure.line && (section.isWork || section.mark != nil)
+            return (isStage ? section.blocks : section.ownBlocks).filter { $0.kind != .code }.flatMap { block in
+                block.lines.filter(lines.contains).flatMap { otherTimes(at: $0, of: block, than: rto) }
             }
         }
     }
 
-    private func otherTimes(at line: Int, of block: Block, in section: Section) -> [StatedObjective] {
+    private func otherTimes(at line: Int, of block: Block, than rto: Duration?) -> [StatedObjective] {
         let text: String = String(document.lines[line].prefix(Self.maxLength))
         let durations: [StatedDuration] = StatedDuration.all(in: StatedDuration.tokens(of: text))
         guard !durations.isEmpty else { return [] }
         let parts: [Substring] = text.split(whereSeparator: ":：|—".contains)
         let (phrase, label): (Phrase, Phrase) = (Phrase(text), Phrase(parts.first ?? ""))
-        let isField: Bool = parts.count > 1 && label.words.count <= 6 && !label.isStep
-        let isRemark: Bool =
-            block.kind != .numbered && (isField || phrase.has(Self.times) || section.phrase.has(Self.times))
+        let isInStep: Bool = block.kind == .numbered || block.kind == .task || block.stepInRow != nil
+        let isRemark: Bool = !isInStep && !label.isStep && (parts.count > 1 || !text.instructs)
         let isDeadline: Bool =
             phrase.has("within target deadline") && (phrase.has(.recovery) || phrase.has("back online operational"))
         guard isDeadline || isRemark && !label.has(Self.otherDurations) else { return [] }
-        return durations.map { StatedObjective(kind: .rto, value: $0.value, line: line, scope: .qualified) }
+        // An estimate within the objective agrees with it.
+        let limit: Duration = phrase.has("estima* expected") ? rto ?? .zero : .zero
+        return durations.filter { $0.value != rto && $0.value > limit }.map {
+            StatedObjective(kind: .rto, value: $0.value, line: line, scope: .qualified)
+        }
     }
 
     /// Such as "RTO: depends on the vendor".
@@ -301,7 +313,6 @@ struct ObjectiveReader {
         if when once unless not tbd only except half business working means → or normal normally conditions assuming
         provided depending ou oder critical core
         """
-    private static let times: Terms = "target* goal deadline sla downtime duration takes recovery_time time_to"
     private static let otherDurations: Terms = "symptom* trigger* detection retention frequency interval ttl data_loss"
     private static let vague: Terms = "zero 0 none daily hourly nightly weekly tbd"
     private static let comments: Terms = "note* definition description meaning how rationale basis comment* mechanism"

@@ -41,9 +41,7 @@ struct Listing {
     /// The comment with which it begins.
     var comment: String? { lines.first.flatMap { $0.hasPrefix("# ") || $0.hasPrefix("-- ") ? $0 : nil } }
 
-    /// Whether its comments offer several ways, such as "# or".
-    var hasAlternatives: Bool { !alternatives.isEmpty }
-
+    /// The comments that offer another way, such as "# or".
     private var alternatives: [Int] {
         range.filter { index in
             guard let comment = lines[index - firstLine].shellComment else { return false }

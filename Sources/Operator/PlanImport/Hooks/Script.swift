@@ -9,7 +9,7 @@ struct Script {
         /// The line, counted from 0, that may name another host or region.
         case location(Int)
         case irreversible
-        case choice, context, partial, login, session, interactive, typography, replacement, sql
+        case choice, comments, context, partial, login, session, interactive, typography, replacement, sql
         /// Nothing is known to be wrong, but nothing shows that the commands are meant as they stand.
         case unproven
 
@@ -22,6 +22,7 @@ struct Script {
             case .location(let line): "check where it must run (see line \(line + 1) of the document)"
             case .irreversible: "confirm the target, because this cannot be undone"
             case .choice: "keep only the commands that always apply"
+            case .comments: "check whether its comments mark alternatives, conditions or examples"
             case .context: "check in the text of the step that each command is meant to run"
             case .partial: "add the parts of the step that are missing here"
             case .login: "replace the login by ssh: USER@HOST"
@@ -40,8 +41,12 @@ struct Script {
     private(set) var hasWarnedCommand: Bool = false
     /// Whether the operator chooses among its commands. Then it has no lines, because a hook would run them all.
     private(set) var hasAlternatives: Bool = false
-    /// Whether it may destroy data, and is not always due. Then it has no lines.
+    /// Whether it may destroy data, and the text states a condition for that.
     private(set) var isDestructiveFallback: Bool = false
+    /// Whether it may destroy data, and is not shown to be always due. Then it has no lines.
+    private(set) var isDestructiveGuess: Bool = false
+    /// Whether a warning took commands out of a listing. Then it has no lines, because the rest may rely on them.
+    private(set) var isTorn: Bool = false
     /// Whether the text so far has stated a condition, which may cover the commands that follow.
     private var isConditional: Bool
     /// The commands that are left out as mentions or alternatives. The operator may still type them.
@@ -75,7 +80,7 @@ struct Script {
 
     init(of step: Instruction, in document: Markdown, isEnglish: Bool) {
         (isChoice, isConditional) = (step.isChoice, step.condition != nil)
-        if isChoice || isConditional { obstacles.append(.choice) }
+        if isChoice || isConditional || step.isUnproven { obstacles.append(.choice) }
         for range in Set(step.source).sorted(by: { $0.lowerBound < $1.lowerBound }) {
             var rest: Range<Int> = range
             for listing in document.listings(in: range) {
@@ -85,7 +90,8 @@ struct Script {
             }
             read(prose: rest, in: document, isEnglish: isEnglish)
         }
-        if hasAlternatives || isDestructiveFallback { (lines, omitted) = ([], omitted + lines) }
+        isDestructiveGuess = isDestructiveFallback || (isChoice || step.isUnproven) && lines.contains(where: \.destroys)
+        if hasAlternatives || isDestructiveGuess || isTorn { (lines, omitted) = ([], omitted + lines) }
         let code: [String] = lines.filter(\.isShellCode)
         if code.isEmpty { lines = [] }
         if hasWarnedCommand, sentenceCount == 0 { obstacles.append(.context) }
@@ -153,7 +159,7 @@ struct Script {
 
     private mutating func append(_ line: String) {
         if isAtFork, line.isShellCode { hasAlternatives = true }
-        if isConditional, line.isShellCode, Phrase(line).has(Self.destructive) { isDestructiveFallback = true }
+        if isConditional, line.destroys { isDestructiveFallback = true }
         lines.append(line)
     }
 
@@ -164,22 +170,25 @@ struct Script {
             hasWarnedCommand = true
             return
         }
-        if listing.hasAlternatives { obstacles.append(.choice) }
         if !lines.isEmpty { obstacles.append(.context) }
-        var isWarned: Bool = false
+        var (isWarned, hasGap): (Bool, Bool) = (false, false)
+        let start: Int = lines.count
         for line in commands {
             let comment: Phrase? = line.shellComment
             if line.stripped.isEmpty { isWarned = false }
             if line.stripped.hasPrefix("#"), comment?.forbids == true { isWarned = true }
             if let comment {
                 if !line.isShellCode { noteFork(at: comment) }
-                if comment.has(.condition) || comment.has("only") || comment.isBranch { obstacles.append(.choice) }
-                if [Terms.warning, .prohibition, .negation, Self.examples].contains(where: comment.has) {
-                    obstacles.append(.context)
-                }
+                if !line.hasPrefix("#!") { obstacles.append(.comments) }
             }
-            if isWarned || comment?.forbids == true { hasWarnedCommand = true } else { append(line) }
+            if isWarned || comment?.forbids == true {
+                hasWarnedCommand = true
+                hasGap = hasGap || line.isShellCode
+            } else {
+                append(line)
+            }
         }
+        isTorn = isTorn || hasGap && lines[start...].contains(where: \.isShellCode)
         isAtFork = isAtFork || isChoice && !lines.isEmpty
     }
 
@@ -287,5 +296,6 @@ extension Sentence {
 }
 
 extension String {
+    fileprivate var destroys: Bool { isShellCode && Phrase(self).has(Script.destructive) }
     fileprivate var isShellCode: Bool { !stripped.isEmpty && !stripped.hasPrefix("#") }
 }

@@ -22,9 +22,14 @@ extension Markdown {
         guard let opening = sentences(in: lines.prefix { $0 < code }).first?.phrase, opening.statesCondition else {
             return false
         }
-        let text = Phrase(step.source.flatMap { self.lines[$0] }.joined(separator: " "))
         return !step.isNumbered || opening.isLastResort || opening.has("fails failed unsuccessful unrecoverable no")
-            || opening.has(.negation) || text.has(Script.destructive) || text.has("restor* overwrit*")
+            || opening.has(.negation) || risksData(in: step.source)
+    }
+
+    /// Whether the text speaks of deleting or replacing data.
+    func risksData(in ranges: [Range<Int>]) -> Bool {
+        let text = Phrase(ranges.flatMap { lines[$0] }.joined(separator: " "))
+        return text.has(Script.destructive) || text.has("restor* overwrit*")
     }
 }
 

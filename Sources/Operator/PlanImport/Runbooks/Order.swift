@@ -106,7 +106,7 @@ extension Section {
     }
 
     /// Whether its list goes on where the other's ends.
-    private func continues(_ other: Section) -> Bool {
+    func continues(_ other: Section) -> Bool {
         guard let last = other.blocks.compactMap(\.number).last, role != .incident else { return false }
         return blocks.compactMap(\.number).first == last + 1
     }

@@ -14,6 +14,8 @@ struct Instruction {
     var isNumbered: Bool = false
     /// The line that makes all of it conditional or a fallback.
     var condition: Int?
+    /// Whether nothing shows that it is needed as well as the other steps.
+    var isUnproven: Bool = false
     var doubts: [Doubt] = []
 
     /// Adds what follows it in the document.

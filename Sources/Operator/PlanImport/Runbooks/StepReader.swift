@@ -31,13 +31,15 @@ struct StepReader {
         let stages: Set<Int> = Set(section.stages.map { section.children[$0].line })
         let groups: [[Section]] = groups(in: section, stages: stages, answer: answer)
         let start: Int = steps.count
-        var succession = Succession()
+        var (succession, seams): (Succession, Seams) = (Succession(), Seams(in: section, of: document))
         for group in groups {
             let work: [Section] = group.filter { $0.isWork || stages.contains($0.line) }
             guard let first = work.first else {
                 pending += group.flatMap(\.allBlocks)
                 continue
             }
+            let next: Int = steps.count
+            defer { seams.append(work, steps: next..<steps.count, isChosen: work.contains { route.contains($0.line) }) }
             if let fork = Fork(among: work, in: section, answer: answer) {
                 if let branch = work.first(where: { route.contains($0.line) }) {
                     follow(branch, of: fork, in: group)
@@ -45,8 +47,10 @@ struct StepReader {
                 }
                 forks.append(fork)
             }
-            if work.count == 1, first.heading != nil {
-                succession.append(first.title, line: first.line, step: steps.count, hasBody: true)
+            defer {
+                if work.count == 1, first.heading != nil {
+                    succession.append(first.title, line: first.line, steps: next..<steps.count, hasBody: true)
+                }
             }
             let isAside: Bool =
                 steps.count > start && answer == nil && first.isAside(in: section, stages: stages)
@@ -67,7 +71,6 @@ struct StepReader {
                 add(step)
                 continue
             }
-            let next: Int = steps.count
             if first.heading == nil { read(first.blocks, titled: section.title) } else { read(subsection: first) }
             if answer == nil, next < steps.count, first.phrase.begins(with: "manual*"), !first.closes,
                 section.blocks.contains(where: document.namesProgram)
@@ -82,15 +85,24 @@ struct StepReader {
             attach(remarks.flatMap(\.allBlocks))
             pending += group[remarks.endIndex...].flatMap(\.allBlocks)
         }
-        if answer == nil { review(succession, under: section.title, question: question) }
+        guard answer == nil else { return }
+        review(succession, under: section.title, question: question)
+        for (range, doubt) in seams.unproven { mark(range, with: doubt) }
     }
 
-    /// A step that has a doubt already needs no second one.
+    /// The operator sees one step at a time, so each that can do harm repeats the note, unless it has one already.
+    private mutating func mark(_ range: Range<Int>, with doubt: Doubt) {
+        for index in range where steps[index].condition == nil {
+            let isDue: Bool = index == range.lowerBound || document.risksData(in: steps[index].source)
+            if isDue, steps[index].doubts.isEmpty { steps[index].doubts = [doubt] }
+            steps[index].isUnproven = true
+        }
+    }
+
     private mutating func review(_ succession: Succession, under title: String, question: ImportQuestion? = nil) {
         let lead: String = "\(title) \(path.last?.text ?? "")"
-        for (index, doubt) in succession.doubts(under: lead, isEnglish: document.isEnglish, question: question)
-        where steps[index].doubts.isEmpty {
-            steps[index].doubts = [doubt]
+        for (range, doubt) in succession.doubts(under: lead, isEnglish: document.isEnglish, question: question) {
+            mark(range, with: doubt)
         }
     }
 
@@ -275,7 +287,7 @@ struct StepReader {
             let hasBody: Bool =
                 !rest.isEmpty || item.lines.count(where: document.hasText) > 1
                 || document.lines[item.line].contains(":")
-            succession.append(item.stepInRow ?? item.title, line: item.line, step: steps.count, hasBody: hasBody)
+            let next: Int = steps.count
             if group.count == 1, hasNestedSteps(item) {
                 if document.hasCommands(item.head) {
                     add([item.head], title: item.title)
@@ -290,6 +302,14 @@ struct StepReader {
                     steps[steps.count - 1].doubts.append(Doubt(line: item.line, text: Self.unordered))
                 }
             }
+            let risksData: Bool = document.risksData(in: [item.lines])
+            succession.append(
+                item.stepInRow ?? item.title,
+                line: item.line,
+                steps: next..<steps.count,
+                hasBody: hasBody,
+                risksData: risksData
+            )
         }
         review(succession, under: title)
     }

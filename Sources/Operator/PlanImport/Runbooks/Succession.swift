@@ -5,28 +5,30 @@
 struct Succession {
     private var parts: [Part] = []
 
-    /// `step` is the index of its first step. `hasBody` says whether there is more to it than the title.
-    mutating func append(_ title: String, line: Int, step: Int, hasBody: Bool) {
-        parts.append(Part(title, line: line, step: step, hasBody: hasBody))
+    /// `hasBody` says whether there is more to it than the title.
+    mutating func append(_ title: String, line: Int, steps: Range<Int>, hasBody: Bool, risksData: Bool = false) {
+        parts.append(Part(title, line: line, steps: steps, hasBody: hasBody, risksData: risksData))
     }
 
-    /// By the index of the step. Both parts of a pair get one: after the first, the harm may be done.
-    func doubts(under lead: String, isEnglish: Bool, question: ImportQuestion? = nil) -> [Int: Doubt] {
+    /// By the steps of each part. Both parts of a pair get one: after the first, the harm may be done.
+    func doubts(under lead: String, isEnglish: Bool, question: ImportQuestion? = nil) -> [Range<Int>: Doubt] {
         guard !Phrase(lead).has(.ordered), !Phrase(lead).has("order sequence") else { return [:] }
         // Labels cannot be told from instructions without knowing the verbs. Those of a checklist all apply.
         let doubtsLabels: Bool = isEnglish && !Phrase(lead).has(.verification) && !Phrase(lead).has(Self.checklists)
-        var (found, remedy): ([Int: Doubt], Part?) = ([:], nil)
+        var (found, remedy): ([Range<Int>: Doubt], Part?) = ([:], nil)
         for (previous, part) in zip(parts, parts.dropFirst()) {
             if previous.remedy != nil { remedy = previous }
-            let neighbour: Part? = doubtsLabels && previous.isLabel && part.isLabel ? previous : nil
+            // A label orders nothing, so it does not show that data must be replaced after a recovery.
+            let earlier: Part? = previous.isLabel ? previous : part.risksData ? remedy : nil
+            let neighbour: Part? = doubtsLabels && part.isLabel ? earlier : nil
             guard !part.isNext, let rival = neighbour ?? remedy.flatMap({ part.repeats($0) ? $0 : nil }) else {
                 continue
             }
-            for (one, other) in [(rival, part), (part, rival)] where found[one.step] == nil {
+            for (one, other) in [(rival, part), (part, rival)] where found[one.steps] == nil {
                 let text: String =
                     "\"\(one.name)\" may be an alternative to \"\(other.name)\" (line \(other.line + 1)). "
                     + "Check whether you need both, and skip what does not apply."
-                found[one.step] = Doubt(line: one.line, text: text, question: question)
+                found[one.steps] = Doubt(line: one.line, text: text, question: question)
             }
         }
         return found
@@ -37,7 +39,8 @@ struct Succession {
 
 private struct Part {
     let line: Int
-    let step: Int
+    let steps: Range<Int>
+    let risksData: Bool
     /// The title up to a colon, without its number.
     let name: String
     /// Whether it only names a thing, and is neither called a step nor a stage of an incident.
@@ -50,10 +53,10 @@ private struct Part {
     private let object: Set<String>
     private let isInstruction: Bool
 
-    init(_ title: String, line: Int, step: Int, hasBody: Bool) {
+    init(_ title: String, line: Int, steps: Range<Int>, hasBody: Bool, risksData: Bool) {
         let clauses: [Substring] = title.withoutAsides.split(whereSeparator: ":：—–".contains)
             .filter { !Phrase($0).words.allSatisfy(Terms.step.matches) }
-        (self.line, self.step) = (line, step)
+        (self.line, self.steps, self.risksData) = (line, steps, risksData)
         name = String((clauses.first ?? "").drop { !$0.isLetter }.prefix(60)).stripped
         let phrase = Phrase(Phrase(name).words.drop(while: Terms.step.matches).joined(separator: " "))
         let isStage: Bool = [Self.stages, .before, .preparation, .verification, .after, .reference].contains(

@@ -25,7 +25,7 @@ struct ScenarioWriter {
     /// Other commands take scenarios with these names for moves between regions.
     private static let moves: Set<String> = ["failover", "failback", "switchover"]
 
-    mutating func add(_ procedure: Procedure, objectives: [String]) {
+    mutating func add(_ procedure: Procedure, objectives: ObjectiveChoice) {
         let id: String = name(procedure)
         let scripts: [Script] = procedure.steps.map { Script(of: $0, in: document, isEnglish: document.isEnglish) }
         let steps: [Instruction] = zip(procedure.steps, scripts).map { $0.markingCondition(of: $1) }
@@ -44,14 +44,16 @@ struct ScenarioWriter {
         for (index, step) in steps.enumerated() {
             let name: String = stepNames.make(from: step.title, fallback: "step-\(index + 1)")
             let script: Script = scripts[index]
-            let warning: [String] = index == 0 ? procedure.doubts.map(\.note) : []
+            let warning: [String] = index == 0 ? (procedure.doubts + objectives.doubts).map(\.note) : []
             var body: [String] = needs + ["timeout: 1d", "uses: manual"]
             body += parameters(of: step, warning: warning).under("with")
             if script.hasWarnedCommand { body.append("## A command that stands in a warning is in no hook.") }
             if script.hasAlternatives {
                 body.append("## No hook: these commands may be alternatives.")
-            } else if script.isDestructiveFallback {
-                body.append("## No hook: these commands may destroy data, and do not always apply.")
+            } else if script.isDestructiveGuess {
+                body.append("## No hook: these commands may destroy data, and may not always apply.")
+            } else if script.isTorn {
+                body.append("## No hook: the rest of the listing may not be safe on its own.")
             } else if !script.omitted.isEmpty {
                 body.append("## A command that the text may only mention is in no hook.")
             }
@@ -73,7 +75,7 @@ struct ScenarioWriter {
             }
             isInSession = isInSession || script.changesSession
             // An omitted login may mean that the other commands are for another host.
-            let isUncertain: Bool = step.isChoice || !script.omitted.isEmpty && script.changesSession
+            let isUncertain: Bool = step.isChoice || step.isUnproven || !script.omitted.isEmpty && script.changesSession
             for suggestion in isUncertain ? [] : Suggestion.all(for: script.lines, backup: backup) {
                 body += lines(of: suggestion)
                 summary.suggestions.append(
@@ -93,7 +95,7 @@ struct ScenarioWriter {
             [titles.joined(separator: " / ")].text(of: "title")
             + document.passage(of: circumstances).text.text(of: "description")
         scenarios +=
-            (head + objectives + runbook.under("runbook")).under(id) + [""]
+            (head + objectives.lines + runbook.under("runbook")).under(id) + [""]
         doubts += unsettled
         summaries.append(summary)
     }
