@@ -72,14 +72,16 @@ extension Controller {
     ///   votes of this process no longer count then; the next process registers again. `.damaged` when the journal cannot be
     ///   trusted.
     func campaign() async throws {
+        var triedAt: Instant = .boot
         while let process {
             if let damage { throw damage }
             if let led = term {
                 try await renew(led, process)
-            } else if defersToLeader {
+            } else if defersToLeader, ports.time.now.instant < triedAt + .seconds(10) {
                 handle(.storeAnswered(ago: ports.store.silence))
-            } else if !isRefolding, !isStopping, isMember, let won = try await win(process) {
-                try await lead(in: won, process)
+            } else if !isRefolding, !isStopping, isMember {
+                triedAt = ports.time.now.instant
+                if let won = try await win(process) { try await lead(in: won, process) }
             }
             let delay: Duration = min(ports.store.campaignDelay ?? Self.campaignInterval, Self.campaignInterval)
             try await ports.time.sleep(until: ports.time.now.instant + delay)
@@ -88,13 +90,13 @@ extension Controller {
 
     private var isMember: Bool { machine?.snapshot.controllerSet.includes(settings.id) ?? false }
 
-    /// A busy controller sees heartbeats late, and would lead no better. So it takes over only from a leader whose
-    /// session has expired, or that has been silent for much longer than usual.
+    /// A busy controller sees heartbeats late, and would lead no better. So it rarely campaigns against a leader
+    /// that still has its session.
     private var defersToLeader: Bool {
         guard meter.load != .normal, let snapshot = machine?.snapshot, let leader = snapshot.leader else {
             return false
         }
-        return leader != settings.id && snapshot.publications[leader] != nil && ports.store.silence < .seconds(10)
+        return leader != settings.id && snapshot.publications[leader] != nil
     }
 
     private func win(_ process: ControllerProcess) async throws(PortError) -> Term? {

@@ -105,8 +105,9 @@ package actor Controller {
         let renewals: [LeaseRenewal] = renewer.takeRenewals(before: event)
         let now = ports.time.now
         for renewal in renewals { _ = machine?.handle(.leasesRenewed(renewal), at: now) }
+        for (agent, time) in renewer.takeWaiting() { _ = machine?.handle(.reportWaits(agent, since: time), at: now) }
         tally.renewals += renewals.count
-        guard let outcome = machine?.handle(event, at: now) else { return }
+        guard let outcome = machine?.handle(event, at: now, arrivedAt: message?.time) else { return }
         let due: Instant = message.map { min($0.time + Self.batchingDelay, now.instant) } ?? now.instant
         meter.noteBusy(from: due, to: ports.time.now.instant)
         for effect in outcome.immediate {

@@ -21,9 +21,13 @@ final class LeaseRenewer: Sendable {
         var latest: ReportNumber = 0
         var standing: Standing?
 
+        /// Notes the report, and returns whether the one before it is still unanswered.
+        mutating func isBehind(at report: ReportArrival) -> Bool {
+            exchange(&latest, with: report.number) != standing?.ack.number ?? 0
+        }
+
         mutating func renew(_ report: ReportArrival) -> ReportAck? {
-            let previous: ReportNumber = exchange(&latest, with: report.number)
-            guard let last = standing, last.ack.process == report.process, previous > last.ack.number,
+            guard let last = standing, last.ack.process == report.process,
                 report.time - last.arrivedAt >= last.ack.reportEvery * 1.5,
                 report.time < min(last.renewedAt + last.ttl, last.answeredAt + LeaseRenewal.maxAge)
             else { return nil }
@@ -36,6 +40,7 @@ final class LeaseRenewer: Sendable {
 
     private struct State {
         var peers: [AgentID: Peer] = [:]
+        var waiting: [AgentID: Instant] = [:]
         /// The latest renewal of each standing answer, which covers the earlier ones.
         var latest: [AgentID: LeaseRenewal] = [:]
         /// Those of answers that have since been replaced.
@@ -47,8 +52,9 @@ final class LeaseRenewer: Sendable {
     /// The answer to send at once; `nil` while the state machine keeps up.
     func answer(_ report: ReportArrival) -> ReportAck? {
         state.withLock { state in
-            guard !isPlanted(.grantsWaitInLine), let ack = state.peers[report.agent, default: Peer()].renew(report)
-            else { return nil }
+            guard state.peers[report.agent, default: Peer()].isBehind(at: report) else { return nil }
+            state.waiting[report.agent] = report.time
+            guard !isPlanted(.grantsWaitInLine), let ack = state.peers[report.agent]?.renew(report) else { return nil }
             state.latest[report.agent] = LeaseRenewal(agent: report.agent, ack: ack, at: report.time)
             return ack
         }
@@ -66,6 +72,9 @@ final class LeaseRenewer: Sendable {
         }
     }
 
+    /// The agents whose reports have begun to queue since the last call, with the arrival of the latest.
+    func takeWaiting() -> [AgentID: Instant] { state.withLock { exchange(&$0.waiting, with: [:]) } }
+
     /// The renewals that the state machine must record before the event. In the same step, it stops renewing whatever
     /// the event may lead to a vote on, so that no grant is missing from the ledger when a vote is decided.
     func takeRenewals(before event: ControllerMachine.Event) -> [LeaseRenewal] {
@@ -73,7 +82,6 @@ final class LeaseRenewer: Sendable {
             switch event {
             case .snapshotChanged(let snapshot):
                 for index in Array(state.peers.indices) { state.peers.values[index].standing?.ack.follow(snapshot) }
-            case .agentDisconnected(let agent): state.peers[agent] = nil
             case .stopRequested: state.peers = [:]
             default: break
             }

@@ -56,6 +56,7 @@ struct LeaseRenewerTests {
         arrive(2)
         #expect(arrive(3, from: 2) == nil)
         #expect(arrive(6) == nil)
+        #expect(renewer.takeWaiting() == ["a1": time(6)], "the agent is not silent either way")
     }
 
     @Test func aRenewalIsRecordedEvenIfANewerAnswerHasNoGrant() {

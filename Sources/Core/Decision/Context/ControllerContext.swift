@@ -23,6 +23,8 @@ struct ControllerContext: Sendable {
 
     /// The time of the current event.
     private(set) var now: Moment
+    /// When the current event reached this process.
+    private(set) var arrivedAt: Instant = .boot
     /// The records and effects of the current event so far.
     private(set) var outcome = ControllerOutcome()
     /// The earliest time at which a review may have work because of the current event; `nil` if the event changes
@@ -46,7 +48,10 @@ struct ControllerContext: Sendable {
 
     // MARK: Records and effects
 
-    mutating func beginEvent(at time: Moment) { (now, outcome, nextReviewAt) = (time, ControllerOutcome(), nil) }
+    mutating func beginEvent(at time: Moment, arrivedAt: Instant? = nil) {
+        (now, outcome, nextReviewAt) = (time, ControllerOutcome(), nil)
+        self.arrivedAt = arrivedAt ?? time.instant
+    }
 
     /// Records an event and applies it to the state at once. Effects that depend on it wait for the commit.
     mutating func record(_ event: JournalEvent) {

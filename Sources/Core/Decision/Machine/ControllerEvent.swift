@@ -20,6 +20,8 @@ extension ControllerMachine {
         case agentDisconnected(AgentID)
         case agentMessageReceived(AgentID, RegionID, AgentMessage)
         case leasesRenewed(LeaseRenewal)
+        /// A report has arrived while an earlier one was still waiting.
+        case reportWaits(AgentID, since: Instant)
         case loadChanged(ControllerLoad)
         indirect case asked(RequestNumber, by: OperatorName, OperatorCommand, key: IdempotencyKey? = nil)
         /// An operator's plan, already parsed.
@@ -74,7 +76,8 @@ extension ControllerMachine.Event {
     /// Whether the event leaves the next review's result unchanged, unless a layer schedules a review.
     var isRoutine: Bool {
         switch self {
-        case .ticked, .storeAnswered, .storeFailed, .leasesRenewed, .agentMessageReceived(_, _, .report): true
+        case .ticked, .storeAnswered, .storeFailed, .leasesRenewed, .reportWaits, .agentMessageReceived(_, _, .report):
+            true
         case .snapshotChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
             .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
             .dnsAdopted, .resumeRequested, .secretsGiven,

@@ -30,8 +30,9 @@ package struct ControllerMachine: Sendable {
         layers = AdminRequests(ControllerContext(settings, registration, snapshot, cluster, startedAt: startedAt))
     }
 
-    package mutating func handle(_ event: Event, at now: Moment) -> Outcome {
-        layers.context.beginEvent(at: now)
+    /// `arrivedAt` is given for a message that may have waited: its evidence is as old as that.
+    package mutating func handle(_ event: Event, at now: Moment, arrivedAt: Instant? = nil) -> Outcome {
+        layers.context.beginEvent(at: now, arrivedAt: arrivedAt)
         if !event.isRoutine, !(event.isProbeResult && layers.batchesProbes) { idle = nil }
         route(event)
         layers.recordKeys()
@@ -67,6 +68,7 @@ package struct ControllerMachine: Sendable {
             monitoring(.agentMessageReceived(agent, region, message))
         case .leaseStoreAnswered(let application, let answer): monitoring(.leaseStoreAnswered(application, answer))
         case .leasesRenewed(let renewal): monitoring(.leasesRenewed(renewal))
+        case .reportWaits(let agent, let time): monitoring(.reportWaits(agent, since: time))
         case .loadChanged(let load): monitoring(.loadChanged(load))
         case .storeAnswered(let age): monitoring(.storeAnswered(ago: age))
         case .storeFailed(let reason): monitoring(.storeFailed(reason))

@@ -37,7 +37,9 @@ package struct AgentLiveness: Hashable, Sendable {
 
     /// When the first missed report was due: not before the end of an announced absence or of this controller's own
     /// isolation.
-    func missingSince(every period: Duration) -> Instant { max(max(heardAt, blindUntil) + period, awayUntil ?? .boot) }
+    func missingSince(every period: Duration) -> Instant {
+        max(max(heardAt, unreadAt, blindUntil) + period, awayUntil ?? .boot)
+    }
 
     /// Whether its last report is fresh enough to count. During an announced absence an agent is not missing, but its earlier reports
     /// prove nothing.

@@ -232,7 +232,7 @@ package struct AgentView: Hashable, Sendable {
     /// If it cannot take requests now, how long to wait for it: as long as its silence proves nothing. After that it
     /// counts as gone, even though the connection of a host that lost power stays open longer.
     func awaitedUntil(_ gracePeriod: Duration, at now: Instant) -> Instant? {
-        let goneAt = max(heardAt, helloAt, blindUntil) + gracePeriod
+        let goneAt = max(heardAt, liveness.unreadAt, helloAt, blindUntil) + gracePeriod
         return isConnected && hello != nil && goneAt > now ? nil : goneAt
     }
 

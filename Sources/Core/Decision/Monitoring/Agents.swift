@@ -206,7 +206,12 @@ extension Monitoring {
         let result = agents.change(agent) { view -> (view: AgentView, older: AgentReport?, hasChanged: Bool)? in
             guard view.region == region else { return nil }
             let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
-            let hasChanged = view.take(report, as: context.settings.id, at: now.instant, isFresh: freshness.isFresh)
+            let hasChanged = view.take(
+                report,
+                as: context.settings.id,
+                at: context.arrivedAt,
+                isFresh: freshness.isFresh
+            )
             return (view, older, hasChanged || wasMissed || !report.hasSameLeaseState(as: older))
         }
         guard case let result?? = result else { return [] }

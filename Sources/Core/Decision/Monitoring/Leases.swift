@@ -148,7 +148,6 @@ extension Monitoring {
     }
 
     mutating func note(_ renewal: LeaseRenewal) {
-        agents.noteUnreadReport(of: renewal.agent, at: renewal.time)
         let holder = AgentProcess(agent: renewal.agent, process: renewal.ack.process)
         for answer in renewal.ack.leases where !isPlanted(.renewalsAreNotRecorded) {
             guard let terms = answer.grant?.terms else { continue }

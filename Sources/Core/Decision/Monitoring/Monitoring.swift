@@ -17,6 +17,7 @@ struct Monitoring: Layer {
         case agentMessageReceived(AgentID, RegionID, AgentMessage)
         case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
         case leasesRenewed(LeaseRenewal)
+        case reportWaits(AgentID, since: Instant)
         case loadChanged(ControllerLoad)
         case storeAnswered(ago: Duration)
         case storeFailed(String)
@@ -97,6 +98,7 @@ struct Monitoring: Layer {
         case .agentMessageReceived(let agent, let region, let message): return hear(message, from: agent, of: region)
         case .leaseStoreAnswered(let application, let answer): inform(grantorOf: application, answer)
         case .leasesRenewed(let renewal): note(renewal)
+        case .reportWaits(let agent, let time): agents.noteUnreadReport(of: agent, at: time)
         case .loadChanged(let load): health.load = load
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)

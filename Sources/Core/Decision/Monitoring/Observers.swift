@@ -36,7 +36,7 @@ struct Observers: Sendable {
         for index in agents.indices where agents[index].liveness.isExpected(at: now) {
             counts[agents[index].region, default: 0] += 1
             chosen[agents[index].region, default: []].add(
-                Candidate(agents, index, isGone: { max($0.heardAt, $0.blindUntil) + gracePeriod <= now })
+                Candidate(agents, index, isGone: { max($0.heardAt, $0.unreadAt, $0.blindUntil) + gracePeriod <= now })
             )
         }
         let observers = Set(chosen.values.joined().map(\.index))
