@@ -95,7 +95,8 @@ def apply(lab: Any, name: str, priority: int, every: str) -> None:
     file = lab.directory / f"{name}.yaml"
     file.write_text(PLAN.format(name=name, priority=priority, every=every, confirm=confirm, zone=NAME, key=lab.directory / "update.key"))
     lab.order("plan", "apply", file, reason="first").must_be(DONE)
-    lab.order("dns", "adopt", name, "public", reason="first").must_be(DONE)
+    # The lab's name server may time out while plans are applied.
+    lab.wait_for(f"the DNS record of {name}", lambda: lab.order("dns", "adopt", name, "public", reason="first").code == DONE)
 
 
 def is_healthy(lab: Any) -> bool:
