@@ -93,7 +93,7 @@ extension Controller {
     /// A busy controller sees heartbeats late, and would lead no better. So it rarely campaigns against a leader
     /// that still has its session.
     private var defersToLeader: Bool {
-        guard meter.load != .normal, let snapshot = machine?.snapshot, let leader = snapshot.leader else {
+        guard isBehind, let snapshot = machine?.snapshot, let leader = snapshot.leader else {
             return false
         }
         return leader != settings.id && snapshot.publications[leader] != nil

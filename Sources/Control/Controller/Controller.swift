@@ -49,6 +49,7 @@ package actor Controller {
     let views = WorkQueue<ViewRequest>()
     private let renewer = LeaseRenewer()
     private(set) var meter = LoadMeter()
+    private var renewedAt: Instant = .boot
     /// How many scrapes are being computed.
     var scrapes: Int = 0
 
@@ -106,6 +107,7 @@ package actor Controller {
         let now = ports.time.now
         for renewal in renewals { _ = machine?.handle(.leasesRenewed(renewal), at: now) }
         for (agent, time) in renewer.takeWaiting() { _ = machine?.handle(.reportWaits(agent, since: time), at: now) }
+        renewedAt = renewals.last?.time ?? renewedAt
         tally.renewals += renewals.count
         guard let outcome = machine?.handle(event, at: now, arrivedAt: message?.time) else { return }
         let due: Instant = message.map { min($0.time + Self.batchingDelay, now.instant) } ?? now.instant
@@ -128,11 +130,27 @@ package actor Controller {
     private static var batchingDelay: Duration { .milliseconds(20) }
 
     private func receiveAgentEvents() async {
+        var resumedAt: Instant = .boot
         for await batch in ports.gateway.events {
             // Once per batch: the comparison can copy the whole state machine.
             let hasStarted: Bool = machine != nil
             for event in batch { if hasStarted { receive(event) } else { hearEarly(event) } }
+            guard isBehind, case .received(let oldest)? = batch.first else { continue }
+            let now: Instant = ports.time.now.instant
+            resumedAt = now + backoff(after: now - max(resumedAt, oldest.time))
+            try? await ports.time.sleep(until: resumedAt)
         }
+    }
+
+    /// Whether it is short of CPU time. Renewals show that sooner than the average load does.
+    var isBehind: Bool {
+        meter.load != .normal || meter.utilization > 0.15 && ports.time.now.instant < renewedAt + .seconds(10)
+    }
+
+    /// Under a CPU quota, any work stalls all threads. So slow work is followed by a pause, in which renewals and
+    /// requests to the store get through.
+    private func backoff(after work: Duration) -> Duration {
+        isBehind && work > .milliseconds(500) ? min(work * 3, .seconds(5)) : .zero
     }
 
     private func receive(_ event: GatewayEvent) {
@@ -171,9 +189,9 @@ package actor Controller {
             handle(.ticked)
             ports.supervisor.loopRan()
             reportReadiness()
-            // Slow reviews leave half of the time to reports, votes and steps.
             let ended: Instant = ports.time.now.instant
-            let next: Instant = ended + min(max(Self.tick, ended - began), .seconds(1))
+            let next: Instant =
+                ended + max(Self.tick * (meter.load == .overloaded ? 10 : 1), backoff(after: ended - began))
             // One extra tick at most, however many applications are moving.
             if let due = machine?.lastVoteDue(before: next) {
                 try await ports.time.sleep(until: due)

@@ -1,5 +1,6 @@
 import AgentProtocol
 import Domain
+import Glibc
 import Logging
 import NIOCore
 import NIOPosix
@@ -25,8 +26,12 @@ package final class AgentServer: AgentGateway {
     }
 
     /// Separate from the process's shared loops: behind thousands of reports, its requests to DNS, the store and pagers
-    /// would time out.
-    package static let ownLoops = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
+    /// would time out. They renew leases, so they get a higher priority than its other threads where that is permitted.
+    package static let ownLoops: MultiThreadedEventLoopGroup = {
+        let group = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
+        for loop in group.makeIterator() { loop.execute { _ = nice(-10) } }
+        return group
+    }()
 
     /// Starts to listen.
     ///
