@@ -138,6 +138,9 @@ package actor Controller {
             guard isBehind, case .received(let oldest)? = batch.first else { continue }
             let now: Instant = ports.time.now.instant
             resumedAt = now + backoff(after: now - max(resumedAt, oldest.time))
+            guard resumedAt > now else { continue }
+            // Reports wait meanwhile.
+            meter.noteBusy(from: now, to: resumedAt)
             try? await ports.time.sleep(until: resumedAt)
         }
     }
