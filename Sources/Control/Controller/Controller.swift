@@ -145,10 +145,13 @@ package actor Controller {
         }
     }
 
-    /// Whether it is short of CPU time. Renewals show that sooner than the average load does.
-    var isBehind: Bool {
-        meter.load != .normal || meter.utilization > 0.15 && ports.time.now.instant < renewedAt + .seconds(10)
+    /// Whether it is so short of CPU time that its own requests may time out. Renewals show that sooner than the
+    /// average load does.
+    var isStarved: Bool {
+        meter.load == .overloaded || meter.utilization > 0.15 && ports.time.now.instant < renewedAt + .seconds(10)
     }
+
+    var isBehind: Bool { meter.load != .normal || isStarved }
 
     /// Under a CPU quota, any work stalls all threads. So slow work is followed by a pause, in which renewals and
     /// requests to the store get through.
