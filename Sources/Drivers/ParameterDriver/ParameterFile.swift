@@ -14,6 +14,28 @@ struct ParameterFile: ParameterPlace {
 
     /// The file keeps its other contents, its owner and its permissions.
     func set(to value: String) throws(PortError) {
+        // Parallel steps may set different keys. The file is replaced, so the lock is on its directory.
+        let directory: Int32 = openDirectory()
+        defer { if directory >= 0 { close(directory) } }
+        let deadline: ContinuousClock.Instant = .now + .seconds(10)
+        while flock(directory, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK {
+            guard .now < deadline else {
+                throw PortError(.unavailable, "another process keeps the directory of \(path) locked: see lslocks")
+            }
+            usleep(5000)
+        }
+        try write(value)
+    }
+
+    /// Negative if that fails, typically for a reason that reading the file reports.
+    private func openDirectory() -> Int32 {
+        guard let resolved = realpath(path, nil) else { return -1 }
+        defer { free(resolved) }
+        let parent: String = String(cString: resolved).split(separator: "/").dropLast().joined(separator: "/")
+        return open("/\(parent)", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    }
+
+    private func write(_ value: String) throws(PortError) {
         let old = try read()
         let file = try FileForOthers(path)
         guard let key else {

@@ -28,6 +28,17 @@ struct ParameterFileTests {
         #expect(mode == 0o640)
     }
 
+    @Test func parallelStepsLoseNoUpdate() async throws {
+        let keys = (1...8).map { "K\($0)" }
+        try scratch.write("host", keys.map { "\($0)=old\n" }.joined())
+        try await withThrowingDiscardingTaskGroup { group in
+            for file in keys.map({ ParameterFile(path: path, key: $0) }) {
+                group.addTask { try await DedicatedThread.run { try file.set(to: "new") } }
+            }
+        }
+        #expect(TextFile.read(path) == keys.map { "\($0)=new\n" }.joined())
+    }
+
     /// Write access to the directory gives no access to other files.
     @Test func aPlantedLinkIsNotFollowed() async throws {
         try scratch.write("other", "kept")
