@@ -68,6 +68,12 @@ struct ProofTests {
         #expect(try draft("## Restore\n```sh\n\(code)\n```").commands == nil)
     }
 
+    @Test(arguments: [("Run the build", false), ("Run if needed", true)])
+    func onlyABareOrderLeavesItsHookUnguarded(comment: String, isGuarded: Bool) throws {
+        let result = try draft("## Restore\n1. Run:\n   ```sh\n   # \(comment)\n   make all\n   ```")
+        #expect(result.commands?.contains("its comments mark alternatives") == isGuarded)
+    }
+
     @Test func commentInAnyWordsGuardsItsHook() throws {
         let result = try draft("## Restore\n1. Run:\n   ```sh\n   # leap years\n   make all\n   ```")
         #expect(result.commands?.contains("its comments mark alternatives") == true)

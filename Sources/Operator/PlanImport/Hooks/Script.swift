@@ -179,7 +179,11 @@ struct Script {
             if line.stripped.hasPrefix("#"), comment?.forbids == true { isWarned = true }
             if let comment {
                 if !line.isShellCode { noteFork(at: comment) }
-                if !line.hasPrefix("#!") { obstacles.append(.comments) }
+                // A bare order, such as "# Run smoke tests", confirms the command.
+                let isOrder: Bool =
+                    line.stripped.wholeMatch(of: /# (?:Run|Execute)(?: [a-z]+){1,2}/) != nil && !comment.isBranch
+                    && ![Terms.condition, .negation, "only"].contains(where: comment.has)
+                if !line.hasPrefix("#!"), !isOrder { obstacles.append(.comments) }
             }
             if isWarned || comment?.forbids == true {
                 hasWarnedCommand = true
