@@ -12,6 +12,12 @@ struct WorkloadRestart: ServiceWork {
     func run() async throws(PortError) {
         let changed: KubernetesObject = try await step.changeOnce(patch)
         try await step.waitForRollout(of: changed)
+        guard isInEffect(on: try await step.retrying { () throws(PortError) in try await step.read() }) else {
+            throw PortError(
+                .rejected,
+                "the restart of \(step.resource) was reverted: restart it through the operator or tool that manages it"
+            )
+        }
         step.context.summarize(
             "\(step.resource) \(Workload(changed).desired == 0 ? "has no pods to restart" : "is restarted")"
         )
@@ -19,7 +25,7 @@ struct WorkloadRestart: ServiceWork {
 
     func isDone() async throws(PortError) -> Bool? {
         let object: KubernetesObject = try await step.read()
-        return step.mark.isOn(object) && Workload(object).pendingRollout == nil
+        return step.mark.isOn(object) && isInEffect(on: object) && Workload(object).pendingRollout == nil
     }
 
     func rehearse() async throws(PortError) {
@@ -28,6 +34,12 @@ struct WorkloadRestart: ServiceWork {
 
     private func patch(_ object: KubernetesObject) throws(PortError) -> JSON? {
         try Workload(object).requireRollouts()
-        return ["spec": ["template": ["metadata": ["annotations": [Self.annotation: .text(step.mark.id)]]]]]
+        return change
+    }
+
+    private func isInEffect(on object: KubernetesObject) -> Bool { object.json.applying(change) == object.json }
+
+    private var change: JSON {
+        ["spec": ["template": ["metadata": ["annotations": [Self.annotation: .text(step.mark.id)]]]]]
     }
 }
