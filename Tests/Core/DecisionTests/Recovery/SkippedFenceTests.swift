@@ -43,7 +43,7 @@ import Testing
         #expect(refusal.outcome == .refused && refusal.message.contains("holdfast agents drain a1 --reason … first"))
         _ = cluster.ask(.drain(agent: "a1", reason: "gone"))
         #expect(cluster.ask(Self.skip)?.outcome == .refused, "other controllers may just have granted it one")
-        cluster.run(for: Self.plan.maxHold + .seconds(5))
+        cluster.run(for: Self.plan.maxHold + .seconds(5) + LeaseRenewal.maxAge)
         #expect(cluster.ask(Self.skip)?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(5)) { cluster.deeds.contains { $0.contains("promote") } })
         cluster.revive(agent: "a1")

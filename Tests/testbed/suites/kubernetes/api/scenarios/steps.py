@@ -85,6 +85,10 @@ def a_rollback_never_restores_the_bad_release(site):
     site.manually("rollback web --version 99", status=1, says="no revision 99")
     site.deploy("second")
     site.as_step("rollback web", execution="shop-2", status=1, says="rolled forward again")
+    site.as_step("restart web", execution="shop-3")
+    reverted = {"metadata": {"annotations": {"holdfast/restarted-by": None}}}
+    site.cluster.patch("Deployment", "web", site.namespace, {"spec": {"template": reverted}})
+    site.as_step("restart web", execution="shop-3", attempt=2, status=1, says="was reverted")
 
 
 def a_stuck_rollout_fails_and_can_be_rolled_back(site):
