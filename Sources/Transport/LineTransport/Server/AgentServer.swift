@@ -124,9 +124,9 @@ package final class AgentServer: AgentGateway {
         package var maxUnsentBytes = 8 << 20
         /// Events that may wait for the reader, in total.
         package var maxWaitingEvents = 65_536
-        /// Events of one connection that may wait for the reader: many seconds of a hook's output. Beyond that, its
+        /// Events of one connection that may wait for the reader: some pages of a hook's output. Beyond that, its
         /// reports are not read either.
-        package var maxWaitingEventsPerPeer = 1024
+        package var maxWaitingEventsPerPeer = 64
 
         package init(cluster: String, host: String, port: Int = NetworkAddress.defaultPort) {
             self.cluster = cluster
