@@ -88,7 +88,7 @@
   50.11  people       are paged: Customers can use app1: controller controller1 in beside-controller1 is down or cut off; losing one more controller fences a (flapping: 2 times in 18s)
                        - systemctl start holdfast-controller
   51.79  WORLD        over: freeze the leader for 40s
-  51.79  people       are paged: Customers may be unable to use app1: a is down or cut off; the coordination store does not answer; no decisions possible
+  51.79  people       are paged: Customers may be unable to use app1: a is down, or cut off from b; b is down; and 1 more; no decisions possible
                        - holdfast controllers
   51.79  dns          refuses what controller1 writes: app1.example.com is 192.0.2.2, epoch 2
                        - a record or token of app1.example.com. is no longer what was read

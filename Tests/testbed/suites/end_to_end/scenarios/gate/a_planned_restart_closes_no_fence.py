@@ -29,8 +29,9 @@ def only_threads_that_renew_outrank_their_unit(testbed: World) -> None:
         expect(len(threads) > 1, f"{name} has several threads: {threads}")
         return sorted((thread, int(nice)) for nice, thread in threads if int(nice) != os.getpriority(os.PRIO_PROCESS, process))
 
-    expect(not (found := raised(CONTROLLER)), f"no thread of the controller is raised: {found}")
     # A thread that one of the two starts inherits its name and priority, until its blocking call returns or libdispatch resets it.
+    wait_for("only one group of the controller's event loops to be raised",
+             lambda: len(groups := {name.partition("#")[0] for name, _ in raised(CONTROLLER)}) == 1 and min(groups).startswith("NIO-ELT"))
     wait_for("only hf-fence and hf-lease to be raised", lambda: raised(EAST.agents[0]) == [("hf-fence", -20), ("hf-lease", -20)])
 
 
