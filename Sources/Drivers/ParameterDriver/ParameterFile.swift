@@ -13,16 +13,14 @@ struct ParameterFile: ParameterPlace {
     func defect() -> String? { PortError.reason { _ = try read() } }
 
     /// The file keeps its other contents, its owner and its permissions.
-    func set(to value: String) throws(PortError) {
+    func set(to value: String) async throws(PortError) {
         // Parallel steps may set different keys. The file is replaced, so the lock is on its directory.
         let directory: Int32 = openDirectory()
         defer { if directory >= 0 { close(directory) } }
-        let deadline: ContinuousClock.Instant = .now + .seconds(10)
-        while flock(directory, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK {
-            guard .now < deadline else {
-                throw PortError(.unavailable, "another process keeps the directory of \(path) locked: see lslocks")
-            }
-            usleep(5000)
+        let context: StepContext = StepContext(path) { _ in }
+        try await context.wait(.api, within: .seconds(60)) { () throws(PortError) -> String? in
+            let isTaken: Bool = flock(directory, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
+            return isTaken ? "another process has locked the directory of \(path): see lslocks" : nil
         }
         try write(value)
     }

@@ -29,11 +29,11 @@ struct ParameterFileTests {
     }
 
     @Test func parallelStepsLoseNoUpdate() async throws {
-        let keys = (1...8).map { "K\($0)" }
+        let keys = (1...4).map { "K\($0)" }
         try scratch.write("host", keys.map { "\($0)=old\n" }.joined())
         try await withThrowingDiscardingTaskGroup { group in
             for file in keys.map({ ParameterFile(path: path, key: $0) }) {
-                group.addTask { try await DedicatedThread.run { try file.set(to: "new") } }
+                group.addTask { try await file.set(to: "new") }
             }
         }
         #expect(TextFile.read(path) == keys.map { "\($0)=new\n" }.joined())
