@@ -1,6 +1,6 @@
 import Domain
 
-/// Finds a secret that a shell, a URL, JSON or SQL has escaped, which leaves it readable.
+/// Finds a secret that a shell, a URL, JSON, SQL or XML has escaped, which leaves it readable.
 ///
 /// Programs disagree on which characters to escape, so each character may have any of its spellings.
 struct SecretPattern: Sendable {
@@ -38,7 +38,9 @@ struct SecretPattern: Sendable {
         if scalar.isASCII, Character(scalar).isLetter || Character(scalar).isNumber { return [plain, "\\" + plain] }
         var spellings: [String] = [plain, "\\" + plain] + special[scalar, default: []]
         spellings.append(plain.utf8.map { "\\" + digits($0, count: 3, radix: 8) }.joined())
+        spellings += ["&#\(scalar.value);", "&#0\(scalar.value);"]
         for uppercase in [false, true] {
+            spellings.append("&#x\(String(scalar.value, radix: 16, uppercase: uppercase));")
             spellings.append(plain.utf8.map { "%" + digits($0, count: 2, uppercase: uppercase) }.joined())
             spellings.append(plain.utf8.map { "\\x" + digits($0, count: 2, uppercase: uppercase) }.joined())
             spellings.append(plain.utf16.map { "\\u" + digits($0, count: 4, uppercase: uppercase) }.joined())
@@ -55,7 +57,7 @@ struct SecretPattern: Sendable {
     }
 
     private static let special: [Unicode.Scalar: [String]] = [
-        "'": [#"'\''"#, #"'"'"'"#, "''", "&apos;", "&#39;", "&#x27;"], "\"": ["\"\"", "&quot;", "&#34;"],
+        "'": [#"'\''"#, #"'"'"'"#, "''", "&apos;"], "\"": ["\"\"", "&quot;"],
         " ": ["+"], "&": ["&amp;"], "<": ["&lt;"], ">": ["&gt;"],
     ]
 }

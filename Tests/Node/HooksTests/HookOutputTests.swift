@@ -65,6 +65,7 @@ struct HookOutputTests {
             "%24a%27b%20%20%5C%C3%A9%26", "$a'b++%5c%c3%a9%26", #"$a&apos;b  \é&amp;"#, #"$a\'b  \\\xc3\xa9&"#,
         ]
         for form in forms { #expect(mask.shown("x=\(form) $a'b") == "x=<secret> $a'b") }
+        #expect(SecretMask(["aä🔑'/"]).shown("a&#228;&#x1F511;&#039;&#x2f;") == "<secret>")
         #expect(SecretMask(["Ab-1"]).shown(#"[[ x != \A\b\-\1 ]]"#) == "[[ x != <secret> ]]")
         #expect(SecretMask([#"a"é"#]).shown(#"a\\\"\\u00e9"#) == "<secret>")
     }

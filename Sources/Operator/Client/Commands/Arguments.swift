@@ -66,7 +66,7 @@ package struct ReasonOptions: ParsableArguments, Sendable {
 
 /// The values for the inputs of a scenario or a question.
 package struct InputOptions: ParsableArguments, Sendable {
-    private struct Assignment: ExpressibleByArgument {
+    private struct Assignment {
         let name: String
         let value: String
 
@@ -78,14 +78,20 @@ package struct InputOptions: ParsableArguments, Sendable {
     }
 
     @Option(help: ArgumentHelp("A value that the plan asks for; may be repeated.", valueName: "name=value"))
-    private var input: [Assignment] = []
+    private var input: [String] = []
+
+    private var assignments: [Assignment] { input.compactMap(Assignment.init) }
 
     package init() {}
 
-    package var values: [String: String] { Dictionary(input.map { ($0.name, $0.value) }) { $1 } }
+    package var values: [String: String] { Dictionary(assignments.map { ($0.name, $0.value) }) { $1 } }
 
     package func validate() throws {
-        guard let repeated = input.first(where: { values[$0.name] != $0.value }) else { return }
+        // The error does not quote the argument, which may hold a secret.
+        guard assignments.count == input.count else {
+            throw ValidationError("an --input has no name; write --input name=value")
+        }
+        guard let repeated = assignments.first(where: { values[$0.name] != $0.value }) else { return }
         throw ValidationError("--input \(repeated.name) is given twice; remove one")
     }
 }
