@@ -50,6 +50,16 @@ final class Inbox<Event: Sendable>: Sendable {
         return mayReadOn
     }
 
+    /// Adds an event that may be dropped instead, so its source never has to stop reading.
+    func offer(_ event: Event, bytes: Int, from source: ConnectionID, for resuming: any ReadResuming) {
+        let isFirst: Bool = state.withLock { state in
+            guard !state.isFinished else { return false }
+            state.queue.offer(event, bytes: bytes, from: source)
+            return state.gathering.insert(ObjectIdentifier(resuming)).inserted
+        }
+        if isFirst { resuming.soon { self.deliver(for: resuming) } }
+    }
+
     private func deliver(for source: any ReadResuming) {
         let delivery = state.withLock { state in
             state.gathering.remove(ObjectIdentifier(source))
@@ -135,6 +145,7 @@ struct InboxQueue<Event> {
     private var slots: [Slot] = []
     private var newestReports: [ConnectionID: Int] = [:]
     private var counts: [ConnectionID: Int] = [:]
+    private var offeredBytes: [ConnectionID: Int] = [:]
     private(set) var count = 0
 
     init(capacity: Int, capacityPerSource: Int) {
@@ -159,12 +170,21 @@ struct InboxQueue<Event> {
         if slots.count > 2 * count + Self.slack { compact() }
     }
 
+    /// Adds an event without using up its source's capacity. It is dropped if too much of its kind waits already.
+    mutating func offer(_ event: Event, bytes: Int, from source: ConnectionID) {
+        guard count < capacity / 2, offeredBytes[source, default: 0] < Self.maxOfferedBytes else { return }
+        slots.append(Slot(source: source, event: event))
+        count += 1
+        offeredBytes[source, default: 0] += bytes + MemoryLayout<Slot>.stride
+    }
+
     /// Removes all events, and returns them in order.
     mutating func takeAll() -> [Event] {
         let events = slots.compactMap(\.event)
         slots.removeAll(keepingCapacity: true)
         newestReports.removeAll(keepingCapacity: true)
         counts.removeAll(keepingCapacity: true)
+        offeredBytes = [:]
         count = 0
         return events
     }
@@ -187,5 +207,7 @@ struct InboxQueue<Event> {
         slots = kept
     }
 
+    /// Per source: the whole streamed output of several hooks.
+    private static var maxOfferedBytes: Int { 1 << 20 }
     private static var slack: Int { 64 }
 }

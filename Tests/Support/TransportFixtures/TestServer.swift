@@ -90,6 +90,9 @@ enum Line {
     static func output(_ text: String) -> String {
         #"{"hookOutput":{"key":{"execution":"e","step":"s","attempt":1},"text":"\#(text)"}}"#
     }
+    static func status(printing text: String) -> String {
+        #"{"hookStatus":{"key":{"execution":"e","step":"s","attempt":1},"running":{},"printed":["\#(text)"]}}"#
+    }
     static func chunk(_ text: String) -> String {
         #"{"chunk":{"request":"1","number":1,"last":true,"text":"\#(text)"}}"#
     }

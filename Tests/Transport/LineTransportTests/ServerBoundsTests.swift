@@ -153,12 +153,12 @@ struct ServerBoundsTests {
     @Test func floodingAgentDoesNotHoldUpTheOthers() async throws {
         try await TestServer.run(in: cluster, hasReader: false) { test in
             let flooding = try await test.connect(cluster.issue(.agent))
-            let text = String(repeating: "x", count: 8000)
-            let count = 300
+            let text = String(repeating: "x", count: 2000)
+            let count = 1200
             flooding.send(Line.hello)
-            for number in 0..<20 { flooding.send(Line.output("\(number) \(text)")) }
+            for number in 0..<20 { flooding.send(Line.status(printing: "\(number) \(text)")) }
             try await flooding.roundTrip(1)
-            for number in 20..<count { flooding.send(Line.output("\(number) \(text)")) }
+            for number in 20..<count { flooding.send(Line.status(printing: "\(number) \(text)")) }
             let other = try await test.connect(cluster.issue(.agent(region: "us-west-2", id: "west-1")))
             other.send(Line.hello)
             other.send(Line.report(1))
@@ -170,6 +170,21 @@ struct ServerBoundsTests {
             #expect((20...64).contains(test.outputs.count))
             try await test.read { _ in test.outputs.count == count }
             #expect(test.outputs == (0..<count).map { "\($0)" })
+        }
+    }
+
+    @Test func outputOfAHookIsShedSoThatReportsAreStillRead() async throws {
+        try await TestServer.run(in: cluster, hasReader: false) { test in
+            let agent = try await test.connect(cluster.issue(.agent))
+            let text = String(repeating: "x", count: 8000)
+            agent.send(Line.hello)
+            for number in 0..<200 { agent.send(Line.output("\(number) \(text)")) }
+            agent.send(Line.report(1))
+            try await agent.roundTrip(1)
+            try await test.read { _ in test.reports == [1] }
+            #expect((100..<200).contains(test.outputs.count))
+            agent.send(Line.output("later"))
+            try await test.read { _ in test.outputs.last == "later" }
         }
     }
 
@@ -209,8 +224,12 @@ extension TestServer {
     /// The first words of the outputs that were received.
     fileprivate var outputs: [String] {
         events.all.compactMap {
-            guard case .received(let received) = $0, case .hookOutput(let output) = received.message else { return nil }
-            return String(output.text.prefix { $0 != " " })
+            guard case .received(let received) = $0 else { return nil }
+            switch received.message {
+            case .hookOutput(let output): return String(output.text.prefix { $0 != " " })
+            case .hookStatus(let status): return String(status.printed.joined().prefix { $0 != " " })
+            default: return nil
+            }
         }
     }
 }

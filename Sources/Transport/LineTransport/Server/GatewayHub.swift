@@ -102,6 +102,7 @@ extension GatewayHub {
 
     func deliver(_ message: AgentMessage, from peer: AgentPeer, at time: Instant) -> Delivery {
         let event: Queued = .event(peer.received(message, at: time))
+        if case .hookOutput(let output) = message { return offer(event, bytes: output.text.utf8.count, from: peer) }
         guard case .report(let report) = message else { return deliver(event, nil, from: peer) }
         let arrival = ReportArrival(agent: peer.agent, process: report.process, number: report.number, at: time)
         return deliver(event, arrival, from: peer)
@@ -122,6 +123,15 @@ extension GatewayHub {
             }
             let mayReadOn: Bool = inbox.push(event, from: peer.connection, isReport: report != nil, for: peer.loop)
             return .delivered(mayReadOn: mayReadOn, answer: answer)
+        }
+    }
+
+    /// Live output must not hold up the reports behind it. A hook's final status repeats the last lines.
+    private func offer(_ event: Queued, bytes: Int, from peer: AgentPeer) -> Delivery {
+        state.withLock { state in
+            guard state.agents.isCurrent(peer) else { return .replaced }
+            inbox.offer(event, bytes: bytes, from: peer.connection, for: peer.loop)
+            return .delivered(mayReadOn: true, answer: nil)
         }
     }
 
