@@ -27,9 +27,6 @@ extension Controller {
         case .inspect(let request):
             let work = StepWork(ports: ports, part: part(of: request), isStandalone: settings.isStandalone)
             begin { $0.handle(.stepInspected(request.key, await work.inspect(request))) }
-        // They would time out and blame the name server. Both are periodic, and lasting overload fails `holdfast ready`.
-        case .observeDNS where isStarved: break
-        case .measureDNSClock(let task) where isStarved && !task.isBeforeMove: break
         case .observeDNS(let task):
             begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).observe(), isAfterRepair: false)) }
         case .repairDNS(let task): begin { await $0.repair(task) }

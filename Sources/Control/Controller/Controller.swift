@@ -147,7 +147,7 @@ package actor Controller {
 
     /// Whether it is so short of CPU time that its own requests may time out. Renewals show that sooner than the
     /// average load does.
-    var isStarved: Bool {
+    private var isStarved: Bool {
         meter.load == .overloaded || meter.utilization > 0.15 && ports.time.now.instant < renewedAt + .seconds(10)
     }
 
@@ -182,6 +182,7 @@ package actor Controller {
 
     private func runTicks() async throws {
         var known: StoreProbe?
+        var wasStarved: Bool = false
         while true {
             if let probe = ports.store.probe, probe != known {
                 known = probe
@@ -191,6 +192,11 @@ package actor Controller {
             if meter.sample(at: began) {
                 logger.notice("load changed", metadata: ["load": "\(meter.load.rawValue)"])
                 handle(.loadChanged(meter.load))
+            }
+            if isStarved != wasStarved {
+                wasStarved.toggle()
+                ports.store.setStarved(wasStarved)
+                handle(.starvationChanged(wasStarved))
             }
             handle(.ticked)
             ports.supervisor.loopRan()
@@ -204,6 +210,11 @@ package actor Controller {
                 handle(.ticked)
             }
             try await ports.time.sleep(until: next)
+            // After a freeze, everything seems silent until the reports and the store's answers have been read.
+            if ports.time.now.instant > next + .seconds(10) {
+                ports.supervisor.loopRan()
+                try await ports.time.sleep(until: ports.time.now.instant + .seconds(1))
+            }
         }
     }
 

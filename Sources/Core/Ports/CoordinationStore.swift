@@ -27,6 +27,9 @@ package protocol CoordinationStore: Sendable {
     /// store has no such deadline.
     var campaignDelay: Duration? { get }
 
+    /// Tells the store whether this process is so short of CPU time that its timeouts say nothing about the store.
+    func setStarved(_ isStarved: Bool)
+
     /// Gives leadership up.
     func resign(_ process: ControllerProcess, term: Term) async throws(PortError)
 
@@ -109,6 +112,7 @@ package protocol CoordinationStore: Sendable {
 extension CoordinationStore {
     package var silence: Duration { .zero }
     package var campaignDelay: Duration? { nil }
+    package func setStarved(_ isStarved: Bool) {}
     package var upkeep: StoreUpkeep? { nil }
     package var probe: StoreProbe? { nil }
 }

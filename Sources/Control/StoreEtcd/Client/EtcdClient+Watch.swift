@@ -48,7 +48,7 @@ extension EtcdClient {
     ) async throws(EtcdFailure) -> WebStream {
         let request = question(endpoint, "watch", body, token, keepsConnection: false)
         let stream: WebStream
-        do { stream = try await web.open(request, within: Self.defaultRequestTimeout) } catch {
+        do { stream = try await web.open(request, within: extended(Self.defaultRequestTimeout)) } catch {
             throw .notDone("\(endpoint): \(error.message)")
         }
         guard stream.status != 200 else { return stream }

@@ -36,6 +36,7 @@ final class EtcdClient: Sendable {
         /// In-flight token requests, by member.
         var renewals: [String: TokenRenewal] = [:]
         var cluster: Int64?
+        var isStarved: Bool = false
     }
 
     let settings: EtcdSettings
@@ -58,6 +59,10 @@ final class EtcdClient: Sendable {
             throw Self.unusable(error)
         }
     }
+
+    /// A timeout or a polling interval, which is longer while this process lacks CPU time. Each timeout costs a TLS
+    /// handshake, which would make the next request time out too.
+    func extended(_ duration: Duration) -> Duration { state.withLock { $0.isStarved } ? duration * 5 : duration }
 
     /// Closes the pooled connections.
     func close() { web.close() }
@@ -94,7 +99,7 @@ final class EtcdClient: Sendable {
             body: body,
             trust: trust,
             // Three round trips of 150 ms and some margin: a member in a dead region must not hold up the others.
-            connectLimit: timeLimit / 2,
+            connectLimit: extended(timeLimit / 2),
             maxBodySize: Self.maxResponseSize,
             keepsConnection: keepsConnection
         )
@@ -222,7 +227,7 @@ extension EtcdClient {
     {
         let response: WebResponse
         do throws(WebFailure) {
-            response = try await web.ask(request, within: limit)
+            response = try await web.ask(request, within: extended(limit))
         } catch {
             let message = "\(endpoint): \(error.message)"
             throw error.mayHaveArrived ? .unanswered(message) : .notDone(message)

@@ -76,7 +76,7 @@ struct MemberProber {
         let isWrong = endpoint.metrics?.overuse != nil || !disconnectedPeers(of: endpoint).isEmpty
         if isWrong || endpoint.metricsDue <= time.now.instant {
             endpoint.metrics = await client.metrics(at: endpoint.url)
-            endpoint.metricsDue = time.now.instant + endpoint.metricsEvery
+            endpoint.metricsDue = time.now.instant + client.extended(endpoint.metricsEvery)
         }
         return endpoint
     }
@@ -199,7 +199,8 @@ extension EtcdCoordinationStore {
             )
             warm.withLock { $0.probe = probe }
             let isWell = probe.members.allSatisfy { $0.state == .healthy }
-            try await time.sleep(until: time.now.instant + (isWell ? Self.probeEvery : Self.probeEveryWhileWrong))
+            let interval: Duration = isWell ? Self.probeEvery : Self.probeEveryWhileWrong
+            try await time.sleep(until: time.now.instant + client.extended(interval))
         }
     }
 

@@ -146,7 +146,7 @@ extension EtcdCoordinationStore {
     private func detectLag() async throws(PortError) {
         while true {
             let newest = warm.withLock { $0.image.newest }
-            do { try await time.sleep(until: time.now.instant + Self.maxLag) } catch {
+            do { try await time.sleep(until: time.now.instant + client.extended(Self.maxLag)) } catch {
                 throw PortError(.unavailable, "the store is stopping")
             }
             guard warm.withLock({ $0.watched }) >= newest else {

@@ -379,12 +379,18 @@ extension EtcdCoordinationStore {
         warm.withLock { $0.campaignedAt = time.now.instant }
         let (image, sign) = warm.withLock { ($0.image, $0.sign) }
         guard isAnotherLeading(process, image.state) else { return try await perform(.campaign(process)).answer }
-        if sign.seen.duration(to: time.now.instant) >= leaderSilence { return try await takeOver(process, on: image) }
-        if silence >= Self.maxPollInterval { _ = try await readState() }
+        // A starved process sees heartbeats late, but a leader that has lost its session is gone.
+        let snapshot: CoordinationSnapshot = image.state.snapshot
+        let hasSession: Bool = snapshot.leader.flatMap { snapshot.publications[$0] } != nil
+        let limit: Duration = hasSession ? client.extended(leaderSilence) : leaderSilence
+        if sign.seen.duration(to: time.now.instant) >= limit { return try await takeOver(process, on: image) }
+        if silence >= client.extended(Self.maxPollInterval) { _ = try await readState() }
         return nil
     }
 
     package var silence: Duration { warm.withLock { $0.heardAt }.duration(to: time.now.instant) }
+
+    package func setStarved(_ isStarved: Bool) { client.state.withLock { $0.isStarved = isStarved } }
 
     package func resign(_ process: ControllerProcess, term: Term) async throws(PortError) {
         warm.withLock { $0.campaignedAt = nil }

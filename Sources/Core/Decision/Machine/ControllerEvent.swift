@@ -23,6 +23,8 @@ extension ControllerMachine {
         /// A report has arrived while an earlier one was still waiting.
         case reportWaits(AgentID, since: Instant)
         case loadChanged(ControllerLoad)
+        /// Whether this process is so short of CPU time that its own requests may time out.
+        case starvationChanged(Bool)
         indirect case asked(RequestNumber, by: OperatorName, OperatorCommand, key: IdempotencyKey? = nil)
         /// An operator's plan, already parsed.
         indirect case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: IdempotencyKey? = nil)
@@ -82,7 +84,7 @@ extension ControllerMachine.Event {
             .agentMessageReceived, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen,
             .dnsAdopted, .resumeRequested, .secretsGiven,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
-            .storeProbed, .storeTidied, .certificateShown, .ownCertificatesChecked, .loadChanged,
+            .storeProbed, .storeTidied, .certificateShown, .ownCertificatesChecked, .loadChanged, .starvationChanged,
             .notifiedWithoutQuorum, .notificationEnded, .stopRequested, .left, .forgotten:
             false
         }

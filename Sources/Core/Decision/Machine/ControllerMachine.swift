@@ -70,6 +70,7 @@ package struct ControllerMachine: Sendable {
         case .leasesRenewed(let renewal): monitoring(.leasesRenewed(renewal))
         case .reportWaits(let agent, let time): monitoring(.reportWaits(agent, since: time))
         case .loadChanged(let load): monitoring(.loadChanged(load))
+        case .starvationChanged(let isStarved): monitoring(.starvationChanged(isStarved))
         case .storeAnswered(let age): monitoring(.storeAnswered(ago: age))
         case .storeFailed(let reason): monitoring(.storeFailed(reason))
         case .storeProbed(let probe): monitoring(.storeProbed(probe))

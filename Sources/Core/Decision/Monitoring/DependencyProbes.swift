@@ -6,6 +6,7 @@ extension Monitoring {
     mutating func probeDependencies() {
         for need in needs.takeDue(in: cluster, at: now.instant) {
             switch need {
+            case .dns where health.isStarved: postpone(need)
             case .dns(let application, let id):
                 guard let state = cluster.applications[application], let group = state.plan.dnsGroup(id) else {
                     continue
@@ -23,9 +24,14 @@ extension Monitoring {
         }
     }
 
+    private mutating func postpone(_ need: DependencyProbes.Need) {
+        needs.reschedule(need, to: now.instant + .seconds(10))
+    }
+
     mutating func noteClock(_ reading: DNSClockReading, of task: DNSTask) {
         guard cluster.applications[task.application]?.builtPlan.dnsGroup(task.group.id) == task.group else { return }
         let need = DependencyProbes.Need.dns(task.application, task.group.id)
+        guard !health.isStarved || task.isBeforeMove || reading != .unseen else { return postpone(need) }
         // A controller that is cut off from the store too learns nothing about the name server.
         guard reading != .unseen || !isStoreSilent(at: now) else {
             return needs.reschedule(need, to: now.instant + DependencyProbes.intervalWhileFailing)

@@ -19,6 +19,7 @@ struct Monitoring: Layer {
         case leasesRenewed(LeaseRenewal)
         case reportWaits(AgentID, since: Instant)
         case loadChanged(ControllerLoad)
+        case starvationChanged(Bool)
         case storeAnswered(ago: Duration)
         case storeFailed(String)
         case storeProbed(StoreProbe)
@@ -100,6 +101,7 @@ struct Monitoring: Layer {
         case .leasesRenewed(let renewal): note(renewal)
         case .reportWaits(let agent, let time): agents.noteUnreadReport(of: agent, at: time)
         case .loadChanged(let load): health.load = load
+        case .starvationChanged(let isStarved): health.isStarved = isStarved
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .storeProbed(let probe): health.note(probe)

@@ -10,6 +10,8 @@ struct OwnHealth: Sendable {
     fileprivate var stall: (position: JournalPosition, since: Instant)?
     fileprivate var expiring: [ExpiringCertificate]?
     var load: ControllerLoad = .normal
+    /// Periodic DNS probes would time out, and blame the name server.
+    var isStarved: Bool = false
 
     mutating func note(_ probe: StoreProbe) { self.probe = probe }
 

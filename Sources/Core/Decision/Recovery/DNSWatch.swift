@@ -8,7 +8,7 @@ extension Recovery {
             guard let state = cluster.applications[application], isQuiet(state) else { continue }
             for group in state.plan.dns where state.adoptedDNS.contains(group.id) {
                 let key = DNSWatch.Key(application: application, group: group.id)
-                guard dnsWatch.isDue(key, at: now.instant) else { continue }
+                guard dnsWatch.isDue(key, at: now.instant), !monitoring.health.isStarved else { continue }
                 emitNow(.observeDNS(state.dnsTask(for: group)))
             }
         }
@@ -51,6 +51,7 @@ extension Recovery {
                 advice: mayBeAdopted
                     ? ["to correct it: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
             )
+        case .unseen where monitoring.health.isStarved: break
         case .unseen(let reason):
             // The name server may have been lost with a region, which the page should name.
             guard dnsWatch.noteLostAnswer(key), !alerting.diagnosis.isPending(for: state) else { return }

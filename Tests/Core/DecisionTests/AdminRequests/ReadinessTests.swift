@@ -36,6 +36,16 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(31)) { cluster.pages.last?.severity == .resolved })
     }
 
+    @Test func aStarvedControllerDoesNotBlameTheNameServerAndProbesItSoonAfterwards() throws {
+        let cluster = Self.cluster()
+        cluster.handle(.starvationChanged(true))
+        cluster.dnsKey = .unseen
+        cluster.run(for: .seconds(400))
+        #expect(cluster.pages.isEmpty)
+        cluster.handle(.starvationChanged(false))
+        _ = try #require(cluster.run(atMost: .seconds(90)) { !cluster.pages.isEmpty })
+    }
+
     @Test func aMinuteOfSilenceIsPagedButNotOneLostAnswer() throws {
         let cluster = Self.cluster()
         cluster.dnsKey = .unseen

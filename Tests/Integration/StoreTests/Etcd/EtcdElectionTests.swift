@@ -67,6 +67,21 @@ import Testing
         }
     }
 
+    @Test func aStarvedFollowerWaitsLongerForALeaderWithASession() async throws {
+        try await withTwo { first, second, clock throws in
+            let one = try await first.register("c1", at: .somewhere).process
+            let two = try await second.register("c2", at: .somewhere).process
+            #expect(try await first.campaign(one) == 1)
+            try await first.publish(Publication(number: 1, opinions: []), by: one)
+            try await sees(second, asMuchAs: first)
+            second.setStarved(true)
+            clock.advance(by: .seconds(3))
+            #expect(try await second.campaign(two) == nil)
+            second.setStarved(false)
+            #expect(try await second.campaign(two) == 2)
+        }
+    }
+
     @Test func aBusyLeaderStaysAndOneThatHangsIsReplaced() async throws {
         try await withTwo { first, second, clock throws in
             let one = try await first.register("c1", at: .somewhere).process
