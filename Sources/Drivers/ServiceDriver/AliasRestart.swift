@@ -14,7 +14,9 @@ struct AliasRestart: AWSWork {
     var title: String { "\(client.function.name):\(alias)" }
 
     func perform() async throws(AWSFailure) {
-        guard try await inspect() != true else { return }
+        if let done = try await restarted() {
+            return try await client.waitForTraffic(on: done.version, of: alias, context)
+        }
         try await preflight()
         // Lambda publishes nothing unless something has changed.
         try await latest.perform()
@@ -25,13 +27,20 @@ struct AliasRestart: AWSWork {
         target.version = published.version
         do throws(AWSFailure) { target = try await client.ask { $0.leading(alias: alias, to: target) } } catch {
             // The first response may have been lost.
-            guard try await inspect() == true else { throw error }
+            guard try await restarted() != nil else { throw error }
         }
+        try await client.waitForTraffic(on: published.version, of: alias, context)
         context.summarize("\(title) is version \(target.version), a copy of \(live.version)")
     }
 
     func inspect() async throws(AWSFailure) -> Bool? {
-        try await live().version.environment?.variables?[FunctionRestart.variable] == context.mark
+        try await restarted()?.weightedVersions.isEmpty ?? false
+    }
+
+    /// The alias, if it points at the version that this step has published.
+    private func restarted() async throws(AWSFailure) -> LambdaFunction.Alias? {
+        let (target, live): (LambdaFunction.Alias, Version) = try await live()
+        return live.environment?.variables?[FunctionRestart.variable] == context.mark ? target : nil
     }
 
     func preflight() async throws(AWSFailure) {
@@ -39,8 +48,8 @@ struct AliasRestart: AWSWork {
         guard target.routing?.weights?.isEmpty != false, Int(target.version) != nil else {
             throw AWSFailure("point the alias at a single published version first")
         }
-        _ = try await unpublished(sameAs: live)
         try await latest.preflight()
+        _ = try await unpublished(sameAs: live)
     }
 
     private var latest: FunctionRestart { FunctionRestart(client: client, context: context) }

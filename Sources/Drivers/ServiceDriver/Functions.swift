@@ -22,6 +22,15 @@ struct FunctionClient: Sendable {
         }
         return try LambdaFunction.read(body)
     }
+
+    /// With provisioned concurrency, Lambda keeps calls on the former version until the new one is warm.
+    func waitForTraffic(on version: String, of alias: String, _ context: StepContext) async throws(AWSFailure) {
+        try await context.wait(.api) { () async throws(AWSFailure) in
+            let current: LambdaFunction.Alias = try await ask { $0.reading(alias: alias) }
+            guard current.version == version else { return "the alias points at version \(current.version)" }
+            return current.weightedVersions.first.map { "version \($0) still gets calls" }
+        }
+    }
 }
 
 /// Restarts a Lambda function, so that it reads its settings again: by one more environment variable, beside its own.
@@ -106,7 +115,10 @@ struct FunctionRollback: AWSWork {
 
     func perform() async throws(AWSFailure) {
         let present = try await currentAlias()
-        guard !isMarked(present) else { return report(present) }
+        guard !isMarked(present) else {
+            try await client.waitForTraffic(on: present.version, of: alias, context)
+            return report(present)
+        }
         let (version, hasSameCode): (String, Bool) =
             if let wanted = context.settings["version"] { (wanted, false) } else { try await previous(of: present) }
         if let delay = try await startDelay(of: version) { context.print(delay) }
@@ -115,7 +127,7 @@ struct FunctionRollback: AWSWork {
         // The version that a drill leaves when it rolls forward again is not bad.
         let isForward = Int(version) ?? 0 > Int(present.version) ?? .max
         // An alias's description holds at most 256 characters.
-        let bad = (isForward ? [] : [present.version]) + rolledBack(present)
+        let bad = (isForward ? [] : present.canaries + [present.version]) + rolledBack(present)
         change.description =
             "\(mark)from version \(bad.filter { $0 != version }.prefix(12).joined(separator: ", "))"
         // All calls go to that one version.
@@ -126,13 +138,15 @@ struct FunctionRollback: AWSWork {
             // It may have been done although the answer was lost.
             guard isMarked(try await currentAlias()) else { throw error }
         }
+        try await client.waitForTraffic(on: version, of: alias, context)
         report(change, hasSameCode ? ", which has the same code as version \(present.version)" : "")
     }
 
     func inspect() async throws(AWSFailure) -> Bool? {
         let present = try await currentAlias()
-        if isMarked(present) { report(present) }
-        return isMarked(present)
+        guard isMarked(present), present.weightedVersions.isEmpty else { return false }
+        report(present)
+        return true
     }
 
     func preflight() async throws(AWSFailure) {
@@ -162,13 +176,14 @@ struct FunctionRollback: AWSWork {
     }
 
     /// The newest version that is older than the present one, and is another release than that and those rolled back.
-    /// Without one, a copy of the present release at least restarts the function.
+    /// Without one, a copy of the present release at least restarts the function. A canary is simply ended.
     private func previous(of alias: LambdaFunction.Alias) async throws(AWSFailure) -> (
         version: String, hasSameCode: Bool
     ) {
         guard let present = Int(alias.version) else {
             throw AWSFailure("the alias leads to \(alias.version), which has no version before it: publish versions")
         }
+        guard alias.canaries.isEmpty else { return (alias.version, false) }
         let bad = rolledBack(alias)
         var versions: [Version] = []
         var marker: String?
@@ -209,12 +224,19 @@ struct FunctionRollback: AWSWork {
     }
 }
 
+extension LambdaFunction.Alias {
+    /// Newer versions that get a share of the calls.
+    fileprivate var canaries: [String] { weightedVersions.filter { Int($0) ?? 0 > Int(version) ?? .max } }
+}
+
 extension LambdaFunction.Versions.Version {
     /// `$LATEST` comes after all others.
     fileprivate var number: Int { Int(version) ?? .max }
 
     /// Its code and configuration, without what a restart changes.
     var release: Self {
+        // Variables that cannot be decrypted may differ.
+        if let environment, environment.variables == nil { return self }
         var release: Self = self
         (release.version, release.revision) = ("", nil)
         release.environment?.variables?[FunctionRestart.variable] = nil

@@ -69,6 +69,9 @@ package struct LambdaFunction: Hashable, Sendable {
         /// Further versions, with the share of the calls that each gets.
         package var routing: Routing?
 
+        /// The further versions that get calls.
+        package var weightedVersions: [String] { (routing?.weights ?? [:]).filter { $0.value > 0 }.keys.sorted() }
+
         package struct Routing: Hashable, Sendable, Codable {
             package var weights: [String: Double]?
 

@@ -12,6 +12,7 @@ class Lambda:
         self.latest, self.alias = self.versions[-1], {"FunctionVersion": str(len(releases))}
         #: The last update of $LATEST, and the states of versions that are not simply active.
         self.update, self.states = Transition("lambda update", "Successful"), {}
+        self.former = Transition("lambda alias", "")
         t.aws.services["lambda"] = self
         t.services = {"api": {"lambda": {"function": "api", "alias": "live", "publish": True}}}
 
@@ -22,10 +23,13 @@ class Lambda:
         return self.states[version].poll() if version in self.states else "Active"
 
     def GetAlias(self, **_):
-        return self.alias
+        # With provisioned concurrency, the former version serves until the new one is warm.
+        former = self.former.poll()
+        return self.alias | ({"RoutingConfig": {"AdditionalVersionWeights": {former: 1.0}}} if former else {})
 
     def UpdateAlias(self, FunctionName, **alias):
         assert self.state(alias["FunctionVersion"]) != "Pending"
+        self.former = Transition("lambda alias", self.alias["FunctionVersion"], "")
         self.alias = alias
         return alias
 
@@ -67,6 +71,28 @@ def a_rollback_skips_copies_of_a_release_that_was_rolled_back(t):
     function = Lambda(t, "good", "bad", "bad", "worse")
     function.alias["Description"] = "rolled back by Holdfast (shop-1/back) from version 3"
     t.service("rollback", "api", says="version=1")
+
+
+@case(("rollback",), ("restart",))
+def a_step_ends_only_when_the_former_version_gets_no_calls(t, verb):
+    function = Lambda(t, "good", "bad")
+    t.service(verb, "api")
+    assert not function.former.future
+
+
+@case()
+def a_rollback_during_a_canary_ends_only_the_canary(t):
+    function = Lambda(t, "old", "good", "bad")
+    function.alias = {"FunctionVersion": "2", "RoutingConfig": {"AdditionalVersionWeights": {"3": 0.1}}}
+    t.service("rollback", "api", says="version=2")
+    assert function.alias["Description"].endswith("from version 3")
+
+
+@case()
+def unreadable_variables_are_not_taken_to_be_the_same(t):
+    for version in Lambda(t, "old", "new right", "new wrong").versions:
+        version["Environment"] = {"Error": {"ErrorCode": "AccessDeniedException"}}
+    t.service("rollback", "api", says="version=2")
 
 
 @case()
