@@ -63,7 +63,10 @@ package struct ContentClient: Sendable {
         var response: [UInt8] = []
         for _ in 0..<Self.maxTries {
             response = try await ask(request, within: limit).body
-            if !S3VersionPage.isError(response) { return response }
+            if S3Upload.tag(ofCopy: response) != nil { return response }
+        }
+        guard S3VersionPage.isError(response) else {
+            throw AWSFailure("the response ended before its result", isTransient: true)
         }
         throw AWSFailure(status: 200, response, region: nil, from: bucket)
     }

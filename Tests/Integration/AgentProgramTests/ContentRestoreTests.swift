@@ -213,6 +213,13 @@ struct ContentRestoreTests {
         #expect(done.status == 0 && done.output.contains("::output restored=30\n"), "\(done.output)")
     }
 
+    @Test func aCopyWithoutAResultIsRepeated() throws {
+        try damage(4)
+        try agent.aws.disturb("cut \(name)", 2)
+        #expect(try agent.run(services, restore + ["--since", "2h"]).status == 0)
+        for index in 0..<4 { #expect(try agent.aws.text("\(name)/img/\(index)") == "good \(index)") }
+    }
+
     @Test func objectsFromBeforeVersioningComeBackToo() throws {
         try call("create_bucket")
         for key in ["deleted", "overwritten"] { try call("put_object", #""Key": "\#(key)", "Body": "good""#) }

@@ -156,7 +156,8 @@ package final class LocalAWS: Sendable {
 
     /// Lets the next requests to Route 53 go wrong: by a refusal with that code, `lost` (the change is made, the answer lost), `stranded` (the reverse), or
     /// `PENDING` (a change that is on its way). `SlowDown BUCKET` refuses changes of a bucket's objects, and
-    /// `InvalidObjectState BUCKET` parts of them. `busy` throttles any request, and `lost OPERATION` loses the answer of one.
+    /// `InvalidObjectState BUCKET` parts of them. `cut BUCKET` ends a copy with status 200 and no result.
+    /// `busy` throttles any request, and `lost OPERATION` loses the answer of one.
     package func disturb(_ fault: String, _ count: Int) throws { try control("FAULT", fault, "\(count)") }
 
     @discardableResult

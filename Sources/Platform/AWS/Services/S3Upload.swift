@@ -62,7 +62,7 @@ package struct S3Upload: Hashable, Sendable {
         return request
     }
 
-    /// The tag of a part that was copied.
+    /// The tag of an object or a part that was copied or completed; `nil` if that has failed.
     package static func tag(ofCopy response: [UInt8]) -> String? { XMLNode(response)?["ETag"] }
 
     /// - Parameter tags: those of all parts, in their order.

@@ -71,6 +71,9 @@ class Front:
         if method != "GET" and self.takes(f"SlowDown {bucket}"):
             start("503 Slow Down", [("Content-Type", "text/xml")])
             return [b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>"]
+        if method == "PUT" and self.takes(f"cut {bucket}"):
+            start("200 OK", [])
+            return [b'<?xml version="1.0" encoding="UTF-8"?>\n  ']
         if "partNumber" in environment["QUERY_STRING"] and method == "PUT" and self.takes(f"InvalidObjectState {bucket}"):
             start("403 Forbidden", [("Content-Type", "text/xml")])
             return [b"<Error><Code>InvalidObjectState</Code><Message>The object is archived.</Message></Error>"]
