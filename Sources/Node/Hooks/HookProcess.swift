@@ -54,8 +54,9 @@ package final class HookProcess: Sendable {
         let end: CommandEnd = await command.run(
             admit: admit,
             output: { [self] piece in
+                let hadExited: Bool = transcript.withLock { $0.exitCode != nil }
                 output(transcript.withLock { $0.read(piece) }[...])
-                if transcript.withLock({ $0.exitCode != nil }) { command.stop() }
+                if !hadExited, transcript.withLock({ $0.exitCode != nil }) { command.stopAfterLateOutput() }
             }
         )
         let remote: RemoteTranscript = transcript.withLock { $0 }

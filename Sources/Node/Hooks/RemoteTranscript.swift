@@ -22,7 +22,7 @@ struct RemoteTranscript {
     /// Returns the part that the hook has printed.
     mutating func read(_ piece: ArraySlice<UInt8>) -> [UInt8] {
         var (printed, rest): ([UInt8], ArraySlice<UInt8>) = ([], piece)
-        while exitCode == nil, let byte = rest.first {
+        while let byte = rest.first {
             let isInRecord: Bool =
                 record.count < mark.count ? byte == mark[record.count] : record.count < Self.maxRecordLength
             if isInRecord {

@@ -4,7 +4,6 @@ import Host
 
 /// Hides the values of secret inputs in what a hook prints.
 struct SecretMask: Sendable {
-    /// The longest come first, because one may contain another.
     private let values: [SecretPattern]
 
     init(_ secrets: [String]) {
@@ -12,9 +11,7 @@ struct SecretMask: Sendable {
         let forms: [String] = secrets.map(\.trimmed).flatMap {
             [$0, $0.split(separator: " ").joined(separator: " ")] + Self.base64Forms(of: $0)
         }
-        values = Set(forms).filter { !$0.isEmpty }.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }.map(
-            SecretPattern.init
-        )
+        values = Set(forms).filter { !$0.isEmpty }.map(SecretPattern.init)
     }
 
     /// The base64 digits that depend on the secret alone. They differ with its offset in the encoded text, such as the
@@ -48,7 +45,15 @@ struct SecretMask: Sendable {
     }
 
     private func visibleParts(of text: String) -> [String] {
-        values.reduce([text]) { parts, value in parts.flatMap { $0.parts(aroundMatches: value.end) } }
+        text.parts { bytes, start in
+            // Secrets may contain or overlap each other.
+            var (index, end): (Int, Int) = (start, start)
+            repeat {
+                for value in values { end = max(end, value.end(in: bytes, from: index) ?? end) }
+                index += 1
+            } while index < end
+            return end > start ? end : nil
+        }
     }
 
     private func joined(_ parts: [String]) -> String { parts.joined(separator: ScenarioInput.secretMark) }

@@ -52,6 +52,14 @@ struct HookBehaviourTests {
         }
     }
 
+    @Test(arguments: Site.Kind.allCases) func outputOfAFilterThatEndsLaterIsKept(kind: Site.Kind) async throws {
+        try await Site.with(kind) { site in
+            let printed = OutputTail()
+            _ = try await site.hook("exec > >(sort); echo late").run(output: { printed.append($0) })
+            #expect(printed.lines == ["late"])
+        }
+    }
+
     @Test(arguments: Site.Kind.allCases) func stopAsksAndThenKillsEveryProcess(kind: Site.Kind) async throws {
         try await Site.with(kind) { site in
             let child = #"timeout 300 sh -c 'trap "" TERM; echo $$; \#(Site.waiting)'"#

@@ -66,6 +66,7 @@ struct HookOutputTests {
         ]
         for form in forms { #expect(mask.shown("x=\(form) $a'b") == "x=<secret> $a'b") }
         #expect(SecretMask(["aä🔑'/"]).shown("a&#228;&#x1F511;&#039;&#x2f;") == "<secret>")
+        #expect(SecretMask(["abcZq", "ZqKk7", "bc"]).shown("x abcZqKk7 y") == "x <secret> y")
         #expect(SecretMask(["Ab-1"]).shown(#"[[ x != \A\b\-\1 ]]"#) == "[[ x != <secret> ]]")
         #expect(SecretMask([#"a"é"#]).shown(#"a\\\"\\u00e9"#) == "<secret>")
     }
@@ -108,7 +109,7 @@ struct HookOutputTests {
         for split in bytes.indices {
             var transcript = RemoteTranscript(token: "77")
             let printed = transcript.read(bytes[..<split]) + transcript.read(bytes[split...])
-            #expect(String(decoding: printed, as: UTF8.self) == "a\u{1E}7\n\u{1E}")
+            #expect(String(decoding: printed, as: UTF8.self) == "a\u{1E}7\n\u{1E}late")
             #expect(transcript.exitCode == 3 && transcript.process?.host == "db" && transcript.login.written == "hi")
         }
     }

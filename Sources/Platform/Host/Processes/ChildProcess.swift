@@ -44,6 +44,8 @@ final class ChildProcess {
         guard let input = Pipe(), isHeld || input.fill(with: command.input) else {
             return .failure(StartFailure(reason: "its input does not fit into a pipe"))
         }
+        // If our parent left SIGCHLD ignored, the kernel would discard the child's exit status.
+        signal(SIGCHLD, SIG_DFL)
         var pid: pid_t = 0
         let error = prepared.spawn(&pid, input: input.readEnd, output: output.writeEnd, socket: command.socket)
         guard error == 0 else { return .failure(StartFailure(reason: errorText(error))) }

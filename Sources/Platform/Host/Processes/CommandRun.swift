@@ -50,6 +50,15 @@ package final class CommandRun: Sendable {
     /// has ended.
     package func stop() { stopSignal.raise() }
 
+    /// Ends the command unless it has ended by itself when late output is no longer awaited.
+    package func stopAfterLateOutput() {
+        DispatchQueue.global().asyncAfter(deadline: .now() + Self.lateOutputTimeout / .seconds(1)) { self.stop() }
+    }
+
+    /// How long output is awaited after a hook has exited. A filter such as `exec > >(tee log)` ends a moment later,
+    /// but a daemon never does.
+    static let lateOutputTimeout: Duration = .seconds(1)
+
     /// Whether the process is gone, or never was.
     package var isGone: Bool { gone.load(ordering: .acquiring) }
 
@@ -70,7 +79,12 @@ package final class CommandRun: Sendable {
             // It was abandoned while starting, and must not act late.
             let isAdmitted = !end.isFulfilled && (admit?(child.pid) ?? true) && (admit == nil || !stopSignal.isRaised)
             if isAdmitted { child.releaseHold() } else { child.signalGroup(SIGKILL) }
-            let watched = ChildWatch(child: child, limits: limits, stop: stopSignal).watch(output: output)
+            let watched = ChildWatch(
+                child: child,
+                limits: limits,
+                stop: stopSignal,
+                awaitsLateOutput: command.sparesBackgroundProcesses
+            ).watch(output: output)
             let result = isAdmitted ? watched : .notStarted("it was not admitted")
             if result == .leftBehind { end.fulfil(result) }
             child.reap()
@@ -154,6 +168,7 @@ struct ChildWatch {
     let child: ChildProcess
     let limits: CommandLimits
     let stop: StopSignal
+    let awaitsLateOutput: Bool
 
     /// Returns when the process has ended, or has survived being killed for ``CommandLimits/reaping``.
     func watch(output: (ArraySlice<UInt8>) -> Void) -> CommandEnd {
@@ -165,6 +180,7 @@ struct ChildWatch {
             let ready = wait(until: deadline, now: clock.instant, output: isOutputOpen, stop: phase.isRunning)
             if ready.output { isOutputOpen = readOnce(output) }
             if ready.ended {
+                if isOutputOpen, awaitsLateOutput, phase.isRunning { readLateOutput(output) }
                 if isOutputOpen { drain(output) }
                 return finish(phase)
             }
@@ -226,6 +242,13 @@ struct ChildWatch {
         guard count > 0 else { return count < 0 && (errno == EAGAIN || errno == EINTR) }
         output(bytes[..<count])
         return true
+    }
+
+    private func readLateOutput(_ output: (ArraySlice<UInt8>) -> Void) {
+        let clock = SystemTime()
+        let deadline: Instant = clock.instant + CommandRun.lateOutputTimeout
+        var pipe = pollfd(fd: child.output, events: Int16(POLLIN), revents: 0)
+        while clock.instant < deadline, readOnce(output) { poll(&pipe, 1, 50) }
     }
 
     /// Passes on what is in the pipe, but does not wait for its end: a process that the command left running may keep
