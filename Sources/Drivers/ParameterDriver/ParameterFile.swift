@@ -90,14 +90,29 @@ struct ParameterFile: ParameterPlace {
         return text
     }
 
-    /// Repeated lines are one setting, unless they are in different INI sections.
+    /// Repeated lines are one setting, unless they are in different INI sections or blocks.
     private func requireOneSetting(_ key: String, in text: String) throws(PortError) {
         var section: Int = 0
         var first: Int?
-        for (number, line) in zip(1..., text.fields(separatedBy: "\n")) {
+        var openQuote: Substring?
+        let lines: [String] = text.fields(separatedBy: "\n")
+        for (number, line) in zip(1..., lines) {
+            let isInQuotes: Bool = openQuote != nil
+            if let quote = openQuote {
+                if line.contains(quote) { openQuote = nil }
+            } else {
+                openQuote = Assignment.quoteLeftOpen(by: line)
+            }
+            if line.first(where: { !$0.isWhitespace }) == "}" { section = number }
             if line.contains("["), line.wholeMatch(of: /\s*\[+[^\]]+\]+\s*([#;].*)?\s*/) != nil { section = number }
             guard let assignment = Assignment(line, of: key) else { continue }
-            guard assignment.isWhole else {
+            guard !isInQuotes else {
+                throw PortError(
+                    .rejected,
+                    "\(path):\(number): \(key) is inside another value's quotes; edit the file with a hook"
+                )
+            }
+            guard assignment.isWhole, !Assignment.isContinued(line, by: lines.dropFirst(number).first ?? "") else {
                 let remedy: String = "write it alone on one line, in quotes if it contains a space or a semicolon"
                 throw PortError(.rejected, "\(path):\(number): cannot tell where the value of \(key) ends; \(remedy)")
             }
@@ -133,7 +148,7 @@ struct Assignment {
 
     /// `nil` for a line that does not set the key.
     init?(_ line: String, of key: String) {
-        var rest = line[...].drop(while: \.isWhitespace)
+        var rest = line[...].drop { $0.isWhitespace || $0 == "\u{FEFF}" }
         if rest.hasPrefix("export ") { rest = rest.dropFirst(7).drop(while: \.isWhitespace) }
         guard rest.hasPrefix(key) else { return nil }
         rest = rest.dropFirst(key.count).drop(while: \.isWhitespace)
@@ -160,8 +175,25 @@ struct Assignment {
             after = rest[end...]
             // A shell reads `A=1 B=2` and `A= B=2` as two settings, and other programs as one.
             let isNextSetting: Bool = before.hasSuffix("\(key)= ") && Self.name(in: String(rest)) != nil
-            isWhole = opening == nil && !isNextSetting && rest[..<end].firstRange(of: /[\s;]|&&|\|\||\\$/) == nil
+            isWhole =
+                opening == nil && !isNextSetting
+                && rest[..<end].firstRange(of: /[\s;]|&&|\|\||[\\(\[{]$|^\(|^<<|^[\[{].*,$/) == nil
         }
+    }
+
+    /// The quotes of a value that begins on the line and does not end there.
+    static func quoteLeftOpen(by line: String) -> Substring? {
+        guard let match = line.prefixMatch(of: /\s*(?:export )?[\w.-]+\s*=\s*("{3}|'{3}|["'])/) else { return nil }
+        return line[match.range.upperBound...].contains(match.1) ? nil : match.1
+    }
+
+    /// In an INI file, a value goes on in lines that are indented further.
+    static func isContinued(_ line: String, by next: String) -> Bool {
+        let indent: Int = next.prefix(while: \.isWhitespace).count
+        guard let first = next.dropFirst(indent).first, !"#;[".contains(first), !next.contains("=") else {
+            return false
+        }
+        return indent > line.prefix(while: \.isWhitespace).count
     }
 
     /// The line with another value and everything else unchanged; `nil` for a value that would need other quotes.

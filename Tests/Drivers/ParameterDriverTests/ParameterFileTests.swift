@@ -70,6 +70,22 @@ struct ParameterFileTests {
         ParameterDefinition(file: ConfiguredPath(path), key: key)
     }
 
+    @Test(arguments: [
+        "K=(\na\n)\n", "K = [\n\"a\",\n]\n", "[s]\nK = a\n  b\n", "M=\"x\nK=in\ny\"\nK=a\n", "K = <<EOT\na\nEOT\n",
+        "a {\n K = \"a\"\n}\nb {\n K = \"b\"\n}\n",
+    ])
+    func settingsThatSpanLinesOrBlocksAreLeftAlone(text: String) async throws {
+        try scratch.write("host", text)
+        await #expect(throws: PortError.self) { try await settings("K").set(to: "new") }
+        #expect(TextFile.read(path) == text)
+    }
+
+    @Test func aSettingAfterAValueOfSeveralLinesIsSet() async throws {
+        try scratch.write("host", "M=\"x\ny\"\nK=a\n")
+        try await settings("K").set(to: "new")
+        #expect(TextFile.read(path) == "M=\"x\ny\"\nK=new\n")
+    }
+
     @Test func quotesAreFoundBesideCombiningMarks() async throws {
         try scratch.write("host", "A='\u{301} b\u{600}' # kept\n")
         try await settings("A").set(to: "c d")

@@ -4,12 +4,23 @@ extension Condition {
     /// Why a valid condition is unlikely to do what its author meant.
     func pitfalls(in scenario: Scenario) -> [String] {
         groups.flatMap { group in
-            group.compactMap { $0.impossibleValue(in: scenario) ?? $0.missingOutput(in: scenario, beside: group) }
+            group.compactMap {
+                $0.placeholder ?? $0.impossibleValue(in: scenario) ?? $0.missingOutput(in: scenario, beside: group)
+            }
         }
     }
 }
 
 extension Condition.Term {
+    fileprivate var placeholder: String? {
+        switch test {
+        case .holds, .holdsNot: nil
+        case .equals(let text), .differs(let text):
+            text.contains("{{")
+                ? "\"\(text)\" is compared literally, without filling in placeholders; write the value itself" : nil
+        }
+    }
+
     /// Inputs are compared in their canonical form.
     fileprivate func impossibleValue(in scenario: Scenario) -> String? {
         guard case .input(let name) = path, let input = scenario.inputs?.first(where: { $0.id.rawValue == name })
