@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from testbed.bench import beside
+from testbed.bench import footprint
 from testbed.bench import limits
 from testbed.bench import listing
 from testbed.bench import many
@@ -71,6 +72,7 @@ def main():
     one.add_argument("--agents", type=int, default=10_000)
     one.add_argument("--seconds", type=int, default=20)
     one.set_defaults(measure=measure_crowd)
+    footprint.add_command(commands)
     monitoring.add_command(commands)
     overload.add_command(commands)
     soak.add_command(commands)

@@ -9,8 +9,8 @@ TICKS = os.sysconf("SC_CLK_TCK")
 
 
 class Usage:
-    def __init__(self, program: Program) -> None:
-        process = Path("/proc") / str(program.process.pid)
+    def __init__(self, program: Program | int) -> None:
+        process = Path("/proc") / str(program if isinstance(program, int) else program.process.pid)
         fields = (process / "stat").read_text().rsplit(")", 1)[1].split()
         self.processor_seconds = (int(fields[11]) + int(fields[12])) / TICKS
         self.kernel_seconds = int(fields[12]) / TICKS

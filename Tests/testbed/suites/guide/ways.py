@@ -40,6 +40,7 @@ WAYS = {
     "deploy/bench --binaries": "deploy/lab down; {} --agents 50",
     "deploy/bench --output json": "deploy/lab down; {} --agents 50",
     "deploy/bench console": "deploy/lab down; {} --applications 10 --agents 50",
+    "deploy/bench footprint": "deploy/lab down; {} --seconds 5",
     "deploy/bench limits": "deploy/lab down; {} --runs 1",
     "deploy/bench listing": "deploy/lab down; {} --backups 10 --runs 1",
     "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
