@@ -44,6 +44,7 @@ import Testing
         (one, #"inputs: {x: {type: duration}}, runbook: [{\#(manual), if: 'inputs.x == "60m"'}]"#, "bad-condition"),
         (one, #"inputs: {x: {type: duration}}, runbook: [{\#(manual), if: 'inputs.x == "1h"'}]"#, ""),
         (one, #"inputs: {x: {default: "{{target}}"}}, runbook: [{\#(manual), if: inputs.x}]"#, "bad-template"),
+        (one, #"inputs: {x: {}}, runbook: [{\#(manual), if: 'inputs.x != "{{target}}"'}]"#, "bad-condition"),
         (one, #"inputs: {x: {choices: [a]}}, runbook: [{\#(manual), if: 'inputs.x != "b"'}]"#, "bad-condition"),
         (one, "runbook: [\(probe), {\(manual), needs: a, if: not steps.a.outputs.busy}]", "bad-condition"),
         (one, "runbook: [\(probe), {\(manual), needs: a, if: not steps.a.outputs.busy and steps.a.succeeded}]", ""),
