@@ -23,8 +23,8 @@ private struct ActionsListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists open actions, and the reviews of plans.",
         discussion: """
-            If a plan sets reviews, its review is due at that interval, or sooner: a week after an outage or a change \
-            to the infrastructure.
+            A plan's reviews key sets how often it should be reviewed. An outage or an infrastructure change brings \
+            the deadline forward to a week after that event.
             """
     )
 
@@ -44,7 +44,7 @@ private struct ActionsAddCommand: RunnableCommand {
         commandName: "add",
         abstract: "Records an action item.",
         discussion: """
-            Name the incident that it is to prevent, so that its report lists the action.
+            If the action follows from an incident, name that incident, and its report will list the action.
             """
     )
 

@@ -26,8 +26,11 @@ private struct AgentsListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists agents with their checks, leases and hooks.",
         discussion: """
-            Below the table are checks that are down, warn or cannot run, and fences that are too slow for a lease. \
-            Margin 0 means that the agent holds just enough grants: if one more controller fails, its fence closes.
+            A host accepts writes only while its agent holds a lease, a short-lived permission from a majority of the \
+            controllers. The margin is how many more controllers may fail: at 0, one more failure blocks writes.
+
+            Below the table are health checks that fail, warn or cannot run, and hosts that would take too long to \
+            block writes.
             """
     )
 
@@ -60,7 +63,7 @@ private struct AgentsCensusCommand: RunnableCommand {
         commandName: "census",
         abstract: "Counts the agents of each region by their state, and the checks that are down.",
         discussion: """
-            Use it where there are too many to list. Then: holdfast agents list --state not-well
+            Use it when there are too many agents to list. Then: holdfast agents list --state not-well
             """
     )
 
@@ -85,9 +88,9 @@ private struct AgentsDrainCommand: MutatingCommand {
         commandName: "drain",
         abstract: "Takes an agent out of service, for example before its host is repaired or removed.",
         discussion: """
-            A drained agent gets no new lease, is not given steps of runbooks, and is not reported as missing when it \
-            is silent. When its last lease ends, its fence closes: its host then takes no writes for the applications \
-            that the agent guards.
+            A drained agent runs no runbook steps, and is not reported as missing if it goes offline. Its permission \
+            to accept writes (its lease) is no longer renewed. When that expires, the host blocks writes to the \
+            applications that the agent protects.
 
             In the active region, drain an agent only where customers can do without its host. To undo: holdfast \
             agents undrain.
@@ -108,7 +111,7 @@ private struct AgentsUndrainCommand: MutatingCommand {
         commandName: "undrain",
         abstract: "Returns a drained agent to service.",
         discussion: """
-            The agent counts as expected again and can get leases.
+            Holdfast expects the agent to report again, and lets its host accept writes while its region is active.
 
             It is refused while a database on its host may still take writes although another server has taken its \
             place. Run holdfast-agent database rejoin on that host first, then repeat the command with --rejoined.
@@ -131,9 +134,12 @@ private struct AgentsConfirmStoppedCommand: MutatingCommand {
         commandName: "confirm-stopped",
         abstract: "States that a silent host with a fail-open fence is stopped.",
         discussion: """
-            Moves and holdfast resume then no longer wait for its agent. Use it only for a host that is powered off or gone, after restarting any \
-            managed database that it fenced. One that is \
-            merely unreachable would keep taking writes after a move.
+            During a pause, or with fencing: confirmed, a host keeps accepting writes when it loses contact with \
+            Holdfast. Failovers and holdfast resume therefore wait for its agent. This command ends that wait.
+
+            Use it only for a host that is powered off or destroyed: one that is merely unreachable would keep \
+            accepting writes after a failover. If its agent controlled writes to a managed database such as RDS, \
+            restart that database first.
             """
     )
 

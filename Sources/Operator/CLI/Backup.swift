@@ -10,8 +10,8 @@ struct BackupCommand: ParsableCommand {
         commandName: "backup",
         abstract: "Backs up Holdfast's own data while it runs, and verifies backups.",
         discussion: """
-            A backup has the journal, from which plans, freezes, epochs and executions follow. It has no keys and no \
-            data of your applications.
+            A backup contains the journal, the log from which Holdfast rebuilds its state: plans, freezes, active \
+            regions and runbook history. It contains neither private keys nor your applications' data.
             """,
         subcommands: [BackupTakeCommand.self, BackupVerifyCommand.self],
         defaultSubcommand: BackupTakeCommand.self
@@ -25,8 +25,8 @@ private struct BackupTakeCommand: RunnableCommand {
         abstract: "Backs up a running cluster to a new file.",
         discussion: """
             Run it regularly and after each change of a plan, and copy the file to another region: a restore loses \
-            everything that was recorded after the backup. Leases and customers are not affected. holdfast restore \
-            puts the file back.
+            everything that was recorded after the backup. Applications are not interrupted. holdfast restore puts the \
+            file back.
             """
     )
 

@@ -9,8 +9,8 @@ struct ConsoleCommand: StandaloneCommand {
         commandName: "console",
         abstract: "Shows the cluster in your browser, where you can also answer questions and run commands.",
         discussion: """
-            It serves the pages on this machine alone, at 127.0.0.1, and asks the controllers with your certificate as every \
-            command does. The URL that it prints is a single-use sign-in link; Enter prints another. Ctrl-C ends it.
+            The console listens only on 127.0.0.1, and connects to the controllers with your operator certificate. The \
+            URL that it prints is a single-use sign-in link; Enter prints another. Ctrl-C ends it.
 
             With a plan file it is read-only: it runs the plan's checks, and follows the runs that you start in a terminal.
             """

@@ -45,9 +45,9 @@ private struct ControllersAddCommand: MutatingCommand {
         commandName: "add",
         abstract: "Adds running controllers to the voting members (1, 3 or 5 in total).",
         discussion: """
-            Start the new controllers first, and name them in agent.yaml of every agent. Leases and customers are \
-            not affected. The change is complete when all leases that the old members granted have ended; holdfast \
-            controllers shows how far it is.
+            Start the new controllers first, and name them in agent.yaml of every agent. Applications are not \
+            interrupted. The change is complete when the short-lived write permissions (leases) that the old members \
+            granted have expired; holdfast controllers shows how far it is.
 
             To undo: holdfast controllers cancel while the change is under way, holdfast controllers remove \
             afterwards.
@@ -70,9 +70,9 @@ private struct ControllersRemoveCommand: MutatingCommand {
         commandName: "remove",
         abstract: "Removes controllers from the voting members, so that they can be stopped.",
         discussion: """
-            One, three or five members must remain. Stop the removed controllers only when holdfast controllers \
-            shows that the change is complete: until then the leases that they granted count. Customers are not \
-            affected.
+            One, three or five members must remain. Stop the removed controllers only when holdfast controllers shows \
+            that the change is complete: until then, hosts may still rely on them for permission to write. Customers \
+            are not affected.
 
             To undo: holdfast controllers add.
             """
@@ -92,9 +92,9 @@ private struct ControllersReplaceCommand: MutatingCommand {
         commandName: "replace",
         abstract: "Replaces a voting member with another running controller.",
         discussion: """
-            Use it when a controller is gone for good, or moves to another host. Start the new one first, and name \
-            it in agent.yaml of every agent. Leases and customers are not affected. Stop the old one only when \
-            holdfast controllers shows that the change is complete.
+            Use it when a controller is gone for good, or moves to another host. Start the new one first, and name it \
+            in agent.yaml of every agent. Applications are not interrupted. Stop the old one only when holdfast \
+            controllers shows that the change is complete.
 
             To undo: replace in the other direction.
             """
@@ -116,7 +116,7 @@ private struct ControllersCancelCommand: MutatingCommand {
         abstract: "Cancels the change of voting members that is under way.",
         discussion: """
             Use it when the change cannot end, for example because a new controller does not start. The old members \
-            keep their votes. Leases and customers are not affected.
+            keep their votes. Applications are not interrupted.
             """
     )
 

@@ -9,7 +9,8 @@ struct DNSCommand: ParsableCommand {
         commandName: "dns",
         abstract: "Adopts DNS records, so that runbooks can change them.",
         discussion: """
-            Records that were adopted follow the application when it moves.
+            Adopting DNS records puts them under Holdfast's control, so that a failover can point them at the new \
+            region.
             """,
         subcommands: [DNSAdoptCommand.self, DNSFallbackCommand.self]
     )
@@ -50,8 +51,9 @@ private struct DNSFallbackCommand: MutatingCommand {
         commandName: "fallback",
         abstract: "Replaces steered Route 53 records with plain ones for the active region.",
         discussion: """
-            Run it when steered records lead customers to the wrong region, and you do not want to wait for the \
-            automatic fallback. It needs Route 53 to accept changes, and so does every move from then on.
+            With steered: true in the plan, Route 53 switches regions through health checks, without record changes. \
+            If that sends customers to the wrong region, run this command instead of waiting for Holdfast to replace \
+            the records itself. This command and every later failover need the Route 53 API to be available.
 
             To undo: holdfast dns adopt.
             """

@@ -10,8 +10,8 @@ struct DrillCommand: ParsableCommand {
         commandName: "drill",
         abstract: "Lists drills, shows overdue ones, and runs one now.",
         discussion: """
-            A drill runs a scenario while everything is healthy. Where the scenario moves the application, the drill \
-            also moves it back. Without a subcommand it lists the drills.
+            A drill tests one of the plan's recovery procedures while everything is healthy. If the procedure moves \
+            the application to another region, the drill also moves it back. Without a subcommand it lists the drills.
             """,
         subcommands: [DrillListCommand.self, DrillDueCommand.self, DrillRunCommand.self],
         defaultSubcommand: DrillListCommand.self
@@ -84,12 +84,13 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
         discussion: """
             Use it after a change to what the drill tests. It is refused unless the application is healthy and nothing \
-            else is under way. If its scenario moves nothing, it needs no downtime, and it ends at once \
-            when a recovery, a move or a freeze is wanted. It fails if its verification fails, or if it misses the RTO or the RPO.
+            else is under way. A drill that does not move the application needs no downtime, and is cancelled as soon \
+            as a real recovery, a change of region or a freeze is requested. A drill fails if its verification fails, \
+            or if it misses the RTO or the RPO.
 
-            If its scenario moves the application, customers cannot write during both moves. The command follows the \
-            first one. The application moves back automatically when the drill's stay is over, or sooner with holdfast \
-            failback.
+            If the drill moves the application to another region and back, writes are interrupted both times. The \
+            command shows only the outbound move. The application returns automatically after the time set by the \
+            drill's stay key, or sooner with holdfast failback.
             """
     )
 

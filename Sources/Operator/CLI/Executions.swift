@@ -103,9 +103,12 @@ private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
         commandName: "abort",
         abstract: "Aborts an execution: stops running steps and starts no more.",
         discussion: """
-            The application is not moved back. Where the execution only prepares a move, it stays where it is. If the step \
-            activate has not run yet, no region is active and /active answers 503: finish the move with holdfast \
-            failover and --to, or roll it back if this command offers that.
+            Aborting does not move the application back. If the runbook was still preparing a move, the application \
+            stays where it is.
+
+            If the move had begun but its activate step had not run, no region is active, and the agents' /active \
+            endpoint returns 503 to load balancers. Finish the move with holdfast failover and --to, or use the \
+            rollback command if one is printed.
 
             An aborted execution cannot be resumed.
             """
@@ -146,7 +149,8 @@ private struct ExecutionsRetryCommand: MutatingCommand {
         abstract: "Retries a step that has failed or is in doubt.",
         discussion: """
             Remove the cause first. The step gets all its attempts again, and the runbook goes on when it succeeds. If \
-            the step is in doubt, check the host first: it may have taken effect already.
+            the step is in doubt (Holdfast does not know its result), check the host first: it may have taken effect \
+            already.
             """
     )
 
@@ -170,8 +174,10 @@ private struct ExecutionsSkipCommand: MutatingCommand {
         abstract: "Skips a step that has failed or is in doubt, and goes on.",
         discussion: """
             Use it after you have done the step's work by hand, or if it is not needed. The steps after it run as if \
-            it had succeeded. Skipping the fence of an old primary may require draining its agent first. A skipped \
-            step cannot be run later. It also ends a wait step early.
+            it had succeeded. A skipped step cannot be run later. Skipping a wait step ends the wait early.
+
+            To skip the step that stops writes on an old primary, you may first have to take that host out of service \
+            with holdfast agents drain.
             """
     )
 

@@ -9,9 +9,9 @@ struct FreezeCommand: MutatingCommand {
         commandName: "freeze",
         abstract: "Stops automatic actions and new moves, of one application or of all.",
         discussion: """
-            Use it during maintenance that Holdfast could mistake for a failure. While it is frozen, no failover, \
-            runbook or drill starts, even if the active region fails. What is already running goes on, except \
-            drills. Leases, fences, checks and pages go on too, so customers notice nothing.
+            Use it during maintenance that Holdfast could mistake for a failure. During a freeze, no failover, runbook \
+            or drill starts, even if the active region fails. Anything already running continues, except drills. \
+            Health checks, paging and split-brain protection also continue, and customers are not affected.
 
             To undo: holdfast unfreeze, or let --for expire.
             """
@@ -39,8 +39,8 @@ struct UnfreezeCommand: MutatingCommand {
         commandName: "unfreeze",
         abstract: "Ends a freeze: automatic actions and moves are possible again.",
         discussion: """
-            If the active region has failed meanwhile, an automatic failover may start at once. A freeze of \
-            everything and the freeze of one application end separately.
+            If the active region has failed meanwhile, an automatic failover may start at once. A cluster-wide freeze \
+            and an application's own freeze must be lifted separately.
             """
     )
 

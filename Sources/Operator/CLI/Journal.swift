@@ -25,8 +25,8 @@ private struct JournalTailCommand: RunnableCommand {
         commandName: "tail",
         abstract: "Shows the latest records of the journal.",
         discussion: """
-            Each record has its position, time, term and what was decided or done. With --follow it also waits while \
-            there is no leader.
+            Each record shows its position in the journal, its time, the leader's election number (term), and what was \
+            decided or done. With --follow, the command keeps waiting even while the controllers have no leader.
             """
     )
 
@@ -214,7 +214,7 @@ private struct JournalImportCommand: RunnableCommand {
         abstract: "Fills an empty data directory with the journal's old records, which etcd no longer has.",
         discussion: """
             Use it when a new controller reports that its data directory lacks old records. Run it on that \
-            controller's host, while the controller is stopped. The other controllers, leases and customers are not \
+            controller's host, while the controller is stopped. The other controllers and your applications are not \
             affected.
             """
     )

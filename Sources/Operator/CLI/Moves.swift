@@ -39,16 +39,17 @@ struct FailoverCommand: MoveCommand {
         commandName: "failover",
         abstract: "Moves an application away from a region that has failed.",
         discussion: """
-            Use it when the active region has failed and the application was not moved automatically. Unless the plan \
-            has fencing: none, the controllers first wait until the old region is fenced or stated to be stopped, so \
-            that two regions do not write at once. Customers can write again when the runbook has opened the new \
-            region. Data that the new region does not have yet is lost.
+            Use it when the active region has failed and the application was not moved automatically. To prevent split \
+            brain, Holdfast first waits until the old region can no longer write or is confirmed to be stopped, unless \
+            the plan has fencing: none. Writes resume when the runbook has brought up the new region. Data that the \
+            new region does not have yet is lost.
 
-            If the target of a move is lost before the old primary has rejoined, --override old-primary rolls the \
-            move back: the old primary takes writes again. holdfast status shows the whole command, and its risk.
+            If the new region fails before the old primary has become its standby, you can roll back with --override \
+            old-primary, which makes the old primary writable again. holdfast status shows the whole command, and its \
+            risk.
 
-            Run it with --dry-run first: it shows the steps, the possible loss, and the gates that deny the move. To \
-            undo: holdfast failback, when the old region is healthy.
+            Run it with --dry-run first: it shows the steps, the possible data loss, and any safety checks that would \
+            block the move. To undo: holdfast failback, when the old region is healthy.
             """
     )
 
@@ -63,10 +64,12 @@ struct SwitchoverCommand: MoveCommand {
         commandName: "switchover",
         abstract: "Moves an application between two healthy regions, for example for maintenance.",
         discussion: """
-            Customers cannot write from the moment when the old region is fenced until the runbook has opened the \
-            new one. Steps with prepares: true run before that: if one fails, the application stays where it is.
+            Holdfast blocks writes in the old region, and they resume when the runbook has brought up the new one. \
+            Runbook steps marked prepares: true run before this downtime begins. If one of them fails, the application \
+            stays where it is.
 
-            Run it with --dry-run first: it shows the steps, the possible loss, and the gates that deny the move.
+            Run it with --dry-run first: it shows the steps, the possible data loss, and any safety checks that would \
+            block the move.
 
             To undo: holdfast failback, or switchover again.
             """
@@ -83,9 +86,9 @@ struct FailbackCommand: MoveCommand {
         commandName: "failback",
         abstract: "Moves an application back to its home region.",
         discussion: """
-            Use it when the home region (role: active in the plan) is healthy again. Customers cannot write from the \
-            moment when the current region is fenced until the runbook has opened the home region. After a failover \
-            with PostgreSQL it is denied until the old primary is a standby again.
+            Use it when the home region (role: active in the plan) is healthy again. Holdfast blocks writes in the \
+            current region, and they resume when the runbook has brought up the home region. After a failover with \
+            PostgreSQL it is denied until the old primary is a standby again.
 
             Run it with --dry-run first. To undo: holdfast switchover.
             """
@@ -220,9 +223,10 @@ struct ApproveCommand: MutatingCommand {
         commandName: "approve",
         abstract: #"Answers "yes" to an open question of a runbook or scenario."#,
         discussion: """
-            A scenario with mode: approval then starts, and a runbook that waits at an approval step goes on. This \
-            may move the application: read the question in holdfast status first. An approval cannot be taken back; \
-            what it started can be aborted with holdfast executions abort.
+            Approving starts a recovery that is waiting for permission (mode: approval in the plan), or continues a \
+            runbook that is waiting at an approval step. This may move the application: read the question in holdfast \
+            status first. An approval cannot be taken back; what it started can be aborted with holdfast executions \
+            abort.
 
             For a manual step, it confirms that the work and its checklist are done.
             """
@@ -250,8 +254,9 @@ struct RejectCommand: MutatingCommand {
         commandName: "reject",
         abstract: #"Answers "no" to an open question of a runbook or scenario."#,
         discussion: """
-            A scenario with mode: approval does not start, and an approval step fails. The application stays where \
-            it is. You can still move it later with holdfast failover.
+            If the question was whether to start a recovery, it does not start. If it came from an approval step in a \
+            runbook, that step fails. The application stays where it is. You can still move it later with holdfast \
+            failover.
             """
     )
 
@@ -269,10 +274,15 @@ struct DeclareCommand: MutatingCommand {
         commandName: "declare",
         abstract: "Declares where an application is active, after a restore.",
         discussion: """
-            Find out first where customers' writes went last and where the newest data is. The command moves \
-            nothing. As soon as all older leases have ended, the region that you name gets leases, so that customers \
-            can write there, and DNS is pointed at it. Fail-open fences do not expire: first stop every host and database whose agent does not report.
-            For a watch-only application without fences, it only says which region to watch.
+            After its own state is restored, Holdfast cannot know which region is active. Find out which region took \
+            the last writes and has the newest data, and name it here. The command moves no data. Once all earlier \
+            write permissions have expired, Holdfast allows writes in that region and points DNS at it.
+
+            During a pause, or with fencing: confirmed, a host's permission to write does not expire. In that case, \
+            first stop every host and database whose agent is not reporting.
+
+            If Holdfast only monitors the application (watch_only) and cannot block its writes, this just selects the \
+            region to monitor.
 
             To undo: holdfast switchover.
             """

@@ -23,8 +23,8 @@ private struct NotifyTestCommand: MutatingCommand {
         abstract: "Sends a page over one channel, marked as a test.",
         discussion: """
             It alerts everyone whom a real page on that channel would alert, and resolves automatically a minute \
-            later. Customers get no test: Statuspage and Mastodon are only checked for access, and other channels for \
-            announcements are refused.
+            later. Nothing is sent to customer-facing channels: for Statuspage and Mastodon the command only checks \
+            access, and it refuses to test the others.
             """
     )
 

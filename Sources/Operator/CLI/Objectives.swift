@@ -10,7 +10,8 @@ struct ObjectivesCommand: RunnableCommand {
         commandName: "objectives",
         abstract: "Shows how much data and time a failover would cost now, beside what the plans allow.",
         discussion: """
-            With --history it shows the same for the last days, and how long real recoveries took.
+            With --history, it shows the estimated data loss and recovery time over recent days, and how long real \
+            recoveries took.
             """
     )
 

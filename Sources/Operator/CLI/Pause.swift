@@ -9,9 +9,11 @@ struct PauseCommand: MutatingCommand {
         commandName: "pause",
         abstract: "Begins maintenance: fences stay open without Holdfast, and nothing moves.",
         discussion: """
-            Once the agents have confirmed it, you may stop or upgrade any part of Holdfast without interrupting writes. No failover, runbook \
-            or drill starts, and the alerts that maintenance causes are muted. An outage still pages. A host that reboots needs its agent \
-            and the controllers to open its fence.
+            Normally, hosts block writes when they lose contact with Holdfast's controllers. A pause suspends that. \
+            Once the agents have confirmed the pause, you may stop or upgrade any part of Holdfast without \
+            interrupting writes. No failover, runbook or drill starts, and the alerts that maintenance causes are \
+            muted. An outage still pages. A host that reboots during the pause blocks writes until its agent reaches \
+            the controllers.
 
             The command waits for the agents. To undo: holdfast resume.
             """
@@ -42,8 +44,8 @@ struct ResumeCommand: MutatingCommand {
         commandName: "resume",
         abstract: "Ends a pause, and waits until every fence is back on a lease.",
         discussion: """
-            If the active region has failed meanwhile, an automatic failover may start at once. With fencing: confirmed, fences keep \
-            failing open.
+            If the active region has failed meanwhile, an automatic failover may start at once. Hosts go back to \
+            blocking writes when they lose contact with the controllers, unless the plan has fencing: confirmed.
             """
     )
 

@@ -122,9 +122,11 @@ private struct PlanLintCommand: RunnableCommand {
         commandName: "lint",
         abstract: "Checks a plan for mistakes; ends with exit code 1 if there are errors.",
         discussion: """
-            It needs no controller. Errors keep a plan from being applied, warnings name risks, notes state facts \
-            such as the longest time until a failover. holdfast plan apply --dry-run also checks the plan against \
-            the real agents, and holdfast ready FILE against the commands file of a standalone plan.
+            It needs no controller. Errors prevent a plan from being applied, warnings point out risks, and notes give \
+            facts such as the longest time until a failover.
+
+            To also check the plan against your running agents, use holdfast plan apply --dry-run. If you run the plan \
+            without a cluster, check it against the file that defines its commands with holdfast ready FILE.
             """
     )
 
@@ -175,11 +177,15 @@ private struct PlanCheckCommand: RunnableCommand {
         commandName: "check",
         abstract: "Checks a plan; with --live also whether its steps would succeed now.",
         discussion: """
-            Without --live it does what holdfast plan lint does. With --live it also reports what the agents found at their last \
-            probe, up to 30 minutes ago: missing permissions, replicas, functions, parameters. The controller that answers tests its own \
-            settings for DNS and channels. Nothing is changed. It ends with exit code 1 if a step would fail.
+            Without --live, this only validates the file, like holdfast plan lint. With --live, it also asks the \
+            cluster about problems that would make a recovery step fail, such as a missing permission or replica, and \
+            exits with code 1 if there are any. It changes nothing.
 
-            holdfast ready monitors the same for the next failover, and pages.
+            The live results come from probes that Holdfast's agents run on your hosts, and can be up to 30 minutes \
+            old. DNS and notification settings are tested only on the controller that handles the request.
+
+            Once the plan is applied, Holdfast pages you if such a problem would block the next failover. To see the \
+            current result, run holdfast ready.
             """
     )
 
@@ -224,9 +230,9 @@ private struct PlanApplyCommand: RunnableCommand {
         commandName: "apply",
         abstract: "Applies a plan.",
         discussion: """
-            A plan with errors is refused, and so is any plan while the application is being moved or repaired. The \
-            application stays in its active region, and its leases go on. The first plan of an application gives its \
-            home region the lease, which opens the fences there.
+            A plan with errors is refused, and so is any plan while the application is being moved or repaired. \
+            Updating a plan neither moves the application nor interrupts its writes. Applying an application's first \
+            plan allows writes in the region that has role: active.
 
             To undo: apply the previous file again. holdfast plan show prints the plan that is applied now.
             """
@@ -273,10 +279,13 @@ private struct PlanRemoveCommand: MutatingCommand {
         commandName: "remove",
         abstract: "Removes the plan of an application, and keeps its history.",
         discussion: """
-            Holdfast stops checking the application and paging about it. Its hosts and DNS records stay as they are. It is refused \
-            while an execution is open, and while an agent of the active region has a fence for it, which would close.
-            To undo: apply the plan again; holdfast plan history prints it. Give role: active to the region where the \
-            application was last active, and adopt its DNS records again.
+            Holdfast stops checking the application and paging about it. Its hosts and DNS records stay as they are. \
+            The command is refused while a runbook is unfinished. It is also refused while a host in the active region \
+            still has a fence (Holdfast's write blocker) for the application, because without a plan that fence would \
+            block writes.
+
+            To undo: print the plan with holdfast plan history, set role: active on the region where the application \
+            last ran, and apply it. Then put its DNS records back under Holdfast's control with holdfast dns adopt.
             """
     )
 
@@ -430,8 +439,8 @@ private struct PlanReviewCommand: MutatingCommand {
         commandName: "review",
         abstract: "Records that you have reviewed the applied plan of an application.",
         discussion: """
-            The journal keeps who reviewed which version. holdfast actions shows when the next review is due, as often as the plan \
-            says under reviews.
+            Holdfast records who reviewed which version. The plan's reviews key sets the interval between reviews. To \
+            see when the next one is due, run holdfast actions.
             """
     )
 

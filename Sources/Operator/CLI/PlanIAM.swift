@@ -10,7 +10,7 @@ struct PlanIAMCommand: RunnableCommand {
         commandName: "iam",
         abstract: "Prints the AWS permissions that controllers and agents need for a plan, and no more.",
         discussion: """
-            Name the agents' files to see what each agent needs, one after the other. Each result is an IAM policy:
+            Pass each agent's configuration file with --agent to get a separate IAM policy for it:
 
             holdfast plan iam shop.yaml --agent east.yaml --agent west.yaml
 

@@ -9,10 +9,10 @@ struct ReadyCommand: StandaloneCommand {
         commandName: "ready",
         abstract: "Answers whether a failover would succeed now, and if not, why.",
         discussion: """
-            It checks the gates, the agents, the databases, DNS and the controllers, and changes nothing. Most reasons \
-            come with a command to run next. While the application is healthy and not frozen, Holdfast repeats this \
-            check, and pages about obstacles that last 5 minutes. It ends with exit code 1 if an application is not \
-            ready, or if that is not known yet.
+            It evaluates the safety rules for a failover, and checks the agents, databases, DNS and controllers, \
+            without changing anything. Most problems are shown with a command to run next. Holdfast also repeats this \
+            check while the application is healthy and failovers are not frozen, and pages you if a problem lasts 5 \
+            minutes. It ends with exit code 1 if an application is not ready, or if that is not known yet.
 
             A table shows which failures the plan covers, and when each recovery was last rehearsed. Missing coverage does \
             not change the exit code; a failed drill does.

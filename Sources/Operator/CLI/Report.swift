@@ -14,8 +14,9 @@ struct ReportCommand: StandaloneCommand {
 
             holdfast report shop-7 --html > shop-7.html
 
-            The report of an execution is for an auditor. It has the verdict, the measured RTO and RPO against the objectives, \
-            what was verified and what was not, the steps, the trend over earlier drills, and who started and approved it.
+            The report of a drill or recovery is meant for auditors. It has the overall result, the measured RTO and \
+            RPO against the objectives, what was verified and what was not, the steps, the trend over earlier drills, \
+            and who started and approved it.
 
             The report of an incident is for its review. It has the summary, the impact, the map, the timeline, each step of the recovery \
             with the last lines that it printed, and what was slow or failed. The cause and the actions are yours to \

@@ -9,11 +9,16 @@ struct RestoreCommand: RunnableCommand {
         commandName: "restore",
         abstract: "Restores Holdfast's own data from a backup, while no controller runs.",
         discussion: """
-            Use it only when the store is lost or damaged. Stop every controller first, so that all fences close, \
-            and run it on the host of each controller. When the controllers run again, every application is held: it \
-            gets no leases and customers cannot write until you say with holdfast declare where it is active.
+            Use this only when the controllers' own database (etcd, or a single controller's data directory) is lost \
+            or damaged. It does not restore your applications' data. Stop every controller, then run the command on \
+            each controller's host.
 
-            It overwrites nothing unless you give --replace, which keeps the old data directory aside.
+            Expect downtime: by default, hosts block application writes while no controller runs. Writes stay blocked \
+            after the controllers restart, because the backup may predate a failover. To allow them again, name each \
+            application's active region with holdfast declare.
+
+            The command refuses to overwrite existing controller data unless you pass --replace. The old data \
+            directory is then moved aside, not deleted.
             """
     )
 
@@ -65,12 +70,13 @@ struct BreakGlassCommand: RunnableCommand {
         commandName: "break-glass",
         abstract: "Lets a remaining controller continue alone when the quorum is lost for good. Takes two operators.",
         discussion: """
-            Use it only when the majority of the controllers will never come back. First make sure that everything \
-            that is left of them is off and stays off: otherwise two regions may write at once.
+            Use it only when the majority of the controllers will never come back. First make sure that the lost \
+            controllers and their etcd members are shut down and cannot restart: otherwise two regions may write at \
+            once.
 
-            The controller continues from its own journal, as the only member. Every application is then held: it gets \
-            no leases and customers cannot write until you say with holdfast declare where it is active. This cannot \
-            be undone.
+            The surviving controller becomes the only one, using its local copy of the cluster's state. That copy may \
+            be out of date, so writes stay blocked until you name each application's active region with holdfast \
+            declare. This cannot be undone.
             """
     )
 

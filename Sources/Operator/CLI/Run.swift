@@ -10,17 +10,19 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
         commandName: "run",
         abstract: "Runs a scenario now, such as a rollback or a restore.",
         discussion: """
-            Use it when customers see a problem that no check has detected. Its steps really run, and it needs no \
-            approval. Run it with --dry-run first: that shows what it changes, and how that is undone. For the plan's \
-            cool_down afterwards, no check starts the same scenario again.
+            A scenario is a recovery procedure in the plan. Start one manually when customers see a problem that no \
+            health check has detected. It starts without asking for approval. Run it with --dry-run first: that shows \
+            what it changes, and how that is undone. Afterwards, health checks cannot trigger the same scenario until \
+            the plan's cool_down period has passed.
 
-            For a restore, choose from holdfast recovery-points. The dry run shows what would be lost; beyond the RPO it \
-            needs --accept-loss. To undo a restore: holdfast executions undo.
+            For a restore, choose from holdfast recovery-points. The dry run shows how much data would be lost. If \
+            that exceeds the plan's RPO, you must pass --accept-loss. To undo a restore: holdfast executions undo.
 
             To move a cluster's application, use holdfast failover or holdfast switchover.
 
             With a plan file, it runs any scenario standalone, without a cluster: holdfast run shop.yaml restore. The \
-            hooks are in shop.commands.yaml. After an interruption, the same command resumes the run.
+            commands that its steps run are defined in shop.commands.yaml. After an interruption, the same command \
+            resumes the run.
             """
     )
 
@@ -118,10 +120,13 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
         commandName: "undo",
         abstract: "Undoes a restore: puts back the data that an execution has replaced.",
         discussion: """
-            It runs the same runbook again, with backup.undo in place of backup.switch, so the application is stopped \
-            and started as it was for the restore. Writes since the restore leave production; they are kept in the \
-            restored copy. Beyond the RPO that needs --accept-loss. Only the latest restore can be undone, and not \
-            after a move. Run it with --dry-run first.
+            This reruns the restore's runbook, stopping and starting the application in the same way, but swaps the \
+            original data back in (backup.undo replaces backup.switch). Anything written since the restore disappears \
+            from production, and remains only in the restored copy. If that loss exceeds the plan's RPO, you must pass \
+            --accept-loss.
+
+            You can undo only the latest restore, and only if the application has not changed region since. Run it \
+            with --dry-run first.
             """
     )
 

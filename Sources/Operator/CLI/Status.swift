@@ -11,10 +11,12 @@ struct StatusCommand: StandaloneCommand {
         abstract: "Shows whether customers can use the applications, what is wrong, and what to type.",
         discussion: """
             Start here. The output begins with whether customers can use the applications, and the last line is the \
-            command to type next. Between them are the leader, the regions, the map, and what is open. An arrow in \
-            the column VERDICT announces the next verdict. It ends with exit code 4 if there is no leader.
+            command to type next. In between are the leading controller, each region's health, a dependency map, and \
+            anything still in progress. An arrow in the VERDICT column marks a change of health that is not yet \
+            confirmed. The exit code is 4 if the controllers have no leader.
 
-            With a plan file it runs the plan's checks and reads its journal, also during a run. It changes nothing.
+            If you pass a plan file, no cluster is needed: the command runs the plan's health checks itself and reads \
+            the local history of runs, including one in progress. It changes nothing.
             """
     )
 

@@ -97,7 +97,8 @@ private struct TokenRemoveCommand: MutatingCommand {
         commandName: "remove",
         abstract: "Revokes a token immediately.",
         discussion: """
-            Tokens that were added with it stay: holdfast token list shows who has added each.
+            Any tokens that were created with the revoked token stay valid: holdfast token list shows who has added \
+            each.
             """
     )
 

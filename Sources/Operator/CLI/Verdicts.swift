@@ -10,7 +10,8 @@ struct ExplainCommand: RunnableCommand {
         commandName: "explain",
         abstract: "Shows the evidence for a region's verdict, and what the next verdict needs.",
         discussion: """
-            Use it when a region is not healthy, or when a failover that you expect does not start.
+            A verdict is Holdfast's assessment of a region's health. Use this command when a region is not healthy, or \
+            when a failover that you expect does not start.
             """
     )
 

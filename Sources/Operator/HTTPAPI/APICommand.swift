@@ -9,8 +9,9 @@ package struct APICommand: RunnableCommand {
         commandName: "api",
         abstract: "Serves the cluster's HTTP API, for programs that have a token.",
         discussion: """
-            It asks the controllers with your certificate, as every command does, and no token may do more than that allows. It keeps \
-            nothing, so you can run it in several regions. /v1/openapi.json describes it. Ctrl-C ends it.
+            The server connects to the controllers with your operator certificate, so no API token can have more \
+            permissions than you do. It is stateless, so you can run one in each region. The API is described at \
+            /v1/openapi.json. Ctrl-C ends it.
             """
     )
 

@@ -16,10 +16,12 @@ struct OpenFenceCommand: AsyncParsableCommand {
         commandName: "open",
         abstract: "Opens this host's fence without the controllers, in an emergency.",
         discussion: """
-            It needs --accept-split-brain-risk, and works whether or not the agent runs. A running agent refuses if it \
-            knows that another region is active. When the agent reaches the controllers again, the fence goes back on \
-            a lease, or closes if another region is active. A reboot closes it too; for kind postgres, a restart of \
-            the database server does.
+            This allows writes on this host without the controllers' permission. It requires \
+            --accept-split-brain-risk, and works even if the agent is stopped. A running agent refuses if it knows \
+            that another region is active.
+
+            The override ends when the agent reaches the controllers again: writes then continue only if this region \
+            is active. A reboot also ends it, or, for a fence of kind postgres, a restart of the database server.
             """
     )
 

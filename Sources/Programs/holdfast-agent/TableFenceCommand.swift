@@ -10,10 +10,12 @@ struct TableFenceCommand: AsyncParsableCommand {
         commandName: "fence",
         abstract: "Opens a fence in an emergency; installs, shows and removes the fence in a database.",
         discussion: """
-            A fence in a database refuses writes to the tables while the region of the agents does not hold the write lease. Standbys get it from \
-            their primary. A fence of kind postgres relies on it alone. With an nftables fence, it covers clients on \
-            the Unix socket: in that case, run these commands as root on the primary's host, and change nothing in \
-            agent.yaml.
+            A fence blocks writes unless Holdfast currently permits the region to write. It consists of nftables \
+            rules, triggers on PostgreSQL tables, or both. Standbys receive the triggers through replication.
+
+            A fence of kind postgres uses only triggers. An nftables fence needs them for clients on the Unix socket, \
+            which bypass the firewall. In that case, run these commands as root on the primary's host, and leave \
+            agent.yaml unchanged.
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
@@ -27,8 +29,10 @@ struct InstallFenceCommand: AsyncParsableCommand {
         commandName: "install",
         abstract: "Puts the fence into the database, adds it to tables that lack it, or brings it up to date.",
         discussion: """
-            Run it on the primary, before agents use the fence, and after each update of Holdfast. Writes go on until an agent has \
-            started with it. Beside an nftables fence and without --database, it chooses the databases that are used by the Unix socket.
+            This installs the triggers with which Holdfast blocks writes. Run it on the primary before you configure \
+            agents to use them, and after each Holdfast upgrade. The triggers block nothing until an agent takes \
+            control of them. If the host also blocks writes with nftables, --database defaults to the databases that \
+            have Unix socket clients.
             """
     )
 
@@ -116,9 +120,11 @@ struct ConfirmPrimaryStoppedCommand: AsyncParsableCommand {
         commandName: "confirm-stopped",
         abstract: "States that this region's former primaries have stopped or restarted.",
         discussion: """
-            After a failover within the region, a fail-open fence of kind postgres may stay open on the old primary, so moves are held. \
-            Make sure that every former primary has stopped or restarted since, then run this on one agent of the region. \
-            Unreachable is not stopped: a wrong statement can cause split brain.
+            During a pause, or with fencing: confirmed, Holdfast's triggers in PostgreSQL allow writes indefinitely. \
+            If the database then fails over within its region, the old primary may still be writable, so Holdfast will \
+            not switch regions. Make sure that every former primary has stopped or restarted since, then run this on \
+            one agent of the region. An unreachable server may still be running, and confirming it by mistake can \
+            cause split brain.
             """
     )
 
@@ -135,8 +141,9 @@ struct RemoveFenceCommand: AsyncParsableCommand {
         commandName: "remove",
         abstract: "Removes the fence from the database; nothing refuses writes there any more.",
         discussion: """
-            For a fence of kind postgres, first remove it from agent.yaml on all hosts, and restart their agents. Then name the owner's \
-            file here.
+            For a fence of kind postgres, first remove it from agent.yaml on all hosts, and restart their agents. Then \
+            run this command with --owner-dsn-file, naming a file with the connection string of the role that owns the \
+            tables.
             """
     )
 

@@ -23,7 +23,8 @@ struct UninstallFenceCommand: AsyncParsableCommand {
             application, copy agent.yaml, delete the fence from the original, restart the agent, and name the copy \
             with --previous.
 
-            A closed fence is removed only if the server behind it is a standby, or nothing listens on its ports.
+            A fence that is currently blocking writes is removed only if the server behind it is a standby, or nothing \
+            listens on its ports.
             """
     )
 

@@ -12,9 +12,12 @@ enum PlanReference {
 
             Every key of a plan, and every value of `uses:`. For examples see [Plan](../plans/writing.md).
 
-            A *duration* is written like `250ms`, `2s`, `1h30m` or `90d`. A *region* is one of the plan, `{{target}}` or `{{source}}`.
+            A *duration* is written like `250ms`, `2s`, `1h30m` or `90d`. A *region* is the name of a region in the plan, or a
+            placeholder: `{{source}}` for the region that a failover leaves, `{{target}}` for the one that takes over.
             A *host* is a name or address, with an optional `:port`. A *file* is an absolute path. A *map* has names of your own as keys.
-            *Variables* are a map of texts, numbers or booleans, named with letters, digits and `_`. Parameters of a kind go under `with:`.
+            *Variables* are a map of strings, numbers or booleans, named with letters, digits and `_`.
+
+            In a step, check, DNS group or channel, `uses:` selects its *kind*, and `with:` holds that kind's parameters.
 
             Jump to: \(links.joined(separator: " · "))
 
@@ -86,7 +89,8 @@ enum PlanReference {
         let title = "Kinds of \(SomeKind.noun)s"
         let all = SomeKind.allCases.flatMap { items(of: $0.entry).map(\.line) }
         let common = Set(all.filter { item in all.count(where: { $0 == item }) >= 3 }).sorted()
-        let head = common.isEmpty ? "" : "\nCommon parameters, for the kinds that name them:\n\n" + common.joined()
+        let head =
+            common.isEmpty ? "" : "\nEach kind lists under `common` which of these it accepts:\n\n" + common.joined()
         let texts = SomeKind.allCases.map { kind in
             let own = defaults(kind).joined(separator: ", ")
             return "\n### \(kind.rawValue)\n\n\(kind.entry.meaning)\n"

@@ -11,13 +11,15 @@ struct AddApplicationCommand: RunnableCommand {
         commandName: "add-application",
         abstract: "Guards another application: sets up its standby, fences and plan, and updates the bundles.",
         discussion: """
-            It works by ssh as root, without a password. Other applications are not interrupted. This one's PostgreSQL may \
-            be restarted once, and its ports close for a few seconds before the first lease. --dry-run shows the changes.
+            It needs passwordless ssh to the hosts as root. Other applications are not interrupted. The new \
+            application's PostgreSQL may be restarted once, and its ports are blocked for a few seconds while Holdfast \
+            takes control. --dry-run shows the changes.
 
             holdfast add-application wiki --active us-east-1 --postgres 15/wiki --writes 5433 --web 8000/health \
             --needs-database --job wiki.service --reason "guard the wiki"
 
-            If it stops, repair what it names and run it again. To undo: holdfast remove-application.
+            If the command fails, fix the problem that it reports and run it again. To undo: holdfast \
+            remove-application.
             """
     )
 

@@ -14,11 +14,12 @@ struct RemoveApplicationCommand: RunnableCommand {
         commandName: "remove-application",
         abstract: "Stops guarding an application, without interrupting its writes.",
         discussion: """
-            It works by ssh as root, without a password. It pauses the application, takes its fences and settings off the \
-            hosts and out of the bundles, and removes its plan. The application keeps running where it is active. Its data, \
-            PostgreSQL's replication and its DNS record stay; its directories are no longer replicated.
+            It needs passwordless ssh to the hosts as root. It suspends failovers, removes the application's \
+            write-blocking rules and settings from the hosts and their setup scripts, and removes its plan. The \
+            application keeps running where it is active. Its data, PostgreSQL's replication and its DNS record stay; \
+            its directories are no longer replicated.
 
-            If it stops, repair what it names and run it again. To undo: holdfast add-application.
+            If the command fails, fix the problem that it reports and run it again. To undo: holdfast add-application.
             """
     )
 

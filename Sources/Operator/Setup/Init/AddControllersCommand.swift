@@ -10,11 +10,11 @@ struct AddControllersCommand: RunnableCommand {
         commandName: "add-controllers",
         abstract: "Expands a single controller to three, without downtime.",
         discussion: """
-            It works by ssh as root, without a password, on the hosts of all controllers and agents. Install the package \
-            holdfast-controller on the two new hosts first. It sets up etcd, moves the store there, restarts the controller \
-            and then the agents one after another, and gives the new controllers their votes.
+            It needs passwordless ssh as root to the hosts of all controllers and agents. Install the package \
+            holdfast-controller on the two new hosts first. It sets up etcd, moves the controller's state into it, \
+            restarts the controller and then the agents one after another, and gives the new controllers their votes.
 
-            If it stops, repair what it names and run it again.
+            If the command fails, fix the problem that it reports and run it again.
             """
     )
 

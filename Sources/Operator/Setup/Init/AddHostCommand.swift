@@ -8,9 +8,11 @@ struct AddHostCommand: RunnableCommand {
         commandName: "add-host",
         abstract: "Makes the bundles of more hosts, in the directory of holdfast init.",
         discussion: """
-            What is there stays as it is. The hosts get the file agents/REGION.yaml of the directory as their agent.yaml.
+            A bundle is a script that sets up one host. Existing bundles are not changed. Each new host's agent.yaml \
+            is a copy of agents/REGION.yaml in the setup directory.
 
-            To set up a host again that was lost, run its bundle. If its certificates have expired, use --renew first.
+            To rebuild a lost host, run its existing setup script (bundle) on the replacement. If its certificates \
+            have expired, use --renew first.
             """
     )
 

@@ -11,8 +11,9 @@ struct CheckCommand: RunnableCommand {
         commandName: "check",
         abstract: "Shows the progress of the set-up after holdfast init, and which command comes next.",
         discussion: """
-            It asks the controllers, and by ssh the hosts that these do not know yet. It changes nothing. It ends with exit \
-            code 1 until the application is guarded and a failover would succeed, or, after init --watch-only, until it is watched.
+            It queries the controllers, and uses ssh for hosts that have not connected to them yet. It changes \
+            nothing. The exit code is 1 until the application is protected and a failover would succeed. After init \
+            --watch-only, the application only needs to be monitored.
             """
     )
 

@@ -13,17 +13,19 @@ struct InitCommand: RunnableCommand {
             holdfast init acme --active us-east-1=10.1.0.5,10.1.0.6 --standby us-west-2=10.2.0.5,10.2.0.6 --witness \
             eu-west-1=10.3.0.5,10.3.0.6
 
-            It writes a new directory, changes nothing else, and prints the commands that bring the bundles to the hosts. \
-            holdfast check says at any time which of them comes next. More hosts: holdfast add-host. More applications: \
-            holdfast add-application.
+            It creates a directory with a setup script (bundle) for each host, and changes nothing else. It then \
+            prints the commands that install the bundles. holdfast check says at any time which of them comes next. \
+            More hosts: holdfast add-host. More applications: holdfast add-application.
 
-            With --from it turns a standalone plan into a monitored one, with its commands and its history: one controller, \
-            no fences, and an approval for every move. Standalone runs of that plan are refused afterwards. One server is enough:
+            With --from, it adds monitoring to a plan that you have been running without a cluster, and keeps the \
+            plan's commands and history. The new cluster has one controller, does not block writes, and asks for \
+            approval before every failover. Afterwards, the plan runs only through the cluster. One server is enough:
 
             holdfast init acme --from shop.yaml --active 10.1.0.5
 
-            With --aws it also generates CloudFormation for the hosts, their networks and their IAM roles, and prints the \
-            monthly cost. The level automatic has three controllers, and keeps the plan's fencing:
+            With --aws it also generates CloudFormation for the hosts, their networks and their IAM roles, and prints \
+            the monthly cost. With --aws automatic, you get three controllers and the split-brain protection that the \
+            plan specifies:
 
             holdfast init acme --from shop.yaml --aws automatic
 

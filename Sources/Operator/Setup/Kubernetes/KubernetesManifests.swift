@@ -12,8 +12,8 @@ struct RenderManifestsCommand: RunnableCommand {
         commandName: "render-manifests",
         abstract: "Regenerates the Secrets, Roles and SQL scripts of holdfast init --kubernetes.",
         discussion: """
-            It derives the Roles from the directory's plans and agents/REGION.yaml, puts the directory files and the \
-            revocation lists into the Secrets, and replaces certificates that are revoked or over six months old.
+            It derives the Roles from the directory's plans and agents/REGION.yaml, puts the contents of files/ and \
+            the revocation lists into the Secrets, and replaces certificates that are revoked or over six months old.
 
             It changes nothing in the clusters, and prints the commands that do.
             """

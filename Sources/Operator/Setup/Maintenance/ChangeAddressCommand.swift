@@ -11,11 +11,12 @@ struct ChangeAddressCommand: RunnableCommand {
         commandName: "change-address",
         abstract: "Updates the cluster after a host's IP address has changed.",
         discussion: """
-            It works by ssh as root, during a pause. It replaces the address in the files of all agents and \
-            controllers, in etcd, pg_hba.conf and PostgreSQL's settings, and in plans, DNS records and bundles. The \
-            host's agent keeps its ID. Before you readdress an active host or a single controller, run holdfast pause.
+            It connects to the hosts by ssh as root, and failovers are paused while it works. It replaces the address \
+            in the files of all agents and controllers, in etcd, pg_hba.conf and PostgreSQL's settings, and in plans, \
+            DNS records and bundles. The host's agent keeps its ID. Before you readdress an active host or a single \
+            controller, run holdfast pause.
 
-            If it stops, repair what it names and run it again.
+            If the command fails, fix the problem that it reports and run it again.
             """
     )
 

@@ -9,11 +9,12 @@ struct RotateSecretCommand: RunnableCommand {
         commandName: "rotate-secret",
         abstract: "Replaces a secret on all hosts and in their bundles, without interrupting writes.",
         discussion: """
-            It works by ssh as root. With postgres, it generates new passwords for the roles holdfast and rejoin, and \
-            sets them during a pause. With the name of a file in /etc/holdfast, it replaces that file on every host \
-            that has it, and restarts the controllers one at a time if controller.yaml names it.
+            It connects to the hosts by ssh as root. With postgres, it generates new passwords for the roles holdfast \
+            and rejoin, and sets them while failovers are paused. With the name of a file in /etc/holdfast, it \
+            replaces that file on every host that has it, and restarts the controllers one at a time if \
+            controller.yaml names it.
 
-            If it stops, repair what it names and run it again.
+            If the command fails, fix the problem that it reports and run it again.
             """
     )
 

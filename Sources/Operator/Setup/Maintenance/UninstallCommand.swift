@@ -11,10 +11,11 @@ struct UninstallCommand: RunnableCommand {
         commandName: "uninstall",
         abstract: "Stops Holdfast on all hosts and removes its fences, without interrupting writes.",
         discussion: """
-            It works by ssh as root. It changes nothing if a standby would become writable. Packages, the journal, DNS \
-            records and PostgreSQL's replication stay. First stop load balancers from polling the agents' /active.
+            It connects to the hosts by ssh as root. It changes nothing if a standby would become writable. Packages, \
+            the journal, DNS records and PostgreSQL's replication stay. First stop load balancers from polling the \
+            agents' /active.
 
-            If it stops, repair what it names and run it again.
+            If the command fails, fix the problem that it reports and run it again.
             """
     )
 

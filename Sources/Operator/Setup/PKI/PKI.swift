@@ -9,8 +9,8 @@ struct PKICommand: ParsableCommand {
         commandName: "pki",
         abstract: "Issues, lists and revokes the certificates of a cluster.",
         discussion: """
-            These commands need no controller, only the directory of the authority. Keep its ca.key safe and off the \
-            hosts.
+            These commands need no controller, only the certificate authority's directory. Keep its ca.key safe and \
+            off the hosts.
             """,
         subcommands: [
             PKIInitCommand.self, PKIIssueCommand.self, PKIRevokeCommand.self, PKIListCommand.self,
@@ -131,9 +131,9 @@ private struct PKIRevokeCommand: RunnableCommand {
         commandName: "revoke",
         abstract: "Revokes a certificate and writes a new revocation list.",
         discussion: """
-            Use it when a key was stolen, or when a host or an operator is gone. It takes effect on each host when \
-            the new list is there, and covers automatic renewals. A revoked agent can no longer renew its leases, so \
-            its fence closes.
+            Use it when a key was stolen, or when a host or an operator is gone. The revocation takes effect on each \
+            host once you copy the new list there, and also covers automatic renewals of the certificate. A revoked \
+            agent can no longer renew its permission to write, so its host blocks application writes.
 
             A revocation cannot be undone: issue a new certificate.
             """
@@ -168,8 +168,8 @@ private struct PKIRevocationListCommand: RunnableCommand {
         commandName: "crl",
         abstract: "Renews the revocation list before it expires.",
         discussion: """
-            The list is valid for a year. Copy the new one to every host. Connections and \
-            leases go on.
+            The list is valid for a year. Copy the new one to every host. Connections and application writes are not \
+            interrupted.
             """
     )
 
