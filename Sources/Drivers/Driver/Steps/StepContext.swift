@@ -44,7 +44,9 @@ package struct StepContext: Sendable {
         (self.directories, self.origin, write) = (directories, origin ?? HookOrigin(environment), print)
         startedAt = all["started_at"].flatMap { Timestamp($0) } ?? now
         if let execution = all["execution"], let step = all["step"] {
-            mark = "\(execution)/\(step)\(all["undoing"] == nil ? "" : "/undone")"
+            // Execution IDs start again with a new journal, as on another operator's machine.
+            let run: String = all["started_at"] == nil ? "" : "/\(startedAt.milliseconds)"
+            mark = "\(execution)/\(step)\(run)\(all["undoing"] == nil ? "" : "/undone")"
         } else {
             mark = "by hand at \(now)"
         }
