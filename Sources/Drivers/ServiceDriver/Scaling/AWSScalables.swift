@@ -212,7 +212,7 @@ extension TargetGroups {
         var isAttached: Bool = unclaimed.contains { $0.problem == nil }
         for group in groups where !isAttached { isAttached = try await hasLoadBalancer(group) }
         if !isAttached { capacity.growthBlocker = "no load balancer uses target group \(names): add it to a listener" }
-        return members.filter { member in
+        let serving: [Member] = members.filter { member in
             guard let index = unclaimed.firstIndex(where: { $0.problem == nil && matches(member, $0) }) else {
                 let target: Target? = unclaimed.first { matches(member, $0) }
                 capacity.detail =
@@ -222,6 +222,13 @@ extension TargetGroups {
             unclaimed.remove(at: index)
             return true
         }
+        // A host port may be another host's, and an instance may be registered on several ports.
+        if let doubtful = unclaimed.first(where: { target in
+            target.problem != nil && serving.contains { matches($0, target) }
+        }) {
+            capacity.caveat = "\(doubtful.id) \(doubtful.problem ?? ""), and may be one of those counted as healthy"
+        }
+        return serving
     }
 }
 

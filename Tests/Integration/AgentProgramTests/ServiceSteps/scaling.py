@@ -3,6 +3,15 @@ from fleets import Member
 from harness import case, main
 
 
+@case()
+def a_target_that_may_be_its_own_is_named_if_it_is_unhealthy(t):
+    t.web.is_bridged = True
+    t.aws.services["elbv2"].DescribeTargetHealth = lambda **_: {"TargetHealthDescriptions": [
+        {"Target": t.web.target(member) | {"Id": host}, "TargetHealth": {"State": state}}
+        for member in t.web.members for host, state in (("i-one", "unhealthy"), ("i-other", "healthy"))]}
+    t.service("scale", "web", "--to", "3", says="may be one of those counted as healthy")
+
+
 @case(("web", {}), ("web", {"is_bridged": True, "has_autoscaler": False}), ("web", {"is_balanced": False, "has_health_check": True}),
       ("workers", {}), ("workers", {"weight": 2}))
 def it_ends_only_when_the_capacity_serves(t, name, settings):
