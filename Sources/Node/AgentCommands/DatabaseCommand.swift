@@ -86,8 +86,8 @@ struct RejoinCommand: AsyncParsableCommand {
         commandName: DatabaseAction.rejoin.rawValue,
         abstract: "Makes an old primary a standby of the server that has replaced it.",
         discussion: """
-            Transactions that exist only here are never replaced without an operator's confirmation: it then changes nothing, ends \
-            with exit code 3, and its last line is the command that goes on and keeps them.
+            If this server has transactions that the new primary lacks, the command changes nothing and exits with 3. \
+            It prints a command that saves those transactions and then rejoins.
             """
     )
 

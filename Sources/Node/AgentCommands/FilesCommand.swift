@@ -42,7 +42,8 @@ struct FilesPromoteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "promote",
         abstract: "Makes this host's copy the source, as a runbook does in the target of a move.",
-        discussion: "Run manually, it makes no final pass. In a standby, the agent resumes replication."
+        discussion:
+            "Unlike the runbook step, it does not first copy the latest changes. If this region is still a standby, the agent resumes replication."
     )
 
     @OptionGroup var options: DirectoryOptions
