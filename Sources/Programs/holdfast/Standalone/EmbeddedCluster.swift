@@ -110,6 +110,12 @@ actor EmbeddedCluster: StandaloneEngine {
             }
         }
         try await store.close()
+        guard copy == nil, access(paths.journal, F_OK) != 0, errno == ENOENT else { return }
+        throw PortError(
+            .damaged,
+            "\(paths.state) was deleted during this run, so later runs will not know of it or of any failover: "
+                + "check which region the plan calls active, and use --state-dir to keep the journal out of your hooks' way"
+        )
     }
 
     // MARK: Agents
