@@ -6,19 +6,27 @@ On kept clusters, the first story starts over. Those before the partition can be
 import json
 import re
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 from testbed.suites.kubernetes import guide
 from testbed.support.claims import prove, wait_for
 from testbed.support.programs import Failure
+from testbed.support.tutorial import Page
 
 # In seconds: the plan's lease and fence timeout. A fence that is no longer renewed has closed by then.
 LEASE = 15 + 2
 CONTROLLER = "holdfast-controller-0"
+PAGE = Page("kubernetes.md")
 
 
 def type_in(testbed, *lines):
     return "".join(testbed.shell(guide.runnable(line)) for line in lines)
+
+
+def type_and_compare(testbed, line):
+    output = type_in(testbed, f"exec 2>&1; {line}")
+    # On kept clusters, this may not be the first execution.
+    PAGE.expect_output(line, re.sub(r"\bshop-\d+\b", "shop-1", output))
 
 
 def error(testbed, line):
@@ -31,8 +39,13 @@ def error(testbed, line):
 
 
 def eventually(testbed, line):
+    """Returns the output of the first attempt that succeeds."""
+    def outputs():
+        with suppress(Failure):
+            return [type_in(testbed, line)]
+
     try:
-        wait_for(line, lambda: not error(testbed, line), pause=2)
+        return wait_for(line, outputs, pause=2)[0]
     except Failure as failure:
         raise Failure(f"{failure}:\n{testbed.shell(f'({line}) 2>&1 || true')}") from None
 
@@ -88,16 +101,18 @@ def start_over(testbed):
 def ten_commands_guard_the_application(testbed):
     start_over(testbed)
     # The first command builds images from a base image, which cannot be pulled here.
-    _, *harmless, fence, plan, dns = guide.installation()
+    _, *harmless, lease, fence, plan, dns = guide.installation()
     with testbed.shop.load() as load:
         type_in(testbed, *harmless)
+        type_and_compare(testbed, lease)
         assert json.loads(testbed.shell("holdfast check --output json || true"))["next"] == fence
         assert not load.refused("east")
-        type_in(testbed, fence)
+        type_and_compare(testbed, fence)
         wait_for("the standby's agents to find the fence",
                  lambda: "[bad-fence]" not in error(testbed, f"{plan} --dry-run"), pause=2)
-        type_in(testbed, plan, dns)
-        eventually(testbed, "holdfast check")
+        type_and_compare(testbed, plan)
+        type_and_compare(testbed, dns)
+        PAGE.expect_output("holdfast check", eventually(testbed, "holdfast check"))
         load.wait_for_write("east")
     print(f"    installing the fence refused {len(load.refused('east'))} writes")
 
@@ -165,9 +180,10 @@ def uninstalling_out_of_order_is_refused(testbed):
 
 
 def planned_moves_lose_nothing(testbed):
+    switchover, failback = guide.commands(guide.TUTORIAL, "6. ")
     with testbed.shop.load() as load:
-        for line, target in zip(guide.commands(guide.TUTORIAL, "6. "), [testbed.west, testbed.east], strict=True):
-            type_in(testbed, line)
+        for enter, line, target in (type_and_compare, switchover, testbed.west), (type_in, failback, testbed.east):
+            enter(testbed, line)
             load.wait_for_write(target.name)
             expect_served_by(testbed, target)
             eventually(testbed, "holdfast ready")
