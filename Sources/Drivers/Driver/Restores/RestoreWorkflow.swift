@@ -37,6 +37,11 @@ package struct RestoreWorkflow: Sendable {
         let lock: FileLock = try await ledger.lock()
         defer { lock.release() }
         if let interruption = context.interruption { throw interruption }
+        // The name may be mistyped, or a standalone run may have made the copy.
+        if case .discard = operation, context.origin == nil, try ledger.record(named: context.copy) == nil {
+            let summary: String = "\(context.directories.state) has no record of \(subject); nothing was deleted"
+            return context.output(["copy": context.copy, "summary": summary])
+        }
         if try reportIfDone(operation) { return }
         switch operation {
         case .restore(let options): try await restore(options)
