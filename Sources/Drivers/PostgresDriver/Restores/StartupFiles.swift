@@ -85,10 +85,13 @@ struct StartupFiles {
     }
 
     private static func entries(in file: String) -> [(String, String)] {
-        (TextFile.read(file) ?? "").split(whereSeparator: \.isNewline).filter {
+        // A literal is compiled each time that it is evaluated.
+        let setting: Regex<(Substring, Substring, Substring?, Substring?)> =
+            #/\s*([\w.]+)\s*=?\s*(?:'((?:[^']|'')*)'|([^\s#]+))/#
+        return (TextFile.read(file) ?? "").split(whereSeparator: \.isNewline).filter {
             $0.first(where: { !$0.isWhitespace }) != "#"
         }.compactMap { line in
-            guard let match = line.prefixMatch(of: #/\s*([\w.]+)\s*=?\s*(?:'((?:[^']|'')*)'|([^\s#]+))/#) else {
+            guard let match = line.prefixMatch(of: setting) else {
                 return nil
             }
             return (match.1.lowercased(), String(match.2 ?? match.3 ?? "").replacing("''", with: "'"))
