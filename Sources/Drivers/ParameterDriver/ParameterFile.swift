@@ -100,8 +100,10 @@ struct ParameterFile: ParameterPlace {
             let isInQuotes: Bool = openQuote != nil
             if let quote = openQuote {
                 if line.contains(quote) { openQuote = nil }
-            } else {
-                openQuote = Assignment.quoteLeftOpen(by: line)
+            } else if let quote = Assignment.quoteLeftOpen(by: line),
+                lines.dropFirst(number).contains(where: { $0.contains(quote) })
+            {
+                openQuote = quote
             }
             if line.first(where: { !$0.isWhitespace }) == "}" { section = number }
             if line.contains("["), line.wholeMatch(of: /\s*\[+[^\]]+\]+\s*([#;].*)?\s*/) != nil { section = number }
@@ -177,7 +179,7 @@ struct Assignment {
             let isNextSetting: Bool = before.hasSuffix("\(key)= ") && Self.name(in: String(rest)) != nil
             isWhole =
                 opening == nil && !isNextSetting
-                && rest[..<end].firstRange(of: /[\s;]|&&|\|\||[\\(\[{]$|^\(|^<<|^[\[{].*,$/) == nil
+                && rest[..<end].firstRange(of: /[\s;]|&&|\|\||\\$|^[(\[{][^)\]}]*$|^<</) == nil
         }
     }
 

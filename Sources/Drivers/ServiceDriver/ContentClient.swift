@@ -57,13 +57,13 @@ package struct ContentClient: Sendable {
     }
 
     /// Sends a request that S3 begins to answer before it is done: what fails on its way has status 200 all the same, and may succeed
-    /// when it is asked for again.
-    func askWithRetries(_ request: AWSRequest, about bytes: Int64) async throws(AWSFailure) -> [UInt8] {
+    /// when it is asked for again. Returns the ETag of the result.
+    func askWithRetries(_ request: AWSRequest, about bytes: Int64) async throws(AWSFailure) -> String {
         let limit = min(.seconds(60 + bytes / Self.minBytesPerSecond), Self.maxWorkTime)
         var response: [UInt8] = []
         for _ in 0..<Self.maxTries {
             response = try await ask(request, within: limit).body
-            if S3Upload.tag(ofCopy: response) != nil { return response }
+            if let tag = S3Upload.tag(ofCopy: response) { return tag }
         }
         guard S3VersionPage.isError(response) else {
             throw AWSFailure("the response ended before its result", isTransient: true)

@@ -127,9 +127,10 @@ struct FunctionRollback: AWSWork {
         // The version that a drill leaves when it rolls forward again is not bad.
         let isForward = Int(version) ?? 0 > Int(present.version) ?? .max
         // An alias's description holds at most 256 characters.
-        let bad = (isForward ? [] : present.canaries + [present.version]) + rolledBack(present)
+        let bad = (isForward ? [] : [present.version] + present.canaries) + rolledBack(present)
+        let endsCanary: Bool = version == present.version && !present.canaries.isEmpty
         change.description =
-            "\(mark)from version \(bad.filter { $0 != version }.prefix(12).joined(separator: ", "))"
+            "\(mark)from \(endsCanary ? "canary " : "")version \(bad.filter { $0 != version }.prefix(12).joined(separator: ", "))"
         // All calls go to that one version.
         change.routing = LambdaFunction.Alias.Routing()
         do throws(AWSFailure) {
@@ -207,7 +208,8 @@ struct FunctionRollback: AWSWork {
 
     /// The versions that earlier rollbacks have left, the latest first. Deployments keep the description that lists them.
     private func rolledBack(_ alias: LambdaFunction.Alias) -> [String] {
-        let list = alias.description?.wholeMatch(of: /rolled back by Holdfast \(.*\) from version (.*)/)?.1 ?? ""
+        let list =
+            alias.description?.wholeMatch(of: /rolled back by Holdfast \(.*\) from (?:canary )?version (.*)/)?.1 ?? ""
         return list.split(separator: ", ").map(String.init)
     }
 
@@ -217,7 +219,10 @@ struct FunctionRollback: AWSWork {
 
     private func report(_ alias: LambdaFunction.Alias, _ note: String = "") {
         context.output("version", alias.version)
-        if let left = rolledBack(alias).first, Int(left) ?? .max > Int(alias.version) ?? 0 {
+        if alias.description?.hasPrefix("\(mark)from canary") == true {
+            // Returning to the canary would give it all calls.
+            context.output("left", alias.version)
+        } else if let left = rolledBack(alias).first, Int(left) ?? .max > Int(alias.version) ?? 0 {
             context.output("left", left)
         }
         context.summarize("\(title) is version \(alias.version)\(note)")

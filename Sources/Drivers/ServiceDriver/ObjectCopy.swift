@@ -52,14 +52,10 @@ struct ObjectCopy {
         as part: Int,
         of upload: S3Upload
     ) async throws(AWSFailure) -> String {
-        let response = try await client.askWithRetries(
+        try await client.askWithRetries(
             upload.copying(version, range, as: part),
             about: range.map { Int64($0.count) } ?? version.bytes
         )
-        guard let tag = S3Upload.tag(ofCopy: response) else {
-            throw AWSFailure("the answer has no tag of part \(part)")
-        }
-        return tag
     }
 
     /// S3 takes no more for one object.

@@ -91,8 +91,8 @@ def the_same_execution_id_from_another_journal_is_another_step(t):
 def a_rollback_during_a_canary_ends_only_the_canary(t):
     function = Lambda(t, "old", "good", "bad")
     function.alias = {"FunctionVersion": "2", "RoutingConfig": {"AdditionalVersionWeights": {"3": 0.1}}}
-    t.service("rollback", "api", says="version=2")
-    assert function.alias["Description"].endswith("from version 3")
+    assert "left=2" in t.service("rollback", "api", says="version=2")
+    assert function.alias["Description"].endswith("from canary version 3")
 
 
 @case()
