@@ -12,6 +12,8 @@ struct ParameterFile: ParameterPlace {
 
     func defect() -> String? { PortError.reason { _ = try read() } }
 
+    func rehearse() throws(PortError) { _ = try read() }
+
     /// The file keeps its other contents, its owner and its permissions.
     func set(to value: String) async throws(PortError) {
         // Parallel steps may set different keys. The file is replaced, so the lock is on its directory.

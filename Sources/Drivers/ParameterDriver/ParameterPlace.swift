@@ -12,6 +12,9 @@ package protocol ParameterPlace: Sendable {
     /// Why it cannot be set, as far as that is known beforehand; `nil` if nothing is wrong.
     func defect() -> String?
 
+    /// Does the reads that setting it needs.
+    func rehearse() async throws(PortError)
+
     /// Replaces the value of an existing parameter. Readers get the old one or the new one.
     func set(to value: String) async throws(PortError)
 
@@ -59,8 +62,13 @@ struct ParameterStore: ParameterPlace {
     /// How long AWS may take to validate a value. It reports a rejection only to EventBridge.
     var validationLimit: Duration = .seconds(120)
 
-    /// The store is asked only when the value is set.
+    /// Only the store knows.
     func defect() -> String? { nil }
+
+    func rehearse() async throws(PortError) {
+        guard try await content().isSecure else { return }
+        do throws(AWSFailure) { _ = try await key() } catch { throw PortError(error, about: parameter.name) }
+    }
 
     private func key() async throws(AWSFailure) -> String {
         var token: String?

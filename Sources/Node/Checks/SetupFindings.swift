@@ -33,7 +33,7 @@ extension ParameterDefinition {
         let key = "parameters.\(name)"
         if let reason = await DedicatedThread.run({ defect() }) { return .error("\(key): \(reason)") }
         guard parameterStore != nil else { return .ok(key) }
-        do throws(PortError) { _ = try await place.has("") } catch { return .error("\(key): \(error.message)") }
+        do throws(PortError) { try await place.rehearse() } catch { return .error("\(key): \(error.message)") }
         return .ok(key)
     }
 }

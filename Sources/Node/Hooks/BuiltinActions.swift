@@ -176,6 +176,6 @@ extension ParameterDefinition {
     fileprivate func defectNow() async -> String? {
         let known = await DedicatedThread.run { defect() }
         guard known == nil, parameterStore != nil else { return known }
-        return await PortError.defect { () async throws(PortError) in _ = try await place.has("") }
+        return await PortError.defect { () async throws(PortError) in try await place.rehearse() }
     }
 }
