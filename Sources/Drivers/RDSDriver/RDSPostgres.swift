@@ -66,6 +66,9 @@ package struct RDSPostgres: SQLCheckedDriver {
     private func liveDefects() async -> [DatabaseAction: String] {
         if let defect = await client.defect(named: name) { return database.failingAllActions(defect) }
         var defects: [DatabaseAction: String] = [:]
+        if let state = try? await client.state(), state.source != nil, state.hasFailed || state.status == "stopped" {
+            defects[.promote] = "replica \(state.name) is \(state.status): make it available in RDS"
+        }
         defects[.rejoin] = await rds.sourceClient?.defect(named: name)
         if definition.hasPlace, let text = try? database.place() {
             defects[.fence] = await RDSFence.defect(at: text)
