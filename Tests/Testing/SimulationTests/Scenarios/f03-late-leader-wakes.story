@@ -88,11 +88,8 @@
   50.11  people       are paged: Customers can use app1: controller controller1 in beside-controller1 is down or cut off; losing one more controller fences a (flapping: 2 times in 18s)
                        - systemctl start holdfast-controller
   51.79  WORLD        over: freeze the leader for 40s
-  51.79  people       are paged: Customers may be unable to use app1: a is down, or cut off from b; b is down; and 1 more; no decisions possible
-                       - holdfast controllers
   51.79  dns          refuses what controller1 writes: app1.example.com is 192.0.2.2, epoch 2
                        - a record or token of app1.example.com. is no longer what was read
-  51.89  people       are told: resolved: no decisions possible
   52.12  people       are told: resolved: losing one more controller fences a
 
 held    expect app1 moves to b before 15s
