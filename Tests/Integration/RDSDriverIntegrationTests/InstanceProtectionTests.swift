@@ -33,6 +33,12 @@ import Testing
         try await driver.work(operation, for: rds.context).run()
     }
 
+    @Test func aFailedReplicaIsReportedBeforeItsPromotion() async throws {
+        #expect(await rds.database(in: west).defects()[.promote] == nil)
+        try rds.aws.put(rds.name(in: west), in: west, into: "incompatible-parameters")
+        #expect(await rds.database(in: west).defects()[.promote]?.contains("incompatible-parameters") == true)
+    }
+
     private func notes(_ driver: RDSPostgres) async -> String {
         let check = AssignedCheck.sample(
             "postgres.replication",

@@ -134,9 +134,9 @@ package final class LocalAWS: Sendable {
     /// What another writer does just before the next change: `DELETE` or `CREATE` with record sets.
     package func race(_ action: String, _ sets: String...) throws { _ = try ask(["RACE", action] + sets) }
 
-    /// Has a database on RDS in `us-east-1` be in a state such as `storage-full`.
-    package func put(_ instance: String, into state: String) throws {
-        try control("STATE", instance, "us-east-1", state)
+    /// Has a database on RDS be in a state such as `storage-full`.
+    package func put(_ instance: String, in region: String = "us-east-1", into state: String) throws {
+        try control("STATE", instance, region, state)
     }
 
     /// A command of aws_aurora.py for the global database with that name.
