@@ -175,7 +175,11 @@ def expect_runbook(testbed: World, scenario: str, since: float, is_disturbed: bo
         crash(testbed.cluster, step["agent"])
     # A hook that a crash interrupts is inspected for 30 s before the operator is asked.
     seconds = 2 * DEADLINE + 30 * Deaths.MOST
-    ended = testbed.record("execution.ended", seconds, since, lambda fields: fields["execution"] == started["id"])
+    try:
+        ended = testbed.record("execution.ended", seconds, since, lambda fields: fields["execution"] == started["id"])
+    except Failure as failure:
+        steps = [fields for _, _, fields in testbed.journal.events if fields.get("execution") == started["id"]]
+        raise Failure(f"{failure}\nthe last records of {started['id']}: {steps[-4:]}") from None
     expect(ended["outcome"] == "succeeded", f"{scenario} succeeds: {ended}")
 
 
