@@ -84,7 +84,8 @@ def a_step_ends_only_when_the_former_version_gets_no_calls(t, verb):
 def the_same_execution_id_from_another_journal_is_another_step(t):
     Lambda(t, "good", "bad", "worse")
     for day, version in (1, 2), (1, 2), (2, 1):
-        t.service("rollback", "api", execution="shop-1", step="back", started_at=f"2026-01-0{day}T00:00:00Z", says=f"version={version}")
+        t.service("rollback", "api", execution="shop-1", step="back", started_at=f"2026-01-0{day}T00:00:00.000Z",
+                  says=f"version={version}")
 
 
 @case()
