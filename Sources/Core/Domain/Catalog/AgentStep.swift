@@ -152,12 +152,12 @@ extension HookName {
 
 extension AgentStep {
     private static let hookEntry = CatalogEntry(
-        meaning: "Runs a command that the agents of a region define under this name.",
+        meaning: "Runs one of your own commands, defined under `hooks` in agent.yaml.",
         parameters: [
             .required("region", .region, "where to run it"),
             .required("hook", .agents(.hook), "its name in agent.yaml"),
-            .optional("everywhere", .flag, "true: all agents there that have it run it, not only one"),
-            .optional("parameters", .settings, "given to the command as HOLDFAST_NAME in its environment"),
+            .optional("everywhere", .flag, "true: run it on every agent in the region that defines it"),
+            .optional("parameters", .settings, "passed to the command as HOLDFAST_NAME environment variables"),
         ],
         outputs: .namedByStep,
         actsOutside: true,
@@ -172,7 +172,7 @@ extension AgentStep {
 
     private static let parameterSetEntry = CatalogEntry(
         meaning:
-            "Sets a parameter of the application on every host that has it, such as the address of its database.",
+            "Changes an application setting, such as the database address, on all agents in the region that define it.",
         parameters: [
             .required("region", .region, "where the application runs"),
             .required("parameter", .agents(.parameter), "its name in agent.yaml"),

@@ -104,7 +104,7 @@ package enum ChannelKind: String, Kind {
                 .file,
                 "a file with USER:PASSWORD, in one line; TLS is required only with it, or on port 465"
             ),
-            .optional("trust_file", .file, "the authorities to trust; default: the system's"),
+            .optional("trust_file", .file, "the CA certificates to trust; default: the system's"),
             .optional("timeout", .duration, "for one e-mail; default: 30s"),
         ],
         actsOutside: true

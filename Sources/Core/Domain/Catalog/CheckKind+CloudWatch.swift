@@ -5,11 +5,15 @@ extension CheckKind {
 
     static let cloudFrontTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Asks Amazon CloudFront for a distribution, and fails if it is disabled or lacks a name.",
+            meaning: "Fails if an Amazon CloudFront distribution is disabled or lacks an expected domain name.",
             parameters: [
                 .required("distribution", .text, "its id, such as EDFDVBD6EXAMPLE"),
-                .optional("alias", .domain, "a name that it must answer to"),
-                .optional("spare_for", .domain, "a name that it must be able to take over: AWS demands a TXT record"),
+                .optional("alias", .domain, "an alternate domain name (CNAME) that it must have"),
+                .optional(
+                    "spare_for",
+                    .domain,
+                    "a domain that it must be able to take over; AWS requires a TXT record"
+                ),
                 .optional(
                     "origin_group",
                     .list(.domain),
@@ -44,7 +48,7 @@ extension CheckKind {
                 .optional(
                     "changed_above",
                     .number(0...100),
-                    "fails if more of the objects were overwritten since, in percent; default: any may be"
+                    "fails if more than this percentage of the objects have been overwritten; default: no limit"
                 ),
             ],
             permissions: .readingBucketSettings + [AWSPermission("s3", ["GetObject"], on: .objects)]
@@ -58,9 +62,9 @@ extension CheckKind {
 
     static let alarmTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Asks Amazon CloudWatch for an alarm, and fails while it is on.",
+            meaning: "Fails while an Amazon CloudWatch alarm is firing.",
             parameters: [
-                .required("alarm", .text, "its name; metric alarms and composite alarms will do")
+                .required("alarm", .text, "the name of a metric alarm or composite alarm")
             ] + ParameterDescription.ofCloudWatch,
             permissions: [AWSPermission("cloudwatch", ["DescribeAlarms"], on: .any)]
         ),
@@ -72,7 +76,7 @@ extension CheckKind {
 
     static let metricTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Asks Amazon CloudWatch for a metric, and fails while its newest value is beyond a limit.",
+            meaning: "Fails while the latest value of an Amazon CloudWatch metric breaches a threshold.",
             parameters: [
                 .required("namespace", .text, "such as AWS/Lambda"),
                 .required("metric", .text, "its name, such as Errors"),
@@ -80,9 +84,9 @@ extension CheckKind {
                 .optional(
                     "statistic",
                     .choice(["Sum", "Average", "Maximum", "Minimum", "SampleCount"]),
-                    "how the values of a period become one; default: Sum"
+                    "how to aggregate the data points in each period; default: Sum"
                 ),
-                .optional("period", .duration, "whole minutes; default: 1m"),
+                .optional("period", .duration, "the aggregation period, in whole minutes; default: 1m"),
                 .optional("above", .decimal, "fails if the value is higher"),
                 .optional("below", .decimal, "fails if the value is lower"),
                 .optional(
@@ -106,9 +110,9 @@ extension CheckKind {
             meaning: "Searches Amazon CloudWatch Logs, and fails while there are too many matches.",
             parameters: [
                 .required("group", .text, "the log group, such as /aws/lambda/shop-api"),
-                .required("pattern", .text, "what to look for, as CloudWatch Logs writes filters, such as ERROR"),
-                .optional("within", .duration, "how far back; default: 5m"),
-                .optional("above", .number(0...10_000), "fails if there are more; default: 0"),
+                .required("pattern", .text, "a CloudWatch Logs filter pattern, such as ERROR"),
+                .optional("within", .duration, "how far back to search; default: 5m"),
+                .optional("above", .number(0...10_000), "fails if there are more matches than this; default: 0"),
             ] + ParameterDescription.ofCloudWatch,
             permissions: [AWSPermission("logs", ["FilterLogEvents"], on: .logGroup)]
         ),
@@ -121,6 +125,6 @@ extension CheckKind {
 
 extension ParameterDescription {
     fileprivate static let ofCloudWatch =
-        [optional("aws_region", .text, "where it is, such as us-east-1; default: the name of the plan's region")]
+        [optional("aws_region", .text, "the AWS region, such as us-east-1; default: the region's name in the plan")]
         + ofAWS
 }

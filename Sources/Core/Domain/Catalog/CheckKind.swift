@@ -140,7 +140,7 @@ extension CheckKind {
 
     private static let dnsTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Asks a name server for a record; fails if it answers wrongly, with an error, or not at all.",
+            meaning: "Queries a name server for a record, and fails on a wrong answer, an error or a timeout.",
             parameters: [
                 .required("server", .host, "the name server, for example {{region.endpoints.dns}}"),
                 .required("name", .text, "the name to ask for"),
@@ -149,7 +149,7 @@ extension CheckKind {
                 .optional(
                     "primary",
                     .host,
-                    "the zone's primary; fails if the server is behind the primary's serial of the previous run"
+                    "the zone's primary; fails if `server` is behind the primary's SOA serial from the previous check"
                 ),
             ]
         ),
@@ -163,7 +163,7 @@ extension CheckKind {
             meaning: "Runs a hook of the agent: exit code 0 passes, 1 warns, 2 fails, and others are unknown.",
             parameters: [
                 .required("hook", .agents(.hook), "its name in agent.yaml"),
-                .optional("parameters", .settings, "given to the command as HOLDFAST_NAME in its environment"),
+                .optional("parameters", .settings, "passed to the command as HOLDFAST_NAME environment variables"),
             ]
         ),
         subject: .hook,
@@ -183,12 +183,12 @@ extension CheckKind {
                 .optional(
                     "latency_above",
                     .duration,
-                    "fails if the write takes longer, or on a standby the connection"
+                    "fails if the test write (on a standby, connecting) takes longer than this"
                 ),
                 .optional(
                     "connections_above",
                     .number(1...100),
-                    "warns if more of the connections are in use, in percent"
+                    "warns if connection usage exceeds this percentage"
                 ),
                 .optional("transaction_above", .duration, "warns if a transaction is open for longer"),
                 .optional(
@@ -209,11 +209,11 @@ extension CheckKind {
     private static let postgresReplicationTraits = Traits(
         entry: CatalogEntry(
             meaning:
-                "Measures how far a PostgreSQL standby is behind its source, and whether a primary's standbys follow.",
+                "Measures a PostgreSQL standby's replication lag. On a primary, checks that its standbys replicate.",
             parameters: [
                 .required("database", .agents(.database), "its name in agent.yaml"),
-                .optional("warn_above", .duration, "warns if the standby may be further behind"),
-                .optional("fail_above", .duration, "fails if the standby may be further behind"),
+                .optional("warn_above", .duration, "warns if the replication lag may exceed this"),
+                .optional("fail_above", .duration, "fails if the replication lag may exceed this"),
             ]
         ),
         subject: .database,
@@ -229,13 +229,13 @@ extension CheckKind {
                 .optional(
                     "age_above",
                     .duration,
-                    "fails if a restore would lose more, now or just before the next backup; default: the rpo"
+                    "fails if a restore would lose more than this, now or just before the next backup; default: the RPO"
                 ),
                 .optional("keep", .duration, "fails if the backups do not go back that far"),
                 .optional(
                     "size_below",
                     .number(0...100),
-                    "fails if the newest is smaller than this percentage of the ones before; default: 50"
+                    "fails if the newest backup is below this percentage of the size of earlier ones; default: 50"
                 ),
             ]
         ),
@@ -251,10 +251,10 @@ extension CheckKind {
 extension CheckKind {
     private static let bucketTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Fails if an S3 bucket keeps no versions of its objects.",
+            meaning: "Fails if versioning is not enabled on an S3 bucket.",
             parameters: [
                 .required("service", .agents(.service), "its name in agent.yaml"),
-                .optional("replicated", .flag, "true: also fails if no rule copies its objects to another bucket"),
+                .optional("replicated", .flag, "true: also fails if the bucket has no enabled replication rule"),
             ],
             permissions: .readingBucketSettings
         ),
@@ -271,7 +271,7 @@ extension CheckKind {
                 .optional(
                     "at_least",
                     .number(1...100_000),
-                    "how many are needed; default: one, unless it is scaled to zero"
+                    "the minimum number of available replicas; default: 1, unless scaled to zero"
                 ),
             ]
         ),
@@ -292,7 +292,7 @@ extension CheckKind {
 
     private static let cloudFormationTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Fails if a stack of AWS CloudFormation is not what its template in a git repository says.",
+            meaning: "Fails if an AWS CloudFormation stack differs from its template in Git.",
             parameters: [.required("service", .agents(.service), "its name in agent.yaml")],
             permissions: .readingStack
         ),
@@ -311,21 +311,21 @@ extension ParameterDescription {
             "an AWS credentials file; default: the environment, ~/.aws, or the host's role"
         ),
         .optional("profile", .text, "the profile in that file; default: default"),
-        .optional("endpoint", .url, "another URL of the service"),
+        .optional("endpoint", .url, "a custom endpoint URL for the AWS service"),
     ]
 
     /// The parameters for an HTTP request and its expected response.
     static let ofWebResponse: [ParameterDescription] = [
         .optional("statuses", .list(.number(100...599)), "accepted status codes; default: any 2xx"),
-        .optional("contains", .text, "a text that the body must contain"),
+        .optional("contains", .text, "text that the response body must contain"),
         .credentialsFile,
-        .optional("trust_file", .file, "the authorities to trust; default: the system's"),
-        .optional("certificate_days_left", .number(0...3650), "warns if the certificate expires sooner"),
+        .optional("trust_file", .file, "the CA certificates to trust; default: the system's"),
+        .optional("certificate_days_left", .number(0...3650), "warns if the certificate has fewer days left"),
     ]
 
     static let credentialsFile = optional(
         "credentials_file",
         .file,
-        "a file with USER:PASSWORD, or with a whole `Authorization: ...`, in one line"
+        "a one-line file with USER:PASSWORD or a full `Authorization: ...` header"
     )
 }

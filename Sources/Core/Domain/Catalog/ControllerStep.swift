@@ -16,7 +16,7 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
         meaning: "Points a group of DNS records at a region, all at once.",
         parameters: [
             .required("record", .dnsGroup, "the group to change"),
-            .required("to", .region, "the region whose values the records get"),
+            .required("to", .region, "the region to point the records at"),
         ],
         actsOutside: true,
         isFenced: true,
@@ -28,17 +28,17 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
     )
 
     private static let httpVerifyEntry = CatalogEntry(
-        meaning: "Requests a URL from the controller and checks the response.",
+        meaning: "Checks a URL's response. The controller sends the request, not an agent.",
         parameters: [
             .required("url", .url, "the URL to request"),
             .optional(
                 "pinned",
                 .either(.flag, .list(.address)),
-                "connect to these addresses instead of those in DNS; true: to the target's addresses for the URL's host"
+                "bypass DNS and connect to these addresses; true: use the target region's addresses for the URL's host"
                     + " in the plan"
             ),
         ] + ParameterDescription.ofWebResponse + [
-            .optional("timeout", .duration, "for one request; default: the step's")
+            .optional("timeout", .duration, "the request timeout; default: the step's timeout")
         ],
         // It changes nothing.
         isSafeToRepeat: true,
@@ -50,7 +50,7 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
         meaning: "Sends a notification over one channel.",
         parameters: [
             .required("channel", .channel, "the channel to use"),
-            .required("text", .text, "the message, or {file: NAME} of one beside the plan"),
+            .required("text", .text, "the message, or {file: NAME} to read it from a file beside the plan"),
             .optional(
                 "ends",
                 .flag,

@@ -51,9 +51,13 @@ extension DatabaseAction {
         return switch self {
         case .promote:
             entry(
-                "Promotes a \(product) standby, and tests that it takes writes.",
-                .optional("at_least", .text, "a WAL position (LSN) of its source that it must reach first"),
-                .optional("promotion_token", .text, "CloudNativePG: the output token of its source's fence step"),
+                "Promotes a \(product) standby, and verifies that it accepts writes.",
+                .optional("at_least", .text, "the WAL position (LSN) that the standby must reach before promotion"),
+                .optional(
+                    "promotion_token",
+                    .text,
+                    "CloudNativePG: the `token` output of the step that fenced the old primary"
+                ),
                 timeout: .seconds(300),
                 summary: {
                     let waits: Bool = $0.given("at_least") != nil || $0.given("promotion_token") != nil
@@ -69,7 +73,7 @@ extension DatabaseAction {
             )
         case .fence:
             entry(
-                "Stops all writes to a \(product) server, also after a restart; on RDS and Aurora it relies on the postgres fence.",
+                "Blocks writes to a \(product) server, even after a restart. RDS and Aurora need a fence of `kind: postgres`.",
                 .optional("stop", .flag, "true: leave the server stopped"),
                 timeout: .seconds(60),
                 requirement: "with its server",
@@ -77,7 +81,7 @@ extension DatabaseAction {
             )
         case .unfence:
             entry(
-                "Lets a fenced \(product) server take writes again.",
+                "Makes a fenced \(product) server accept writes again.",
                 timeout: .seconds(300),
                 requirement: "with its server",
                 summary: { "Lets the database \($0.database) take writes again." }
@@ -85,14 +89,14 @@ extension DatabaseAction {
         case .rejoin:
             // All of the data may have to be copied.
             entry(
-                "Makes a \(product) server that was replaced a standby of its successor.",
+                "Turns a former \(product) primary into a standby of the new primary.",
                 timeout: .seconds(24 * 3600),
                 requirement: "with its server and source_dsn_file, or its rds.source",
                 summary: { "Makes the database \($0.database) a standby of the new primary." }
             )
         case .follow:
             entry(
-                "Makes a \(product) standby follow the server that takes writes now.",
+                "Repoints a \(product) standby to the current primary.",
                 timeout: .seconds(300),
                 requirement: "with its server and source_dsn_file",
                 summary: { "Makes the database \($0.database) a standby of the new primary." }

@@ -13,7 +13,7 @@ extension AgentStep {
         parameters: [
             .required("region", .region, "the region that takes over"),
             .required("directory", .agents(.directory), "its name in agent.yaml"),
-            .optional("final_pass", .flag, "true: first copies the last changes from the fenced source, or fails"),
+            .optional("final_pass", .flag, "true: sync from the fenced source first, and fail if that is impossible"),
         ],
         actsOutside: true,
         isFenced: true,

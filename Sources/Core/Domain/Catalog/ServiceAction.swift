@@ -60,7 +60,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
 
     private static let restartEntry = restart.entry(
         "Restarts a systemd unit, a Lambda function or a Kubernetes workload, so that it reads its settings again.",
-        .optional("everywhere", .flag, "true: on every agent there that has it, not only one"),
+        .optional("everywhere", .flag, "true: restart it on every agent in the region that defines it"),
         timeout: .seconds(120),
         permissions: [
             AWSPermission("lambda", ["GetFunctionConfiguration", "UpdateFunctionConfiguration"], on: .function)
@@ -72,7 +72,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         .optional(
             "version",
             .text,
-            "another version, such as 41; the output `left` of an earlier step rolls forward again"
+            "a specific version, such as 41; to undo an earlier rollback step, pass its `left` output"
         ),
         outputs: .namedByStep,
         timeout: .seconds(120),
@@ -97,7 +97,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         }
     )
     private static let invalidateEntry = invalidate.entry(
-        "Invalidates paths in the cache of Amazon CloudFront.",
+        "Invalidates paths in an Amazon CloudFront cache.",
         .optional(paths, .list(.text), "such as /img/*; default: everything"),
         .optional("alias", .domain, "invalidate whichever distribution in agent.yaml has this name now"),
         .optional("origin_url", .url, "fail without invalidating unless this URL of the origin responds with 2xx"),
@@ -115,8 +115,8 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         options: { $0.option("--path", forEachOf: paths) + $0.options("alias", "origin_url") }
     )
     private static let moveAliasEntry = moveAlias.entry(
-        "Moves a name from one Amazon CloudFront distribution to another, such as a spare one.",
-        .required("alias", .domain, "the name that customers ask for"),
+        "Moves an alternate domain name (CNAME) to another Amazon CloudFront distribution, such as a spare.",
+        .required("alias", .domain, "the domain name to move"),
         outputs: .namedByStep,
         timeout: .seconds(1800),
         requirement: "as a distribution of CloudFront",
@@ -170,7 +170,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         }
     )
     private static let manifestEntry = manifest.entry(
-        "Records which objects an S3 bucket has now, for the check of the same name and for s3.restore.",
+        "Records an S3 bucket's current objects, for use by the s3.manifest check and the s3.restore step.",
         timeout: .seconds(3600),
         requirement: "as a bucket of S3",
         permissions: [
@@ -181,7 +181,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
     )
 
     private static let compareEntry = compare.entry(
-        "Compares a stack of AWS CloudFormation with its template in a git repository, and fails if they differ.",
+        "Compares an AWS CloudFormation stack with its template in Git, and fails if they differ.",
         timeout: .seconds(120),
         requirement: "as a stack of CloudFormation",
         permissions: .readingStack,
@@ -263,7 +263,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         CatalogEntry(
             meaning: meaning,
             parameters: [
-                .required("region", .region, "where the agents are that do it"),
+                .required("region", .region, "the region whose agents run the step"),
                 .required("service", .agents(.service), "its name in agent.yaml"),
             ] + own,
             alternatives: alternatives,

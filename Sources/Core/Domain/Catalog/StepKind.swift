@@ -48,7 +48,7 @@ package enum StepKind: Kind {
     }
 
     private static let activateEntry = CatalogEntry(
-        meaning: "Makes /active answer 200 in the region of the committed epoch.",
+        meaning: "Signals load balancers to send traffic to the new active region: its agents return 200 on /active.",
         actsOutside: true,
         // It is a record in the journal, under the leader's term and for the committed epoch.
         isFenced: true,
@@ -59,7 +59,7 @@ package enum StepKind: Kind {
     )
 
     private static let approvalEntry = CatalogEntry(
-        meaning: "Asks an operator and waits for the answer; the step fails if it is rejected.",
+        meaning: "Waits for an operator's approval, and fails if the operator rejects the request.",
         parameters: [.required("question", .text, "the question")],
         outputs: .namedByStep,
         // Operators need far longer than automated steps.
