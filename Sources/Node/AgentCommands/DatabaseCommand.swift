@@ -68,7 +68,7 @@ struct FenceCommand: AsyncParsableCommand {
 struct UnfenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: DatabaseAction.unfence.rawValue,
-        abstract: "Lets a fenced server take writes again, under the write lease of its application."
+        abstract: "Reverses database fence: the server accepts writes again while its region is allowed to write."
     )
 
     @OptionGroup var options: DatabaseOptions
@@ -125,7 +125,7 @@ struct RejoinCommand: AsyncParsableCommand {
 struct FollowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: DatabaseAction.follow.rawValue,
-        abstract: "Lets a standby follow the server that takes writes now, without copying anything."
+        abstract: "Points a standby at the current primary, without a new base backup."
     )
 
     @OptionGroup var options: DatabaseOptions

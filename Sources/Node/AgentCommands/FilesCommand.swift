@@ -41,9 +41,9 @@ struct DirectoryOptions: ParsableArguments {
 struct FilesPromoteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "promote",
-        abstract: "Makes this host's copy the source, as a runbook does in the target of a move.",
+        abstract: "Makes this host's copy of a directory the replication source, as a failover does.",
         discussion:
-            "Unlike the runbook step, it does not first copy the latest changes. If this region is still a standby, the agent resumes replication."
+            "Unlike the runbook step, it does not first fetch the latest changes from the old source, so they may be lost. If this region is still a standby, the agent turns the directory back into a replica."
     )
 
     @OptionGroup var options: DirectoryOptions
@@ -101,8 +101,9 @@ struct FilesAcceptCommand: AsyncParsableCommand {
         commandName: "accept",
         abstract: "Resumes replication after a directory was emptied, replaced or unmounted on purpose.",
         discussion: """
-            In the active region, the directory's present contents are replicated from now on. A standby starts over \
-            from the active region, and keeps its files that differ in .holdfast/diverged.
+            In the active region, the directory's present contents are replicated from now on. On a standby, the \
+            directory is copied afresh from the active region, and local files that differ are saved in \
+            .holdfast/diverged.
             """
     )
 

@@ -172,8 +172,9 @@ struct RestoreContentCommand: AsyncParsableCommand {
         commandName: ServiceAction.restore.verb,
         abstract: "Restores the objects of an S3 bucket that were deleted or overwritten.",
         discussion: """
-            No content is lost: what was overwritten comes back as the newest version, and objects that are new since then \
-            are left alone. Stop what writes there first, and run it again if it was interrupted.
+            Stop anything that writes to the bucket first. Old content is restored as each object's newest version, so \
+            nothing is lost. Objects created after --since are left alone. If the command is interrupted, run it \
+            again.
             """
     )
 
@@ -199,8 +200,8 @@ struct WriteManifestCommand: AsyncParsableCommand {
         commandName: ServiceAction.manifest.verb,
         abstract: "Records which objects an S3 bucket has now.",
         discussion: """
-            Do this after each release. The check s3.manifest compares the bucket with it, and `restore --since manifest` \
-            brings back exactly these objects.
+            Run it after each release of your application. The check s3.manifest compares the bucket with the recorded \
+            list, and `restore --since manifest` restores the listed versions.
             """
     )
 

@@ -74,7 +74,7 @@ private struct ActionsDoneCommand: MutatingCommand {
         commandName: "done",
         abstract: "Marks an action as done.",
         discussion: """
-            It is kept: holdfast actions --all lists it.
+            To see completed actions, run holdfast actions --all.
             """
     )
 

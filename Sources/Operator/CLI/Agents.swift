@@ -27,7 +27,8 @@ private struct AgentsListCommand: RunnableCommand {
         abstract: "Lists agents with their checks, leases and hooks.",
         discussion: """
             A host accepts writes only while its agent holds a lease, a short-lived permission from a majority of the \
-            controllers. The margin is how many more controllers may fail: at 0, one more failure blocks writes.
+            controllers. The margin shown is how many more controller failures the host can tolerate: at 0, one more \
+            failure blocks writes.
 
             Below the table are health checks that fail, warn or cannot run, and hosts that would take too long to \
             block writes.
@@ -92,7 +93,7 @@ private struct AgentsDrainCommand: MutatingCommand {
             to accept writes (its lease) is no longer renewed. When that expires, the host blocks writes to the \
             applications that the agent protects.
 
-            In the active region, drain an agent only where customers can do without its host. To undo: holdfast \
+            Draining blocks writes on the host, so in the active region it can cause an outage. To undo: holdfast \
             agents undrain.
             """
     )
@@ -113,8 +114,8 @@ private struct AgentsUndrainCommand: MutatingCommand {
         discussion: """
             Holdfast expects the agent to report again, and lets its host accept writes while its region is active.
 
-            It is refused while a database on its host may still take writes although another server has taken its \
-            place. Run holdfast-agent database rejoin on that host first, then repeat the command with --rejoined.
+            The command is refused if the host has a former primary that might still accept writes. Run holdfast-agent \
+            database rejoin on that host first, then repeat the command with --rejoined.
             """
     )
 
@@ -132,7 +133,7 @@ private struct AgentsUndrainCommand: MutatingCommand {
 private struct AgentsConfirmStoppedCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "confirm-stopped",
-        abstract: "States that a silent host with a fail-open fence is stopped.",
+        abstract: "Confirms that an unreachable host is down, so that a failover can proceed.",
         discussion: """
             During a pause, or with fencing: confirmed, a host keeps accepting writes when it loses contact with \
             Holdfast. Failovers and holdfast resume therefore wait for its agent. This command ends that wait.

@@ -23,7 +23,7 @@ struct ControllersCommand: ParsableCommand {
 private struct ControllersListCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "Shows the leader, the voting members, their open votes, and the progress of a change.",
+        abstract: "Shows the leader, the voting members, their votes on pending failovers, and any membership change.",
         discussion: """
             It ends with exit code 4 if there is no leader.
             """

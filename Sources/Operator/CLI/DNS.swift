@@ -7,7 +7,7 @@ import OperatorAPI
 struct DNSCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "dns",
-        abstract: "Adopts DNS records, so that runbooks can change them.",
+        abstract: "Lets Holdfast manage your DNS records.",
         discussion: """
             Adopting DNS records puts them under Holdfast's control, so that a failover can point them at the new \
             region.
@@ -20,11 +20,11 @@ struct DNSCommand: ParsableCommand {
 private struct DNSAdoptCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "adopt",
-        abstract: "Adopts a group of DNS records, so that runbooks can change them.",
+        abstract: "Puts one of the plan's groups of DNS records under Holdfast's control.",
         discussion: """
-            Run it once before the first move, and again after you have added records to the group. It replaces the \
-            records by the plan's values for the active region, and adds a TXT record _holdfast.NAME beside each. \
-            From then on Holdfast corrects changes that others make.
+            Run it before the first failover or switchover, and whenever you add records to the group. It overwrites \
+            each record with the plan's value for the active region, and marks it with a TXT record, _holdfast.NAME. \
+            From then on, Holdfast reverts anyone else's changes to these records.
 
             To undo: remove the group from the plan, then delete the TXT records.
             """
@@ -52,8 +52,9 @@ private struct DNSFallbackCommand: MutatingCommand {
         abstract: "Replaces steered Route 53 records with plain ones for the active region.",
         discussion: """
             With steered: true in the plan, Route 53 switches regions through health checks, without record changes. \
-            If that sends customers to the wrong region, run this command instead of waiting for Holdfast to replace \
-            the records itself. This command and every later failover need the Route 53 API to be available.
+            If that sends customers to the wrong region, this command replaces the records with plain ones \
+            immediately; Holdfast would wait a few minutes to do so. This command and every later failover need the \
+            Route 53 API to be available.
 
             To undo: holdfast dns adopt.
             """

@@ -27,7 +27,7 @@ private struct ExecutionsListCommand: StandaloneCommand {
         commandName: "list",
         abstract: "Lists executions of runbooks.",
         discussion: """
-            Use it to find the id of an execution that waits for you. The column WAITING FOR says what for.
+            Use it to find a run's ID. If a run is blocked, the column WAITING FOR shows why.
             """
     )
 
@@ -49,7 +49,7 @@ private struct ExecutionsShowCommand: StandaloneCommand {
         commandName: "show",
         abstract: "Shows the steps of an execution and the latest output of its hooks.",
         discussion: """
-            Use it when a step has failed: it shows the reason of each step, and what the execution waits for.
+            Use it when a step has failed: it shows why, and what the execution is waiting for.
             """
     )
 
@@ -76,7 +76,8 @@ private struct ExecutionsFollowCommand: RunnableCommand {
         commandName: "follow",
         abstract: "Shows the progress of an execution until it ends; ends with exit code 1 if it failed.",
         discussion: """
-            Ctrl-C stops watching only: the execution continues. What hooks printed before is in holdfast executions show.
+            Ctrl-C stops watching only: the execution continues. For earlier script output, use holdfast executions \
+            show.
             """
     )
 
@@ -103,12 +104,12 @@ private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
         commandName: "abort",
         abstract: "Aborts an execution: stops running steps and starts no more.",
         discussion: """
-            Aborting does not move the application back. If the runbook was still preparing a move, the application \
-            stays where it is.
+            Aborting does not reverse a failover or switchover. If only its preparatory steps have run, the \
+            application stays in its original region.
 
-            If the move had begun but its activate step had not run, no region is active, and the agents' /active \
-            endpoint returns 503 to load balancers. Finish the move with holdfast failover and --to, or use the \
-            rollback command if one is printed.
+            If you abort a failover or switchover after its preparatory steps but before its activate step, no region \
+            is active, and the agents' /active endpoint returns 503 to load balancers. Finish it with holdfast \
+            failover and --to, or use the rollback command if one is printed.
 
             An aborted execution cannot be resumed.
             """
@@ -148,8 +149,8 @@ private struct ExecutionsRetryCommand: MutatingCommand {
         commandName: "retry",
         abstract: "Retries a step that has failed or is in doubt.",
         discussion: """
-            Remove the cause first. The step gets all its attempts again, and the runbook goes on when it succeeds. If \
-            the step is in doubt (Holdfast does not know its result), check the host first: it may have taken effect \
+            Fix the cause first. The step's retry count is reset, and the runbook continues if it succeeds. If the \
+            step is in doubt (Holdfast does not know its result), check the host first: it may have taken effect \
             already.
             """
     )

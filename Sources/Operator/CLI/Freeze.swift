@@ -7,7 +7,7 @@ import OperatorAPI
 struct FreezeCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "freeze",
-        abstract: "Stops automatic actions and new moves, of one application or of all.",
+        abstract: "Suspends failovers and other actions, for one application or all.",
         discussion: """
             Use it during maintenance that Holdfast could mistake for a failure. During a freeze, no failover, runbook \
             or drill starts, even if the active region fails. Anything already running continues, except drills. \
@@ -37,7 +37,7 @@ struct FreezeCommand: MutatingCommand {
 struct UnfreezeCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "unfreeze",
-        abstract: "Ends a freeze: automatic actions and moves are possible again.",
+        abstract: "Ends a freeze, allowing failovers and other actions again.",
         discussion: """
             If the active region has failed meanwhile, an automatic failover may start at once. A cluster-wide freeze \
             and an application's own freeze must be lifted separately.

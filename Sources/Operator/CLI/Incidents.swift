@@ -66,8 +66,8 @@ private struct IncidentsAckCommand: MutatingCommand {
         commandName: "ack",
         abstract: "Acknowledges an incident: others see that you are working on it.",
         discussion: """
-            No one else is paged about it then, and you become its incident commander unless someone else is. The incident stays open \
-            until the problem clears. Holdfast continues what it is doing.
+            This stops escalation to further contacts, and makes you the incident commander if there is none. Any \
+            recovery continues, and the incident stays open until the problem clears.
             """
     )
 
@@ -102,7 +102,7 @@ private struct IncidentsHandOverCommand: MutatingCommand {
         commandName: "hand-over",
         abstract: "Hands an incident over to another incident commander.",
         discussion: """
-            The first to acknowledge an incident leads it: the incident commander.
+            Until then, the commander is whoever acknowledged the incident first.
             """
     )
 

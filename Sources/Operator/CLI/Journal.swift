@@ -126,7 +126,7 @@ private struct JournalVerifyCommand: RunnableCommand {
         commandName: "verify",
         abstract: "Checks every record of a stopped controller's journal; ends with exit code 1 if it is damaged.",
         discussion: """
-            It changes nothing. Stop the controller first: the other controllers go on.
+            It changes nothing. Stop the controller first; the others can keep running.
             """
     )
 

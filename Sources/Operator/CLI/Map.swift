@@ -10,8 +10,8 @@ struct MapCommand: StandaloneCommand {
         commandName: "map",
         abstract: "Shows everything that an application depends on, and the root cause of any fault.",
         discussion: """
-            Each node is healthy (✓), degraded (!), failed (✗), or unknown or not checked (?). Root causes come last, with \
-            their evidence, effects and fix. To save the console's drawing:
+            Each component is healthy (✓), degraded (!), failed (✗), or unknown or not checked (?). Root causes come \
+            last, with their evidence, effects and fix. To save the map as an image:
 
             holdfast map shop --svg > shop.svg
             """

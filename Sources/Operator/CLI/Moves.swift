@@ -88,7 +88,7 @@ struct FailbackCommand: MoveCommand {
         discussion: """
             Use it when the home region (role: active in the plan) is healthy again. Holdfast blocks writes in the \
             current region, and they resume when the runbook has brought up the home region. After a failover with \
-            PostgreSQL it is denied until the old primary is a standby again.
+            PostgreSQL, failback is refused until the old primary is a standby again.
 
             Run it with --dry-run first. To undo: holdfast switchover.
             """
@@ -228,7 +228,7 @@ struct ApproveCommand: MutatingCommand {
             status first. An approval cannot be taken back; what it started can be aborted with holdfast executions \
             abort.
 
-            For a manual step, it confirms that the work and its checklist are done.
+            Approving a manual runbook step confirms that you have done its work and checklist.
             """
     )
 
@@ -279,7 +279,7 @@ struct DeclareCommand: MutatingCommand {
             write permissions have expired, Holdfast allows writes in that region and points DNS at it.
 
             During a pause, or with fencing: confirmed, a host's permission to write does not expire. In that case, \
-            first stop every host and database whose agent is not reporting.
+            first stop every host and database whose agent is not reporting, or two regions may accept writes.
 
             If Holdfast only monitors the application (watch_only) and cannot block its writes, this just selects the \
             region to monitor.

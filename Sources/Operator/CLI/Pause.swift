@@ -7,7 +7,7 @@ import OperatorAPI
 struct PauseCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "pause",
-        abstract: "Begins maintenance: fences stay open without Holdfast, and nothing moves.",
+        abstract: "Suspends failovers, and keeps writes working while Holdfast is down.",
         discussion: """
             Normally, hosts block writes when they lose contact with Holdfast's controllers. A pause suspends that. \
             Once the agents have confirmed the pause, you may stop or upgrade any part of Holdfast without \
@@ -15,7 +15,7 @@ struct PauseCommand: MutatingCommand {
             muted. An outage still pages. A host that reboots during the pause blocks writes until its agent reaches \
             the controllers.
 
-            The command waits for the agents. To undo: holdfast resume.
+            The command waits until the agents confirm the pause. To undo: holdfast resume.
             """
     )
 
@@ -42,7 +42,7 @@ struct PauseCommand: MutatingCommand {
 struct ResumeCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
-        abstract: "Ends a pause, and waits until every fence is back on a lease.",
+        abstract: "Ends a pause, and waits until every host has resumed.",
         discussion: """
             If the active region has failed meanwhile, an automatic failover may start at once. Hosts go back to \
             blocking writes when they lose contact with the controllers, unless the plan has fencing: confirmed.

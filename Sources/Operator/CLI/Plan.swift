@@ -126,7 +126,7 @@ private struct PlanLintCommand: RunnableCommand {
             facts such as the longest time until a failover.
 
             To also check the plan against your running agents, use holdfast plan apply --dry-run. If you run the plan \
-            without a cluster, check it against the file that defines its commands with holdfast ready FILE.
+            without a cluster, use holdfast ready FILE, which also checks that the commands it calls are defined.
             """
     )
 
@@ -184,8 +184,8 @@ private struct PlanCheckCommand: RunnableCommand {
             The live results come from probes that Holdfast's agents run on your hosts, and can be up to 30 minutes \
             old. DNS and notification settings are tested only on the controller that handles the request.
 
-            Once the plan is applied, Holdfast pages you if such a problem would block the next failover. To see the \
-            current result, run holdfast ready.
+            Once the plan is applied, Holdfast pages you if a problem that --live detects would block the next \
+            failover. To see the current result, run holdfast ready.
             """
     )
 
@@ -230,9 +230,9 @@ private struct PlanApplyCommand: RunnableCommand {
         commandName: "apply",
         abstract: "Applies a plan.",
         discussion: """
-            A plan with errors is refused, and so is any plan while the application is being moved or repaired. \
-            Updating a plan neither moves the application nor interrupts its writes. Applying an application's first \
-            plan allows writes in the region that has role: active.
+            A plan with errors is refused, and so is any plan while the application is changing region or being \
+            repaired. Updating a plan neither moves the application nor interrupts its writes. Applying an \
+            application's first plan allows writes in the region that has role: active.
 
             To undo: apply the previous file again. holdfast plan show prints the plan that is applied now.
             """
@@ -366,7 +366,8 @@ private struct PlanDiffCommand: RunnableCommand {
         commandName: "diff",
         abstract: "Compares a file with the applied plan; comments and formatting do not count.",
         discussion: """
-            Use it before holdfast plan apply. Defaults count as if they were written out. It changes nothing.
+            Use it before holdfast plan apply. An omitted setting is compared by its default value. It changes \
+            nothing.
             """
     )
 

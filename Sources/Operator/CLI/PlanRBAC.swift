@@ -14,7 +14,8 @@ struct PlanRBACCommand: RunnableCommand {
 
             holdfast plan rbac shop.yaml --agent west.yaml | kubectl --context west apply -f -
 
-            Whoever may create Jobs, or patch a workload or a database Cluster, can run code in that namespace.
+            Treat these Roles as privileged: permission to create Jobs, or to patch a workload or a database Cluster, \
+            lets an agent run any code in that namespace.
             """
     )
 

@@ -10,9 +10,9 @@ struct ReadyCommand: StandaloneCommand {
         abstract: "Answers whether a failover would succeed now, and if not, why.",
         discussion: """
             It evaluates the safety rules for a failover, and checks the agents, databases, DNS and controllers, \
-            without changing anything. Most problems are shown with a command to run next. Holdfast also repeats this \
-            check while the application is healthy and failovers are not frozen, and pages you if a problem lasts 5 \
-            minutes. It ends with exit code 1 if an application is not ready, or if that is not known yet.
+            without changing anything. Most problems are shown with a command to run next. The exit code is 1 if an \
+            application is not ready, or if that is not known yet. While the application is healthy and failovers are \
+            not frozen, Holdfast also runs this check itself, and pages you if a problem lasts 5 minutes.
 
             A table shows which failures the plan covers, and when each recovery was last rehearsed. Missing coverage does \
             not change the exit code; a failed drill does.

@@ -18,7 +18,8 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
             For a restore, choose from holdfast recovery-points. The dry run shows how much data would be lost. If \
             that exceeds the plan's RPO, you must pass --accept-loss. To undo a restore: holdfast executions undo.
 
-            To move a cluster's application, use holdfast failover or holdfast switchover.
+            If a Holdfast cluster manages the application, change its region with holdfast failover or holdfast \
+            switchover instead.
 
             With a plan file, it runs any scenario standalone, without a cluster: holdfast run shop.yaml restore. The \
             commands that its steps run are defined in shop.commands.yaml. After an interruption, the same command \

@@ -8,7 +8,7 @@ import Reports
 struct ExplainCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "explain",
-        abstract: "Shows the evidence for a region's verdict, and what the next verdict needs.",
+        abstract: "Shows why a region is considered healthy or not, and what would change that.",
         discussion: """
             A verdict is Holdfast's assessment of a region's health. Use this command when a region is not healthy, or \
             when a failover that you expect does not start.

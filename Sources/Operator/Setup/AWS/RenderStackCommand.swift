@@ -8,10 +8,12 @@ struct RenderStackCommand: RunnableCommand {
         commandName: "render-stack",
         abstract: "Regenerates the CloudFormation template and the bundles of holdfast init --aws.",
         discussion: """
-            It derives the IAM roles from the directory's plans and agents/REGION.yaml, puts those agent files and the \
-            revocation lists into the bundles, and renews bundles that are over six months old.
+            It derives the IAM roles from the plans and agents/REGION.yaml in the setup directory. It also updates \
+            each host's setup script (bundle) with the current agent settings and certificate revocation lists, and \
+            renews bundles over six months old.
 
-            It changes nothing on AWS. aws/stack deploy runs it first; run it yourself to review the template.
+            It changes nothing on AWS. The deployment command, aws/stack deploy, runs it for you; run it yourself to \
+            review the template first.
             """
     )
 

@@ -9,7 +9,7 @@ import Runbook
 struct AddApplicationCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add-application",
-        abstract: "Guards another application: sets up its standby, fences and plan, and updates the bundles.",
+        abstract: "Adds an application: sets up its standby, split-brain protection and plan.",
         discussion: """
             It needs passwordless ssh to the hosts as root. Other applications are not interrupted. The new \
             application's PostgreSQL may be restarted once, and its ports are blocked for a few seconds while Holdfast \

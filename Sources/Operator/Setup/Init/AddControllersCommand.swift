@@ -11,8 +11,9 @@ struct AddControllersCommand: RunnableCommand {
         abstract: "Expands a single controller to three, without downtime.",
         discussion: """
             It needs passwordless ssh as root to the hosts of all controllers and agents. Install the package \
-            holdfast-controller on the two new hosts first. It sets up etcd, moves the controller's state into it, \
-            restarts the controller and then the agents one after another, and gives the new controllers their votes.
+            holdfast-controller on the two new hosts first. The command sets up etcd, moves the controller's state \
+            into it, restarts the controller and then the agents one after another, and makes the new controllers \
+            voting members.
 
             If the command fails, fix the problem that it reports and run it again.
             """

@@ -6,13 +6,13 @@ import Domain
 struct AddHostCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add-host",
-        abstract: "Makes the bundles of more hosts, in the directory of holdfast init.",
+        abstract: "Generates setup scripts (bundles) for additional hosts.",
         discussion: """
             A bundle is a script that sets up one host. Existing bundles are not changed. Each new host's agent.yaml \
             is a copy of agents/REGION.yaml in the setup directory.
 
-            To rebuild a lost host, run its existing setup script (bundle) on the replacement. If its certificates \
-            have expired, use --renew first.
+            To rebuild a lost host, run its existing setup script (bundle) on the replacement. If the certificates in \
+            the script have expired, first run this command with --renew.
             """
     )
 

@@ -12,8 +12,8 @@ struct CheckCommand: RunnableCommand {
         abstract: "Shows the progress of the set-up after holdfast init, and which command comes next.",
         discussion: """
             It queries the controllers, and uses ssh for hosts that have not connected to them yet. It changes \
-            nothing. The exit code is 1 until the application is protected and a failover would succeed. After init \
-            --watch-only, the application only needs to be monitored.
+            nothing. The exit code is 1 until the application is protected and a failover would succeed. If you ran \
+            init with --watch-only, it is 0 as soon as the application is monitored.
             """
     )
 

@@ -15,7 +15,7 @@ struct RenderManifestsCommand: RunnableCommand {
             It derives the Roles from the directory's plans and agents/REGION.yaml, puts the contents of files/ and \
             the revocation lists into the Secrets, and replaces certificates that are revoked or over six months old.
 
-            It changes nothing in the clusters, and prints the commands that do.
+            It only writes local files, and prints the commands that apply them to Kubernetes.
             """
     )
 

@@ -13,8 +13,8 @@ struct ChangeAddressCommand: RunnableCommand {
         discussion: """
             It connects to the hosts by ssh as root, and failovers are paused while it works. It replaces the address \
             in the files of all agents and controllers, in etcd, pg_hba.conf and PostgreSQL's settings, and in plans, \
-            DNS records and bundles. The host's agent keeps its ID. Before you readdress an active host or a single \
-            controller, run holdfast pause.
+            DNS records and bundles. The host's agent keeps its ID. If the host is in the active region or runs the \
+            only controller, run holdfast pause before you change its address, or writes may be blocked.
 
             If the command fails, fix the problem that it reports and run it again.
             """

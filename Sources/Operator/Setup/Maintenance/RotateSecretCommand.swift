@@ -9,8 +9,8 @@ struct RotateSecretCommand: RunnableCommand {
         commandName: "rotate-secret",
         abstract: "Replaces a secret on all hosts and in their bundles, without interrupting writes.",
         discussion: """
-            It connects to the hosts by ssh as root. With postgres, it generates new passwords for the roles holdfast \
-            and rejoin, and sets them while failovers are paused. With the name of a file in /etc/holdfast, it \
+            It connects to the hosts by ssh as root. If SECRET is postgres, it generates new passwords for the roles \
+            holdfast and rejoin, and sets them while failovers are paused. If SECRET is a file in /etc/holdfast, it \
             replaces that file on every host that has it, and restarts the controllers one at a time if \
             controller.yaml names it.
 

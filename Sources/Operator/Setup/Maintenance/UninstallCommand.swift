@@ -11,9 +11,9 @@ struct UninstallCommand: RunnableCommand {
         commandName: "uninstall",
         abstract: "Stops Holdfast on all hosts and removes its fences, without interrupting writes.",
         discussion: """
-            It connects to the hosts by ssh as root. It changes nothing if a standby would become writable. Packages, \
-            the journal, DNS records and PostgreSQL's replication stay. First stop load balancers from polling the \
-            agents' /active.
+            First remove load balancer health checks of the agents' /active endpoint, which will stop responding. The \
+            command connects to the hosts by ssh as root, and refuses to uninstall if that would make a standby \
+            writable. Packages, Holdfast's journal, DNS records and PostgreSQL replication stay in place.
 
             If the command fails, fix the problem that it reports and run it again.
             """

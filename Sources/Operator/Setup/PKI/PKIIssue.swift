@@ -22,8 +22,7 @@ private struct PKIIssueAgentCommand: RunnableCommand {
         commandName: "agent",
         abstract: "Issues a certificate for an agent.",
         discussion: """
-            The certificate names the region and the agent, which must be the same in agent.yaml. Copy the files to \
-            its host.
+            The region and agent ID must match those in the host's agent.yaml. Copy the generated files to that host.
             """
     )
 
@@ -48,8 +47,9 @@ private struct PKIIssueControllerCommand: RunnableCommand {
         commandName: "controller",
         abstract: "Issues a certificate for a controller.",
         discussion: """
-            Copy the files to its host. Agents and the holdfast command do not check its host names or addresses, so \
-            --dns and --ip are optional. A renewed certificate keeps them, unless you give others.
+            Copy the generated files to the controller's host. --dns and --ip are optional, because agents and the \
+            holdfast command do not check a certificate's host names or addresses. A renewal keeps the previous values \
+            unless you pass new ones.
             """
     )
 

@@ -10,8 +10,9 @@ struct PKIEnableRenewalCommand: RunnableCommand {
         commandName: "enable-renewal",
         abstract: "Creates the issuer with which controllers renew certificates.",
         discussion: """
-            Agents and controllers then renew their own certificates halfway through their lifetime. The issuer \
-            cannot create identities or renew an operator's certificate. holdfast init does this for new clusters.
+            Agents and controllers then renew their own certificates halfway through their lifetime. The issuer, which \
+            signs these renewals, cannot add new identities or renew an operator's certificate. holdfast init enables \
+            renewal for new clusters.
 
             Upgrade every agent, controller and holdfast command first: earlier releases refuse renewed certificates.
             """
