@@ -14,7 +14,7 @@ struct TableFenceCommand: AsyncParsableCommand {
             rules, triggers on PostgreSQL tables, or both. Standbys receive the triggers through replication.
 
             A fence of kind postgres uses only triggers. An nftables fence needs them for clients on the Unix socket, \
-            which bypass the firewall. In that case, run these commands as root on the primary's host, and leave \
+            which bypass the firewall. To add them, run fence install as root on the primary's host, and leave \
             agent.yaml unchanged.
             """,
         subcommands: [

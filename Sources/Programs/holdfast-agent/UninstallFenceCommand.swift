@@ -20,8 +20,8 @@ struct UninstallFenceCommand: AsyncParsableCommand {
         abstract: "Permanently removes an application's nftables tables and fence inside PostgreSQL from this host.",
         discussion: """
             holdfast uninstall and holdfast remove-application run this for you. To do it yourself: pause the \
-            application, copy agent.yaml, delete the fence from the original, restart the agent, and name the copy \
-            with --previous.
+            application, copy agent.yaml, delete the fence from the original, restart the agent, and run this \
+            command with --previous set to the copy.
 
             A fence that is currently blocking writes is removed only if the server behind it is a standby, or nothing \
             listens on its ports.
