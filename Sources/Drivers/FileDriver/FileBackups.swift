@@ -9,6 +9,7 @@ import Synchronization
 /// Backups of a directory of files, made with tar or restic.
 package final class FileBackups: BackupDriver {
     package let name: BackupName
+    package let taker: (any BackupTaker)?
     private let path: String
     private let archive: any FileArchive
     private let ignored: IgnoredPaths
@@ -31,7 +32,14 @@ package final class FileBackups: BackupDriver {
         let tar: (any FileArchive)? = files.tar.map {
             TarArchives(name: name, files: files, tar: $0, decrypt: definition.decrypt?.words, ignored: ignored)
         }
-        let restic: (any FileArchive)? = files.restic.map { ResticRepository(files: files, restic: $0) }
+        var restic: (any FileArchive)? = files.restic.map { ResticRepository(files: files, restic: $0) }
+        if let take = definition.take, let repository = files.restic {
+            let taken = TakenFiles(name: name, files: files, restic: repository)
+            restic = taken
+            taker = ResticTaker(take, named: name, of: taken, into: Restic(repository))
+        } else {
+            taker = nil
+        }
         guard let archive = tar ?? restic else { return nil }
         self.archive = archive
         self.name = name

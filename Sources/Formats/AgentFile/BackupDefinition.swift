@@ -8,6 +8,8 @@ package struct BackupDefinition: Sendable, Codable {
     package var directory: ConfiguredPath?
     package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
     package var pgbackrest: PgBackRestDefinition?
+    /// Dumps that Holdfast has taken.
+    package var restic: ResticDefinition?
     /// The automated backups of an Amazon RDS instance. They are not files, and need none of the settings below.
     package var rds: RDS?
     /// Backups of a directory of files, and of any other store. They need none of the settings below either.
@@ -25,6 +27,8 @@ package struct BackupDefinition: Sendable, Codable {
     package var restore: RestoreDefinition?
     /// Patterns of the tables or directories that a restored copy may lack (glob(7)).
     package var ignore: [String]?
+    /// Set if Holdfast takes these backups itself.
+    package var take: TakeDefinition?
 
     package typealias RDS = SideBySide<RDSBackupDefinition, AWSServiceDefinition>
 }
@@ -45,9 +49,9 @@ extension BackupDefinition {
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     package func validate(at key: String) throws(PortError) {
-        let sources: [Any?] = [directory, s3, pgbackrest, rds, files, command]
+        let sources: [Any?] = [directory, s3, pgbackrest, restic, rds, files, command]
         guard sources.count(where: { $0 != nil }) == 1 else {
-            throw PortError(.rejected, "\(key): write one of directory, s3, pgbackrest, rds, files or command")
+            throw PortError(.rejected, "\(key): write one of directory, s3, pgbackrest, restic, rds, files or command")
         }
         if files != nil || command != nil, names != nil || log != nil || restore != nil {
             throw PortError(.rejected, "\(key): names, log and restore are for PostgreSQL; remove them")
@@ -70,6 +74,7 @@ extension BackupDefinition {
                 "\(key).restore.programs is missing: name the programs of the server that it replaces"
             )
         }
+        try validateTaking(at: key)
         try pgbackrest?.validate(at: "\(key).pgbackrest")
         try files?.validate(at: "\(key).files")
         try command?.validate(at: "\(key).command")
@@ -85,6 +90,29 @@ extension BackupDefinition {
         }
         try s3.shared.validate(at: "\(key).s3")
         try s3.own.validate(at: "\(key).s3")
+    }
+
+    private func validateTaking(at key: String) throws(PortError) {
+        try restic?.validate(at: "\(key).restic")
+        if restic != nil, names != nil || log != nil {
+            throw PortError(.rejected, "\(key): Holdfast finds its own dumps in restic; remove names and log")
+        }
+        if restic != nil, restore?.database == nil {
+            throw PortError(.rejected, "\(key).restore.database is missing: name the database in the dumps")
+        }
+        guard let take else { return }
+        guard restic != nil || files?.restic != nil || pgbackrest != nil else {
+            throw PortError(.rejected, "\(key).take works only with restic, files.restic or pgbackrest")
+        }
+        if take.every != nil, files == nil, restore?.replaces == nil {
+            throw PortError(.rejected, "\(key).restore.replaces is missing: name the entry under databases to back up")
+        }
+        if let data = files?.path.path.pathSegments,
+            take.copies?.contains(where: { $0.directory?.pathSegments.starts(with: data) == true }) == true
+        {
+            throw PortError(.rejected, "\(key).take.copies: a repository is inside files.path; move it")
+        }
+        try take.validate(at: "\(key).take", into: restic ?? files?.restic)
     }
 }
 

@@ -1,4 +1,5 @@
 import Domain
+import Host
 import Ports
 
 extension AgentDirectories {
@@ -6,6 +7,24 @@ extension AgentDirectories {
     package var activeMarkers: String {
         "/" + (runtime.split(separator: "/").dropLast() + ["active"]).joined(separator: "/")
     }
+
+    /// The epoch in which this host serves the application under a valid lease; `nil` if that is not known.
+    ///
+    /// A lease alone is not enough: until its activation, the target of a move may still have stale data.
+    package func activeEpoch(of application: ApplicationID) -> Epoch? {
+        let now: Instant = SystemTime().instant
+        // The agent reuses the replaced file for its next write, so a slow reader may find it half written.
+        guard let record = (try? LeaseRecord.read(leaseFile(application))) ?? (try? LeaseRecord.read(leaseFile(application))),
+            record.end > now, let activated = try? SealedFile.read(Epoch.self, from: activationFile(application))
+        else { return nil }
+        return record.lease?.epoch == activated ? activated : nil
+    }
+
+    package func recordActivation(of application: ApplicationID, in epoch: Epoch) throws(PortError) {
+        try SealedFile.write(epoch, to: activationFile(application))
+    }
+
+    private func activationFile(_ application: ApplicationID) -> String { "\(runtime)/\(application).activated" }
 
     /// The highest epoch of the application that an agent of this host has seen.
     package func highestEpoch(of application: ApplicationID) throws(PortError) -> Epoch {

@@ -6,6 +6,7 @@ import Hooks
 import AgentFile
 import AgentProtocol
 import Domain
+import Driver
 import Evidence
 import FileDriver
 import FoundationEssentials
@@ -19,6 +20,7 @@ package struct AgentCapabilities: Sendable {
     package let checks: LocalCheckRunner
     package let supervisors: [ServerSupervisor]
     package let roleResources: RoleResources
+    package let scheduledBackups: [ScheduledBackup]
     package let resourceMonitor: ResourceMonitor
     package let environment = ProcessInfo.processInfo.environment
     package let databases: [DatabaseName: DatabaseDefinition]
@@ -61,6 +63,13 @@ package struct AgentCapabilities: Sendable {
                 limit: ProtocolLimits.maxNames - hooks.count
             )
         ) { first, _ in first }
+        scheduledBackups = backups.sorted { $0.key < $1.key }.compactMap { name, backup in
+            guard let take = backup.take else { return nil }
+            return ScheduledBackup(
+                schedule: TakeSchedule(name, take, in: file.fencing.directories),
+                command: builtinActions.command(["backup", "take", name.rawValue, "--if-due"])
+            )
+        }
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
         let fenced: Set<ApplicationID> = Set((file.fencing.fences ?? [:]).filter(\.value.survivesServerStart).keys)
         supervisors = databases.compactMap { [environment] in

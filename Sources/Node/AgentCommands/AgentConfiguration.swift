@@ -165,11 +165,15 @@ extension AgentConfiguration {
 
     package var backupDefinitions: [BackupName: BackupDefinition] {
         get throws(PortError) {
-            let backups = resources.backups ?? [:]
+            var backups = resources.backups ?? [:]
             for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
                 let key = "backups.\(name)"
                 try require([BackupAction.test.hook(for: name)], at: key)
                 try backup.validate(at: key)
+                if let take = backup.take {
+                    let owner: ApplicationID? = backup.restore?.replaces.flatMap { resources.databases?[$0]?.server?.application }
+                    backups[name]?.take?.application = try fence(for: take, owner: owner, at: "\(key).take.application")
+                }
                 if let replaced = backup.restore?.replaces, resources.databases?[replaced]?.server == nil {
                     let problem: String =
                         resources.databases?[replaced] == nil
@@ -180,6 +184,14 @@ extension AgentConfiguration {
             }
             return backups
         }
+    }
+
+    /// The application whose lease shows that this host has the production data; `nil` on a host without fences.
+    private func fence(for take: TakeDefinition, owner: ApplicationID?, at key: String) throws(PortError) -> ApplicationID? {
+        let fenced: [ApplicationID] = Array((fencing.fences ?? [:]).keys)
+        if fenced.isEmpty, take.application == nil { return nil }
+        if let chosen = take.application ?? owner ?? (fenced.count == 1 ? fenced.first : nil), fenced.contains(chosen) { return chosen }
+        throw PortError(.rejected, "\(key): name the entry under fences whose data this is; without fences, remove it")
     }
 
     package var parameterDefinitions: [ParameterName: ParameterDefinition] {

@@ -14,10 +14,10 @@ import Program
 struct BackupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
-        abstract: "Lists, tests and restores backups of this region, as steps of a runbook do.",
+        abstract: "Takes, lists, tests and restores backups of this region, as steps of a runbook do.",
         subcommands: [
             BackupListCommand.self, BackupTestCommand.self, BackupRestoreCommand.self, BackupSwitchCommand.self,
-            BackupUndoCommand.self, BackupDiscardCommand.self,
+            BackupUndoCommand.self, BackupDiscardCommand.self, BackupTakeCommand.self, BackupExpireCommand.self,
         ]
     )
 }

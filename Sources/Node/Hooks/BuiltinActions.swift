@@ -62,8 +62,15 @@ package struct BuiltinActions: Sendable {
             }
             for action in actions { hooks[action.hook(for: name)] = hook(action, of: name) }
         }
+        for name in backups.filter({ $1.take != nil }).keys.sorted() where hooks.count < limit {
+            hooks[name.takeHook] = hook("backup", "take", name.rawValue)
+            hooks[name.takeHook]?.inspect = nil
+        }
         return hooks
     }
+
+    /// The command line of a built-in hook.
+    package func command(_ words: [String]) -> [String] { program + words + ["--config", configuration] }
 
     private func hook(_ action: BackupAction, of name: BackupName) -> HookDefinition {
         var definition: HookDefinition = hook("backup", action.rawValue, name.rawValue)
@@ -73,7 +80,7 @@ package struct BuiltinActions: Sendable {
     }
 
     private func hook(_ words: String...) -> HookDefinition {
-        let command = program + words + ["--config", configuration]
+        let command: [String] = command(words)
         return HookDefinition(
             command: ConfiguredCommand(command),
             timeout: ConfiguredDuration(CommandLimits.day),

@@ -145,6 +145,9 @@ struct WorkingAgent {
                         await RoleFollower(identity, tls, logger, leaseHolder: status.leaseHolder)
                             .run { await reload.capabilities.roleResources }
                     }
+                    group.addTask {
+                        await BackupScheduler(logger, leaseHolder: status.leaseHolder).run { await reload.capabilities }
+                    }
                     group.addTask { try await reload.monitorDefects() }
                     group.addTask { try await reload.monitorDatabases() }
                     group.addTask { try await reload.superviseServers() }

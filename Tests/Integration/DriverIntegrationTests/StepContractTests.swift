@@ -105,6 +105,7 @@ struct StepContractTests {
         case .hook: nil
         case .database: ["database", "promote", "main"]
         case .backup(let action): ["backup", action == .test ? "test" : "restore", "main"]
+        case .backupTake: ["backup", "take", "main"]
         case .parameterSet: ["parameter", "set", "main", "new"]
         case .service: ["service", "restart", "main"]
         case .filesPromote: ["files", "promote", "main"]

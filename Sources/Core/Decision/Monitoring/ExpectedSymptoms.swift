@@ -89,7 +89,7 @@ extension Monitoring {
 extension Execution {
     /// While a step runs that may stop or replace something, and for a while between two. A copy is restored beside production.
     fileprivate func isChangingProduction(at now: Timestamp) -> Bool {
-        let beside: [AgentStep] = [.backup(.test), .backup(.restore), .backup(.discard)]
+        let beside: [AgentStep] = [.backup(.test), .backup(.restore), .backup(.discard), .backupTake]
         var (lastChange, isFinished): (Timestamp?, Bool) = (nil, true)
         for progress in state.steps {
             guard let kind = progress.step.action.agentStep, !beside.contains(kind) else { continue }

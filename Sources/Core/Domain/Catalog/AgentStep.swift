@@ -4,6 +4,8 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     /// Code outside the catalogue matches on the action alone (``Action/databaseAction``), so that every engine meets the same gates.
     case database(DatabaseEngine, DatabaseAction)
     case backup(BackupAction)
+    /// Unlike a ``BackupAction``, it restores nothing, and proves nothing about a recovery.
+    case backupTake
     case parameterSet
     case service(ServiceAction)
     case filesPromote
@@ -12,7 +14,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         var steps: [AgentStep] = [.hook]
         for engine in DatabaseEngine.allCases { steps += DatabaseAction.allCases.map { .database(engine, $0) } }
         steps += BackupAction.allCases.map(AgentStep.backup)
-        return steps + [.parameterSet] + ServiceAction.allCases.map(AgentStep.service) + [.filesPromote]
+        return steps + [.backupTake, .parameterSet] + ServiceAction.allCases.map(AgentStep.service) + [.filesPromote]
     }()
 
     package var name: String {
@@ -20,6 +22,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .hook: "hook"
         case .database(let engine, let action): engine.name(of: action)
         case .backup(let action): action.name
+        case .backupTake: BackupName.take
         case .parameterSet: ParameterName.set
         case .filesPromote: "files.promote"
         case .service(let action): action.rawValue
@@ -31,6 +34,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .hook: Self.hookEntry
         case .database(let engine, let action): action.entry(on: engine)
         case .backup(let action): action.entry
+        case .backupTake: Self.backupTakeEntry
         case .parameterSet: Self.parameterSetEntry
         case .filesPromote: Self.filesPromoteEntry
         case .service(let action): action.entry
@@ -44,7 +48,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         switch self {
         case .hook: .hook
         case .database: .database
-        case .backup: .backup
+        case .backup, .backupTake: .backup
         case .parameterSet: .parameter
         case .filesPromote: .directory
         case .service: .service
@@ -55,7 +59,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     package func isForEachAgent(_ parameters: Parameters) -> Bool {
         switch self {
         case .hook, .service: parameters["everywhere"] == .flag(true)
-        case .database, .backup, .filesPromote: false
+        case .database, .backup, .backupTake, .filesPromote: false
         // Each host may have a file of its own.
         case .parameterSet: true
         }
@@ -68,6 +72,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .hook: HookName(name)
         case .database(let engine, let action): engine.hook(action, for: DatabaseName(name))
         case .backup(let action): action.hook(for: BackupName(name))
+        case .backupTake: BackupName(name).takeHook
         case .parameterSet: ParameterName(name).setHook
         case .filesPromote: DirectoryName(name).promoteHook
         case .service(let action): action.hook(for: ServiceName(name))
@@ -92,6 +97,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
             let own = parameters.filter { !["region", "backup", "queries"].contains($0.key) }
             return own.mapValues { $0.scalarText ?? "" }.merging(Self.numbered(BackupName.query, parameters["queries"]))
             { $1 }
+        case .backupTake: return [:]
         case .filesPromote: return parameters["final_pass"] == .flag(true) ? ["final_pass": "true"] : [:]
         case .parameterSet: return ["value": parameters["value"]?.scalarText ?? ""]
         }

@@ -131,6 +131,30 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     )
 }
 
+extension BackupName {
+    static let take: String = prefix + "take"
+
+    package var takeHook: HookName { HookName("\(Self.take).\(self)") }
+}
+
+extension AgentStep {
+    static let backupTakeEntry = CatalogEntry(
+        meaning: "Takes a backup now, copies it to the other repositories, and applies retention.",
+        parameters: [
+            .required("region", .region, "the active region"),
+            .required("backup", .agents(.backup), "its name in agent.yaml"),
+        ],
+        outputs: .namedByStep,
+        actsOutside: true,
+        isFenced: true,
+        defaultTimeout: .seconds(6 * 3600),
+        // That only adds another backup.
+        isSafeToRepeat: true,
+        summary: { "Takes a backup of \($0["backup"]) in \($0["region"])." },
+        agentArguments: { ["backup", "take", $0["backup"]] }
+    )
+}
+
 extension Action {
     /// What it does with a set of backups.
     package var backupAction: BackupAction? { if case .backup(let action)? = agentStep { action } else { nil } }

@@ -19,7 +19,7 @@ package struct WeeklyWindow: Hashable, Sendable {
     package let length: Duration
 
     /// The first occurrence that ends at the given moment or later, whether or not it has begun.
-    func next(endingAfter time: Timestamp) -> ClosedRange<Timestamp>? {
+    package func next(endingAfter time: Timestamp) -> ClosedRange<Timestamp>? {
         let today: Timestamp = time.floored(to: Self.day)
         for offset: Int in -1...7 {
             let midnight: Timestamp = today + Self.day * offset

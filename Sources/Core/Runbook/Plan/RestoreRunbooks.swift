@@ -89,7 +89,7 @@ extension Action {
     /// Whether it is known to leave production as it is.
     package var sparesProduction: Bool {
         backupAction?.changesProduction == false || uses.kind == .approval || uses.kind == .wait
-            || controllerStep == .notify
+            || controllerStep == .notify || agentStep == .backupTake
     }
 }
 

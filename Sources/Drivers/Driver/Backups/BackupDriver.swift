@@ -7,6 +7,9 @@ package protocol BackupDriver: Restorer, Sendable {
     /// Its name in agent.yaml.
     var name: BackupName { get }
 
+    /// `nil` unless Holdfast takes these backups itself.
+    var taker: (any BackupTaker)? { get }
+
     /// Everything that may be a backup.
     ///
     /// - Throws: ``PortError/Code/damaged`` if their storage is known to be missing. Other errors say nothing about them.
@@ -31,6 +34,7 @@ package protocol BackupDriver: Restorer, Sendable {
 }
 
 extension BackupDriver {
+    package var taker: (any BackupTaker)? { nil }
     package func testDefect() async -> String? { nil }
 
     package func profileProduction() async throws(PortError) -> DataProfile? { nil }

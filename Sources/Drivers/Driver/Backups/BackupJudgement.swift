@@ -1,3 +1,4 @@
+import AgentFile
 import Domain
 
 /// What a check of backups demands.
@@ -70,6 +71,21 @@ package struct BackupJudgement: Hashable, Sendable {
         problems += [newest.problem].compactMap(\.self)
         measure(newest.point, in: catalog, against: limits)
         if newest.condition == .unread { summary += "; \(newest.name) is still being verified" }
+    }
+
+    /// Adds what applies only to backups that Holdfast takes. `failure` is that of this host's last attempt.
+    mutating func review(_ take: TakeDefinition, of name: BackupName, failure: String?, isOffSite: Bool?, at now: Timestamp) {
+        if let failure { problems.insert("the last backup.take failed: \(failure)", at: 0) }
+        guard let every = take.every?.value else { return }
+        // Archived WAL meets the RPO even if no backup is taken any more.
+        if problems.isEmpty, let newest = points.last, let due = take.due(after: newest.time),
+            now - due > max(every / 2, .seconds(120)) + ((newest.ended ?? newest.time) - newest.time) * 2
+        {
+            problems.append("the backup that was due at \(due.text) is missing")
+        }
+        figures[BackupFigure.offHost.rawValue] = isOffSite.map { $0 ? 1 : 0 }
+        guard isOffSite == false, take.allowLocal != true else { return }
+        problems.append("every repository is on this host; add one elsewhere, or set backups.\(name).take.allow_local")
     }
 
     private mutating func measure(_ newest: RecoveryPoint, in catalog: BackupCatalog, against limits: BackupLimits) {

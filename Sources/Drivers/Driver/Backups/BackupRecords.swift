@@ -33,6 +33,16 @@ struct BackupRecords: Sendable {
         if new != old { try SealedFile.write(new, to: historyFile) }
     }
 
+    var take: TakeRecord { (try? SealedFile.read(TakeRecord.self, from: takeFile)) ?? TakeRecord() }
+
+    func store(_ record: TakeRecord) throws(PortError) { try SealedFile.write(record, to: takeFile) }
+
+    /// `nil` while another process takes a backup.
+    func lockTaking() throws(PortError) -> FileLock? {
+        try DurableFile.createDirectory(directory)
+        return try FileLock.take("\(directory)/take.lock", .exclusive)
+    }
+
     /// The newest profile up to that time.
     func profile(before time: Timestamp) -> DataProfile? { profileTimes.last { $0 <= time }.flatMap(profile(at:)) }
 
@@ -62,6 +72,7 @@ struct BackupRecords: Sendable {
     }
 
     private func file(at time: Timestamp) -> String { "\(directory)/\(time.milliseconds)\(Self.suffix)" }
+    private var takeFile: String { "\(directory)/take.json" }
     private var historyFile: String { "\(directory)/history.json" }
 
     private static let suffix: String = ".profile.json"

@@ -44,6 +44,10 @@ package struct BackupSet: Sendable {
             return .failure(fault)
         }
         var judgement = BackupJudgement(of: catalog, named: driver.name, by: limits)
+        if let taker = driver.taker {
+            let failure: String? = await DedicatedThread.run { records?.take.failure }
+            judgement.review(taker.definition, of: driver.name, failure: failure, isOffSite: await taker.isOffSite(), at: clock.wall)
+        }
         let unsaved: String? = await record {
             $0.minSizePercent = limits.size
             $0.recordSizes(in: catalog)

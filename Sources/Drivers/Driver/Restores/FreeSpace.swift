@@ -25,23 +25,6 @@ package struct FreeSpace: Sendable {
     package func bound<Value: Sendable>(_ work: @escaping @Sendable () async throws(PortError) -> Value)
         async throws(PortError) -> Value
     {
-        try await withTaskGroup(of: Result<Value, PortError>.self) { group in
-            group.addTask {
-                do throws(PortError) { return .success(try await work()) } catch { return .failure(error) }
-            }
-            group.addTask { .failure(await exhaustion()) }
-            defer { group.cancelAll() }
-            return await group.next() ?? .failure(Self.stopped)
-        }.get()
+        try await Precondition(every: .seconds(1)) { () throws(PortError) in try require() }.hold(during: work)
     }
-
-    /// Why it cannot continue.
-    private func exhaustion() async -> PortError {
-        while (try? await Task.sleep(for: .seconds(1))) != nil {
-            do throws(PortError) { try require() } catch { return error }
-        }
-        return Self.stopped
-    }
-
-    private static let stopped = PortError(.rejected, "it was stopped")
 }

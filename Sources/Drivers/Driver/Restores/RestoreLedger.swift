@@ -77,13 +77,19 @@ package struct RestoreLedger: Sendable {
         try DurableFile.createDirectory(directory)
         // A process that has just been killed may hold it for a moment.
         let lock: FileLock? = try await DedicatedThread.run { () throws(PortError) in
-            try FileLock.take("\(directory)/\(backup).lock", .exclusive, within: .seconds(2))
+            try FileLock.take(lockFile, .exclusive, within: .seconds(2))
         }
         guard let lock else {
             throw PortError(.unavailable, "another process is working on a copy of \(backup); wait until it has ended")
         }
         return lock
     }
+
+    /// Whether a process is restoring or testing these backups; also if that cannot be found out.
+    var isLocked: Bool { [lockFile, testLockFile].contains { (try? FileLock.take($0, .shared))?.release() == nil } }
+
+    var testLockFile: String { "\(directory)/\(StepContext.testCopy).\(backup).lock" }
+    private var lockFile: String { "\(directory)/\(backup).lock" }
 
     func store(_ record: RestoreRecord, replacing name: String? = nil) throws(PortError) {
         var records: [RestoreRecord] = try records()

@@ -19,8 +19,9 @@ package struct RestoreTest: Sendable {
     /// - Throws: why a recovery would fail, or why that could not be tested.
     package func run(_ options: RestoreOptions = RestoreOptions()) async throws(PortError) {
         try DurableFile.createDirectory(context.directories.restores)
-        let path: String = "\(context.directories.restores)/\(context.copy).\(driver.name).lock"
-        guard let lock = try FileLock.take(path, .exclusive) else {
+        let path: String = RestoreLedger(of: driver.name, in: context.directories).testLockFile
+        // Retention probes it.
+        guard let lock = try FileLock.take(path, .exclusive, within: .milliseconds(500)) else {
             throw PortError(.unavailable, "another process is already testing a backup of \(driver.name)")
         }
         defer { lock.release() }
@@ -53,6 +54,9 @@ package struct RestoreTest: Sendable {
             throw failure ?? error
         }
         if let failure { throw failure }
+        do throws(PortError) { try await driver.taker?.markVerified(request.backup.name) } catch {
+            outputs["summary"]? += "; warning: retention will not know that it has passed: \(error.message)"
+        }
         context.output(outputs)
     }
 }

@@ -1,8 +1,6 @@
 import AgentFile
 import Domain
 import Driver
-import FoundationEssentials
-import Glibc
 import Host
 import Ports
 
@@ -10,22 +8,11 @@ import Ports
 /// killed restore never blocks the backup job.
 struct ResticRepository: FileArchive {
     let files: FileBackupDefinition
-    let restic: FileBackupDefinition.Restic
+    let restic: ResticDefinition
 
-    func defect(in environment: [String: String]) -> String? {
-        guard access(restic.passwordFile.path, R_OK) == 0 else {
-            let reason: String = errorText(errno)
-            return "the password_file \(restic.passwordFile) cannot be read: \(reason)"
-        }
-        return Command(["restic"]).defect(in: environment.merging(restic.environment ?? [:]) { $1 })
-    }
+    func defect(in environment: [String: String]) -> String? { Restic(restic).defect(in: environment) }
 
-    var location: BackupListing.Location? {
-        if let directory { return BackupListing.Location(of: directory, seenFrom: files.path.path) }
-        guard Directory(path: files.path.path).exists else { return nil }
-        let isLoopback: Bool = restic.repository.contains(#/(:|://|@)(localhost|127(\.\d+){3}|\[::1\])([:/]|$)/#)
-        return isLoopback ? .sameHost : .remote
-    }
+    var location: BackupListing.Location? { Restic(restic).location(seenFrom: files.path.path) }
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let deadline: Instant = SystemTime().instant + request.limit
@@ -61,7 +48,7 @@ struct ResticRepository: FileArchive {
     /// When each snapshot's file was written, if the repository is a directory.
     private func fileTimes(until deadline: Instant) async -> [String: Timestamp] {
         let rest: Duration = max(deadline - SystemTime().instant, .zero)
-        guard let directory, let found = try? await StoredFile.list(in: "\(directory)/snapshots", within: rest) else {
+        guard let directory = restic.directory, let found = try? await StoredFile.list(in: "\(directory)/snapshots", within: rest) else {
             return [:]
         }
         return found.reduce(into: [:]) { $0[$1.path] = $1.modified }
@@ -69,24 +56,7 @@ struct ResticRepository: FileArchive {
 
     private func snapshots(within limit: Duration) async throws(PortError) -> [ResticSnapshot] {
         let filters: [String] = [restic.host.map { "--host=\($0)" }, restic.tag.map { "--tag=\($0)" }].compactMap { $0 }
-        // Since 0.17, exit code 10 means that there is no repository.
-        let tool = BackupTool(
-            command(["snapshots", "--json"] + filters),
-            within: limit,
-            errorCodes: [10: .damaged]
-        )
-        // Warnings may surround the one line of JSON.
-        let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(
-            separator: UInt8(ascii: "\n")
-        )
-        guard
-            let snapshots = lines.compactMap({ try? JSONDecoder().decode([ResticSnapshot].self, from: Data($0)) }).first
-        else {
-            throw PortError(
-                .rejected,
-                "restic: the list of snapshots is invalid or too long; narrow it with host or tag"
-            )
-        }
+        let snapshots: [ResticSnapshot] = try await Restic(restic).snapshots(filters, within: limit)
         let own: [ResticSnapshot] = snapshots.filter(hasDirectory)
         let hosts: [String] = Set(own.compactMap(\.hostname)).sorted()
         // The newest snapshot could be of a staging host.
@@ -153,12 +123,6 @@ struct ResticRepository: FileArchive {
         }
     }
 
-    /// `nil` if the repository has another back end.
-    private var directory: String? {
-        let path: Substring = restic.repository.trimmingPrefix("local:")
-        return path.hasPrefix("/") ? String(path) : nil
-    }
-
     private var root: [Substring] { (files.root ?? files.path.path).pathSegments }
 
     /// A snapshot names absolute paths, even if its tree has relative ones.
@@ -168,19 +132,8 @@ struct ResticRepository: FileArchive {
         }
     }
 
-    /// The location may contain a password, so it is not an argument.
-    private func command(_ arguments: [String]) -> Command {
-        let own: [String: String] = [
-            "RESTIC_REPOSITORY": restic.repository, "RESTIC_PASSWORD_FILE": restic.passwordFile.path,
-        ]
-        return Command(
-            ["restic", "--no-lock"] + arguments,
-            environment: own.merging(restic.environment ?? [:]) { own, _ in own }
-        )
-    }
+    private func command(_ arguments: [String]) -> Command { Restic(restic).command(arguments) }
 
-    /// About 40,000 snapshots with their summaries.
-    private static let maxListSize: Int = 32 << 20
     /// A later time is that of a copied repository, or of a wrong clock.
     private static let maxDuration: Duration = .seconds(20 * 3600)
     /// If a snapshot's end is unknown: the latest plausible one, and the snapshot before it.

@@ -43,16 +43,9 @@ struct ResticSnapshot: Decodable {
         if paths.map(\.pathSegments) == [directory], original == nil, let files = summary?.files,
             let bytes = summary?.bytes
         {
-            point.bytes = Self.size(files: files, bytes: bytes)
+            point.bytes = Restic.size(files: files, bytes: bytes)
         }
         return BackupFacts(point)
-    }
-
-    /// As in plain tar, so that it is zero only without files.
-    static func size(files: UInt64, bytes: UInt64) -> UInt64 {
-        var size: UInt64 = UInt64(UInt32(clamping: files)) * 512
-        size.add(bytes)
-        return size
     }
 }
 
@@ -72,7 +65,7 @@ struct ResticListing {
     /// Modification times after `horizon`, a time in ISO 8601, are not from this backup's clock.
     init(of root: [Substring], horizon: String?) { (self.root, self.horizon) = (root, horizon) }
 
-    var size: UInt64 { ResticSnapshot.size(files: max(files, hasLinks ? 1 : 0), bytes: bytes) }
+    var size: UInt64 { Restic.size(files: max(files, hasLinks ? 1 : 0), bytes: bytes) }
 
     /// The second of the last modification that it contains.
     var lastChange: Timestamp? { Timestamp(written: "\(newest)Z") }

@@ -45,6 +45,9 @@ struct Backup: Hashable, Sendable {
     var problem: String?
     /// The earlier backups of pgBackRest that hold some of its files.
     var dependencies: [String] = []
+    /// Whether a manifest has recorded the times of this dump, and whether a script with the roles comes with it.
+    var hasExactTimes: Bool = false
+    var hasRoles: Bool = false
 
     /// Whether nothing speaks against it.
     var isOfProduction: Bool { doubt == nil && (origin == .production || origin == .unknown) }

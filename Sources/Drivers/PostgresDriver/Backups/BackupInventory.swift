@@ -71,10 +71,12 @@ struct BackupInventory: Sendable {
         let bytes = UInt64(clamping: backup.bytes)
         var facts = BackupFacts(file: backup.name, created: backup.begin, modified: backup.end, bytes: bytes)
         facts.file?.header = backup.dump?.created
-        if let start = backup.log {
-            let log: Log? = logs[backup.system]
+        if backup.log != nil || backup.hasExactTimes {
             facts = BackupFacts(RecoveryPoint(backup: backup.name, time: backup.begin, bytes: bytes))
             facts.point.ended = max(backup.begin, backup.end)
+        }
+        if let start = backup.log {
+            let log: Log? = logs[backup.system]
             let end: Timestamp = log?.ends[backup.name].map { $0 + (.zero - delay) } ?? backup.begin
             facts.point.until = wal == nil ? nil : max(backup.begin, end)
             let timeline: Int = log?.timelines[backup.name] ?? start.timeline

@@ -25,6 +25,7 @@ package struct PostgresBackups: BackupDriver {
     /// The database that a switch replaces.
     let replaced: ConfiguredDatabase?
     let environment: [String: String]
+    private let take: TakeDefinition?
     private let memory = Memory()
     private let clock = SystemTime()
 
@@ -37,6 +38,11 @@ package struct PostgresBackups: BackupDriver {
     ) {
         self.definition = definition.restore
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
+        take = definition.take
+        if let repository = definition.restic {
+            (configured, opaque) = (TakenDumps(name: name, restic: Restic(repository)), nil)
+            return
+        }
         if let repository = definition.pgbackrest {
             configured = PgBackRestRepository(definition: repository, user: definition.restore?.owner ?? "postgres")
             opaque = nil
@@ -49,6 +55,11 @@ package struct PostgresBackups: BackupDriver {
             definition.restore.map { $0.scratch != nil && $0.database == nil && $0.replaces == nil } ?? false
         opaque =
             isBare && plain.member == nil && plain.decrypt == nil ? StoredBackups(plain, named: name, over: web) : nil
+    }
+
+    package var taker: (any BackupTaker)? {
+        guard let take, let dumps = configured as? TakenDumps else { return nil }
+        return ResticTaker(take, named: name, of: DumpSource(backups: self), into: dumps.restic)
     }
 
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
@@ -71,7 +82,7 @@ package struct PostgresBackups: BackupDriver {
             let remedy: String = "to keep their rows, use ALTER TABLE … SET LOGGED"
             listing.notes.append("backups \(name): unlogged tables such as \(table) are restored empty; \(remedy)")
         }
-        if request.isForCheck, let dump = inventory.backups.last(where: { $0.dump != nil })?.dump, await live == nil,
+        if request.isForCheck, let dump = inventory.backups.last(where: { $0.dump != nil }), await live == nil,
             clock.instant < deadline, let access = restoredAccess(within: (deadline - clock.instant) / 4)
         {
             listing.notes += await access.forecast(for: dump).map { "backups \(name): \($0)" }
@@ -114,7 +125,7 @@ package struct PostgresBackups: BackupDriver {
 
     /// Whether restores start from dumps, by the listing alone; `nil` if it is empty, mixed or unavailable.
     func hasDumps(within limit: Duration) async -> Bool? {
-        guard let stored else { return false }
+        guard let stored else { return configured is TakenDumps }
         let listed: [Backup] = (try? await stored.store.scan(at: clock.wall, within: limit))?.backups ?? []
         let complete: [Backup] = listed.filter { $0.condition == .unread }
         guard let newest = complete.max() else { return nil }
@@ -168,7 +179,7 @@ package struct PostgresBackups: BackupDriver {
     private var stored: StoredBackups? { source as? StoredBackups }
 
     /// The least disk space that its restore needs. Fetched files are there twice.
-    func space(for backup: Backup) -> Int64 { stored?.store.isLocal == false ? backup.bytes * 2 : backup.bytes }
+    func space(for backup: Backup) -> Int64 { stored?.store.isLocal == false || configured is TakenDumps ? backup.bytes * 2 : backup.bytes }
 
     /// The disk of production may be what has failed.
     private static let maxControlTime: Duration = .seconds(15)

@@ -12,6 +12,8 @@ struct DumpLoad: Sendable {
     let copy: CopyDirectory
     /// Whether a materialized view whose query fails is left unpopulated instead.
     let skipsBrokenViews: Bool
+    /// A ``RoleScript`` that was taken with the dump.
+    var roles: String?
 
     func run(then verify: CopyDirectory.Verification) async throws(PortError) -> CopyDirectory.Content {
         // The authentication applies once an empty host has this cluster in production.
@@ -23,6 +25,7 @@ struct DumpLoad: Sendable {
         let settings = ["full_page_writes": "off", "synchronous_commit": "off", "maintenance_work_mem": "256MB"]
         return try await copy.temporaryServer(settings).run { () async throws(PortError) in
             try await load()
+            if let roles { try await copy.session.run(outputOf: ["cat", roles]) }
             let databases = try await copy.session.restoredDatabases()
             guard let first = databases.first else {
                 throw PortError(

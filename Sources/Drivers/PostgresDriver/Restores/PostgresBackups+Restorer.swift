@@ -88,7 +88,7 @@ extension PostgresBackups: Restorer {
         _ context: StepContext
     ) async -> Findings {
         var state = RestoredAccess.State(
-            kind: RestoredAccess.State.Kind(backup.dump),
+            kind: RestoredAccess.State.Kind(backup),
             start: request.selection.point.time,
             reaches: request.selection.reaches
         )

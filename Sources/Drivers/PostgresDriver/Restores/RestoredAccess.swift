@@ -157,7 +157,7 @@ struct RestoredAccess: Sendable {
     }
 
     /// What would stop the restore of that dump on a host without data.
-    func forecast(for dump: Dump) async -> [String] {
+    func forecast(for dump: Backup) async -> [String] {
         // A program is the first to touch the disk, which may hang.
         guard await server.files.programs.end(of: ["test", "-e", "\(server.files.data)/PG_VERSION"]).0 == .exited(1),
             await record.stamp == nil
@@ -194,7 +194,7 @@ struct RestoredAccess: Sendable {
 }
 
 extension RestoredAccess.State.Kind {
-    init(_ dump: Dump?) { self = dump.map { $0.format == .cluster ? .clusterDump : .databaseDump } ?? .baseBackup }
+    init(_ backup: Backup) { self = backup.dump.map { $0.format == .cluster || backup.hasRoles ? .clusterDump : .databaseDump } ?? .baseBackup }
 }
 
 extension SuperuserSession {

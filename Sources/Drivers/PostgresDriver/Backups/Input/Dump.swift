@@ -30,6 +30,10 @@ struct Dump: Hashable, Sendable {
 
     var isSQL: Bool { format == .plain || format == .cluster }
 
+    init(format: Format, database: String, version: Int?) {
+        (self.format, self.database, self.version) = (format, database, version)
+    }
+
     /// `nil` for any other file. For a directory, `head` is from its `toc.dat`.
     init?(head: [UInt8]) {
         // GNU tar, which may have packed a directory, has another signature than pg_dump.

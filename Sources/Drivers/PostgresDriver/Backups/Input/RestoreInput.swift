@@ -31,9 +31,6 @@ struct RestoreInput: Sendable {
     }
 
     private func dumpLoad(into directory: CopyDirectory) async throws(PortError) -> DumpLoad {
-        guard var dump = backup.dump, let stored = source as? StoredBackups else {
-            throw PortError(.rejected, "\(backup.name) is neither a base backup nor a dump")
-        }
         var copy: CopyDirectory = directory
         // Unlike WAL, a dump is loaded without the paths of production.
         if await !ScratchPrograms.areNamespacesAllowed {
@@ -43,6 +40,13 @@ struct RestoreInput: Sendable {
             }
             copy.print("this host allows no namespaces: the dump is loaded without file system and network isolation")
             copy.isIsolated = false
+        }
+        if let dump = backup.dump, let taken = source as? TakenDumps {
+            let (file, roles): (String, String?) = try await taken.fetch(backup, into: copy)
+            return DumpLoad(backup: backup, dump: dump, file: file, copy: copy, skipsBrokenViews: isChosenByName, roles: roles)
+        }
+        guard var dump = backup.dump, let stored = source as? StoredBackups else {
+            throw PortError(.rejected, "\(backup.name) is neither a base backup nor a dump")
         }
         let (file, layers): (String, [Layer]) = try await stored.open(dump, of: backup, in: copy)
         dump.layers = layers

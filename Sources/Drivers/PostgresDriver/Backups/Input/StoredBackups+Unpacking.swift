@@ -160,17 +160,19 @@ extension CopyDirectory {
         )
     }
 
-    fileprivate func pipe(from source: String, into sink: String) async throws(PortError) {
+    /// Only the source, which the agent's user runs, gets the variables.
+    func pipe(from source: String, environment: [String: String] = [:], into sink: String) async throws(PortError) {
         let command: Command = try enclosed.command(Self.bash + [sink])
-        try await Self.runAsAgent(#"\#(source) | "$@""#, command.arguments, named: "reading the backup")
+        let hidden: [String] = ["env"] + environment.keys.sorted().filter { $0 != "PATH" }.flatMap { ["-u", $0] }
+        try await Self.runAsAgent(#"\#(source) | "$@""#, hidden + command.arguments, named: "reading the backup", environment)
     }
 
-    fileprivate static func runAsAgent(_ script: String, _ arguments: [String], named name: String)
+    fileprivate static func runAsAgent(_ script: String, _ arguments: [String], named name: String, _ environment: [String: String] = [:])
         async throws(PortError)
     {
         let command = Command(
             ["bash", "-o", "pipefail", "-c", script, "bash"] + arguments,
-            environment: ["LC_ALL": "C"]
+            environment: environment.merging(["LC_ALL": "C"]) { $1 }
         )
         _ = try await rejecting { try await BackupTool(command, named: name).output(atMost: 0) }
     }

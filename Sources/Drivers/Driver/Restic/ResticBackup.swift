@@ -1,0 +1,92 @@
+import Domain
+import Ports
+
+/// One backup that Holdfast has taken into a restic repository.
+///
+/// It consists of a snapshot for each part, and a last one, the manifest, which is written only if all parts have
+/// succeeded. Tags hold the facts and the name, because copying changes a snapshot's ID. Tagging a part afterwards would
+/// need an exclusive lock, which the lock of a lost region prevents for half an hour.
+package struct ResticBackup: Sendable {
+    /// An entry of `restic snapshots --json`.
+    package struct Snapshot: Decodable, Sendable {
+        package let id: String
+        package let paths: [String]
+        let tags: [String]?
+
+        fileprivate func value(of key: String) -> String? {
+            tags?.first { $0.hasPrefix("\(key)=") }.map { String($0.dropFirstScalars(key.count + 1)) }
+        }
+
+        fileprivate var role: Role? { Role.allCases.first { tags?.contains($0.rawValue) == true } }
+    }
+
+    enum Role: String, CaseIterable {
+        case part = "holdfast-data"
+        case manifest = "holdfast-manifest"
+        case verified = "holdfast-verified"
+    }
+
+    package let name: String
+    let start: Timestamp
+    let snapshots: [Snapshot]
+
+    package var parts: [Snapshot] { snapshots.filter { $0.role == .part } }
+
+    /// A fact of its manifest.
+    package subscript(key: String) -> String? {
+        snapshots.first { $0.role == .manifest }?.value(of: key)?.replacing("%2C", with: ",").replacing("%20", with: " ")
+            .replacing("%25", with: "%")
+    }
+
+    /// `nil` unless the repository has its manifest and all its parts.
+    package var point: RecoveryPoint? {
+        guard self["parts"] == "\(Set(parts.map(\.paths)).count)", let end = self["end"].flatMap({ Timestamp($0) }) else {
+            return nil
+        }
+        var point = RecoveryPoint(backup: name, time: start, bytes: self["bytes"].flatMap { UInt64($0) })
+        point.ended = max(start, end)
+        return point
+    }
+
+    var author: BackupAuthor? {
+        guard point != nil else { return nil }
+        return BackupAuthor(id: self["author"] ?? "", epoch: self["epoch"].flatMap { UInt64($0) } ?? 0)
+    }
+
+    var isVerified: Bool { snapshots.contains { $0.role == .verified } }
+
+    /// What `other`, the same backup in another repository, lacks.
+    func snapshots(missingFrom other: ResticBackup?) -> [Snapshot] {
+        snapshots.filter { own in other?.snapshots.contains { $0.role == own.role && $0.paths == own.paths } != true }
+    }
+
+    /// The options that make a new snapshot one of this backup.
+    func tags(for role: Role, of set: BackupName, facts: [String: String] = [:]) -> [String] {
+        let own: [String] = facts.sorted(by: <).map { "\($0)=\($1.escaping(["%": "%25", ",": "%2C", " ": "%20"]))" }
+        return [Self.filter(for: set)] + ([role.rawValue, "backup=\(name)", "start=\(start)"] + own).map { "--tag=\($0)" }
+    }
+
+    fileprivate static func filter(for set: BackupName) -> String { "--tag=holdfast-set=\(set)" }
+}
+
+extension Restic {
+    /// Complete or not, the oldest first. No other snapshot is ever copied or deleted.
+    package func backups(of set: BackupName, within limit: Duration) async throws(PortError) -> [ResticBackup] {
+        let all: [ResticBackup.Snapshot] = try await snapshots([ResticBackup.filter(for: set)], within: limit)
+        let groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all) { $0.value(of: "backup") }
+        return groups.compactMap { name, snapshots -> ResticBackup? in
+            guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else { return nil }
+            return ResticBackup(name: name, start: start, snapshots: snapshots)
+        }.sorted { ($0.start, $0.name) < ($1.start, $1.name) }
+    }
+
+    /// A shell command that prints a part, and the variables that it needs.
+    package func reader(of file: String, in backup: ResticBackup) throws(PortError) -> (String, [String: String]) {
+        guard let part = backup.parts.first(where: { $0.paths == ["/\(file)"] }) else {
+            throw PortError(.damaged, "\(backup.name) has no \(file)")
+        }
+        // This host's cache would hide damaged metadata.
+        let words: [String] = command(["dump", "--no-cache", part.id, "/\(file)"]).arguments
+        return (words.map(ShellText.word).joined(separator: " "), command([]).environment)
+    }
+}

@@ -1,0 +1,161 @@
+import AgentFile
+import Domain
+import Host
+import Ports
+
+/// Takes backups into restic. All repositories of a set hold the same backups, so two regions can copy to each other.
+package struct ResticTaker: BackupTaker {
+    package let definition: TakeDefinition
+    private let name: BackupName
+    private let source: any ResticSource
+    private let own: Restic
+    private let copies: [Restic]
+
+    package init(_ definition: TakeDefinition, named name: BackupName, of source: any ResticSource, into own: Restic) {
+        (self.definition, self.name, self.source, self.own) = (definition, name, source, own)
+        copies = (definition.copies ?? []).map(Restic.init)
+    }
+
+    package func isOffSite() async -> Bool? {
+        await DedicatedThread.run {
+            let places: [BackupListing.Location?] = ([own] + copies).map { $0.location(seenFrom: "/") }
+            return places.contains(.remote) ? true : places.contains(nil) ? nil : false
+        }
+    }
+
+    package func isStandby() async throws(PortError) -> Bool { try await source.isStandby() }
+
+    package func createRepositories(_ context: StepContext) async throws(PortError) {
+        for repository in [own] + copies where (try? await backups(in: repository)) == nil {
+            // restic refuses if it exists. Equal chunk sizes let a copy deduplicate against backups taken into it.
+            if repository.description == own.description {
+                try await own.run(["init"])
+            } else {
+                try await repository.run(["init", "--copy-chunker-params"], environment: own.asSource)
+            }
+            context.print("created the repository \(repository)")
+        }
+    }
+
+    package func inventory() async throws(PortError) -> [TakenBackup] {
+        var all: [ResticBackup] = try await backups(in: own)
+        for copy in copies { all += (try? await backups(in: copy, within: Self.copyListingLimit)) ?? [] }
+        return Dictionary(grouping: all, by: \.name).map { name, instances in
+            let authors: [BackupAuthor] = instances.compactMap(\.author)
+            var backup = TakenBackup(name: name, start: instances[0].start, author: authors.first)
+            backup.isCopied = authors.isEmpty || authors.count == copies.count + 1
+            backup.isVerified = instances.contains(where: \.isVerified)
+            return backup
+        }
+    }
+
+    package func take(as author: BackupAuthor, _: StepContext, confirm: Confirmation) async throws(PortError) -> String {
+        let start: Timestamp = SystemTime().wall
+        let label: String = "\(name)-\(start.description.filter { $0 != "-" && $0 != ":" })"
+        let backup = ResticBackup(name: label, start: start, snapshots: [])
+        let content: ResticContent = try await source.content()
+        var bytes: UInt64 = 0
+        for part in content.parts { bytes &+= try await own.save(part, tags: backup.tags(for: .part, of: name)) }
+        var facts: [String: String] = content.facts
+        (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(content.parts.count)", "\(bytes)")
+        (facts["author"], facts["epoch"]) = (author.id, "\(author.epoch)")
+        try confirm()
+        try await mark(backup, as: .manifest, facts: facts)
+        return label
+    }
+
+    package func copy(as _: BackupAuthor, _ context: StepContext) async throws(PortError) {
+        var failures: [String] = []
+        for copy in copies {
+            do throws(PortError) {
+                let there: [ResticBackup] = try await backups(in: copy, within: Self.copyListingLimit)
+                let here: [ResticBackup] = try await backups(in: own)
+                try await transfer(here, from: own, to: copy, having: there)
+                try await transfer(there, from: copy, to: own, having: here)
+                context.print("\(copy) has every backup")
+            } catch {
+                failures.append("the copy to \(copy) failed: \(error.message)")
+            }
+        }
+        if !failures.isEmpty { throw PortError(.unavailable, failures.joined(separator: "; ")) }
+    }
+
+    package func markVerified(_ backup: String) async throws(PortError) {
+        guard let found = try await backups(in: own).first(where: { $0.name == backup }), !found.isVerified else { return }
+        try await mark(found, as: .verified)
+    }
+
+    package func expire(_ expired: [String], withMaintenance: Bool, _: StepContext) async throws(PortError) -> Bool {
+        let names: Set<String> = Set(expired)
+        do throws(PortError) {
+            // If the newer backups are damaged, the older ones are needed.
+            for repository in [own] + copies where withMaintenance && repository.definition.check != false {
+                try await repository.run(["check", "--quiet"])
+            }
+            for repository in copies + [own] where definition.retention != nil {
+                let ids: [String] = try await backups(in: repository).filter { names.contains($0.name) }
+                    .flatMap(\.snapshots).map(\.id)
+                for batch in Self.batches(of: ids) { try await repository.run(["forget", "--quiet"] + batch) }
+                if withMaintenance { try await repository.run(["prune", "--quiet"]) }
+            }
+        } catch {
+            if error.isResticLock { return false }
+            throw error
+        }
+        return true
+    }
+
+    private func mark(_ backup: ResticBackup, as role: ResticBackup.Role, facts: [String: String] = [:])
+        async throws(PortError)
+    {
+        let part: ResticContent.Part = .output(of: Command(["echo", backup.name]), named: role.rawValue)
+        _ = try await own.save(part, tags: backup.tags(for: role, of: name, facts: facts))
+    }
+
+    /// restic may skip a snapshot and still succeed, so the target is read back.
+    private func transfer(_ wanted: [ResticBackup], from source: Restic, to target: Restic, having present: [ResticBackup])
+        async throws(PortError)
+    {
+        func missing(from present: [ResticBackup]) -> [String] {
+            let known: [String: ResticBackup] = Dictionary(present.map { ($0.name, $0) }) { $1 }
+            return wanted.reversed().filter { $0.point != nil }.flatMap { $0.snapshots(missingFrom: known[$0.name]) }.map(\.id)
+        }
+        let ids: [String] = missing(from: present)
+        guard !ids.isEmpty else { return }
+        for batch in Self.batches(of: ids) {
+            try await source.clearingStaleLocks { () async throws(PortError) in
+                try await target.run(["copy", "--quiet"] + batch, environment: source.asSource)
+            }
+        }
+        guard let id = missing(from: try await backups(in: target)).first else { return }
+        throw PortError(.unavailable, "snapshot \(id.prefix(8)) has not arrived in \(target)")
+    }
+
+    private func backups(in repository: Restic, within limit: Duration = .seconds(600)) async throws(PortError)
+        -> [ResticBackup]
+    {
+        do throws(PortError) { return try await repository.backups(of: name, within: limit) } catch {
+            guard error.message.contains("unable to open config file") else { throw error }
+            let remedy: String = "if the repository is new, run holdfast-agent backup take \(name) --init"
+            throw PortError(error.code, "\(error.message); \(remedy)")
+        }
+    }
+
+    /// So many IDs fit on a command line.
+    private static func batches(of ids: [String]) -> [[String]] {
+        stride(from: 0, to: ids.count, by: 500).map { Array(ids[$0...].prefix(500)) }
+    }
+
+    /// A lost region must not delay backups for long. restic caches what it has read by then.
+    private static let copyListingLimit: Duration = .seconds(60)
+}
+
+extension Restic {
+    /// The variables with which a command on another repository reads from this one.
+    fileprivate var asSource: [String: String] {
+        var environment: [String: String] = definition.environment ?? [:]
+        environment["RESTIC_FROM_REPOSITORY"] = definition.repository
+        environment["RESTIC_FROM_PASSWORD_FILE"] = definition.passwordFile.path
+        return environment
+    }
+}

@@ -1,0 +1,67 @@
+import AgentFile
+import Domain
+import Ports
+
+/// Writes one set of backups with the tool that owns their format. ``TakeWorkflow`` decides whether and when, and
+/// ``RetentionPolicy`` what may be deleted. Any call may be cancelled or killed at any point.
+package protocol BackupTaker: Sendable {
+    var definition: TakeDefinition { get }
+
+    /// Whether a repository would survive the loss of this host; `nil` if that is unknown.
+    func isOffSite() async -> Bool?
+
+    /// Whether the data on this host is a replica, which may lag. It throws if that cannot be found out.
+    func isStandby() async throws(PortError) -> Bool
+
+    /// Creates the repositories that do not exist.
+    func createRepositories(_ context: StepContext) async throws(PortError)
+
+    /// The backups that Holdfast has taken, in all repositories that answer. It throws if the set's own does not.
+    func inventory() async throws(PortError) -> [TakenBackup]
+
+    /// Takes a backup into the set's own repository, and returns its name.
+    ///
+    /// It becomes a recovery point only if every program has succeeded, and `confirm` then returns.
+    func take(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation) async throws(PortError) -> String
+
+    /// Brings the other repositories up to date, and reads them back.
+    func copy(as author: BackupAuthor, _ context: StepContext) async throws(PortError)
+
+    /// Records in the repository that this backup has passed a drill. Other regions' retention must know.
+    func markVerified(_ backup: String) async throws(PortError)
+
+    /// Deletes these backups from all repositories. Maintenance also checks each repository, and reclaims space.
+    ///
+    /// - Returns: `false` if that must wait, because another program has locked a repository.
+    func expire(_ backups: [String], withMaintenance: Bool, _ context: StepContext) async throws(PortError) -> Bool
+
+    typealias Confirmation = @Sendable () throws(PortError) -> Void
+}
+
+/// Who takes a backup. It is stored with the backup, so that a predecessor cannot add stale data after it.
+package struct BackupAuthor: Hashable, Sendable {
+    /// The application if the host has a fence, and otherwise a random name in the agent's state.
+    package var id: String
+    /// 0 without a fence.
+    package var epoch: UInt64
+
+    package init(id: String, epoch: UInt64) { (self.id, self.epoch) = (id, epoch) }
+}
+
+/// A backup that Holdfast has taken, or what an interrupted attempt has left.
+package struct TakenBackup: Hashable, Sendable {
+    /// As in the driver's listing.
+    package var name: String
+    package var start: Timestamp
+    /// `nil` if it is incomplete.
+    package var author: BackupAuthor?
+    /// Whether every repository is known to have it.
+    package var isCopied: Bool = true
+    package var isVerified: Bool = false
+    /// All earlier backups whose files its restore reads.
+    package var dependencies: [String] = []
+
+    package init(name: String, start: Timestamp, author: BackupAuthor?) {
+        (self.name, self.start, self.author) = (name, start, author)
+    }
+}

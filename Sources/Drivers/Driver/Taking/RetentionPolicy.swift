@@ -1,0 +1,72 @@
+import AgentFile
+import Domain
+
+/// Decides which of the backups that Holdfast has taken are still needed (safety contract, 3.16). It does no I/O.
+struct RetentionPolicy {
+    enum Reason: String {
+        case recent = "within the retention period"
+        case daily, weekly, monthly
+        case verified = "the last to pass a drill"
+        case uncopied = "not yet in every repository"
+        case restoring = "a restore uses it"
+        case dependency = "a later backup depends on it"
+        case noneUsable = "no backup is usable"
+    }
+
+    private let retention: TakeDefinition.Retention
+    /// A longer pause between two backups counts only this much, so that neither an outage nor a jump of the clock
+    /// expires everything before it.
+    private let maxGap: Duration
+
+    /// `nil` if nothing is ever deleted.
+    init?(_ take: TakeDefinition) {
+        guard let retention = take.retention else { return nil }
+        (self.retention, maxGap) = (retention, max(take.every?.value ?? .zero, Self.day) * 2)
+    }
+
+    /// Why each backup is kept; the others have expired. `usable` are the catalog's recovery points.
+    func reasonsToKeep(_ backups: [TakenBackup], usable: [RecoveryPoint], restoring: Set<String>) -> [String: Reason] {
+        var kept: [String: Reason] = [:]
+        func keep(_ names: [String], _ reason: Reason) { for name in names where kept[name] == nil { kept[name] = reason } }
+
+        let newestFirst: [TakenBackup] = backups.sorted { ($0.start, $0.name) > ($1.start, $1.name) }
+        let copied: Set<String> = Set(backups.filter { $0.author != nil && $0.isCopied }.map(\.name))
+        let points: [RecoveryPoint] = usable.filter { copied.contains($0.backup) }.sorted { $0.time > $1.time }
+        if let base = base(among: points) {
+            keep([base.backup] + backups.filter { $0.start >= base.time }.map(\.name), .recent)
+        } else {
+            keep(backups.map(\.name), .noneUsable)
+        }
+        keep(Self.newest(of: points, inEachOf: retention.daily) { $0 }, .daily)
+        // 1 January 1970 was a Thursday, and weeks start on Monday.
+        keep(Self.newest(of: points, inEachOf: retention.weekly) { ($0 + 3) / 7 }, .weekly)
+        keep(Self.newest(of: points, inEachOf: retention.monthly) { $0 - CivilDate(daysSince1970: $0).day }, .monthly)
+        let verified: [String] = newestFirst.filter { $0.isVerified && $0.author != nil }.map(\.name)
+        let sound: Set<String> = Set(points.map(\.backup))
+        keep([verified.first, verified.first(where: sound.contains)].compactMap(\.self), .verified)
+        keep(backups.filter { !$0.isCopied }.map(\.name), .uncopied)
+        keep(restoring.sorted(), .restoring)
+        for backup in newestFirst where kept[backup.name] != nil { keep(backup.dependencies, .dependency) }
+        return kept
+    }
+
+    /// The backup from which the start of the period is restored. The period ends with the newest usable backup.
+    private func base(among newestFirst: [RecoveryPoint]) -> RecoveryPoint? {
+        guard let within = retention.within?.value else { return newestFirst.first }
+        var covered: Duration = .zero
+        for (newer, older) in zip(newestFirst, newestFirst.dropFirst()) {
+            covered += min(newer.time - older.time, maxGap)
+            if covered - ((older.ended ?? older.time) - older.time) >= within { return older }
+        }
+        return newestFirst.last
+    }
+
+    /// `period` numbers the day, week or month of a day since 1970. Periods without a backup do not count.
+    private static func newest(of newestFirst: [RecoveryPoint], inEachOf count: Int?, period: (Int64) -> Int64) -> [String] {
+        var seen: Set<Int64> = []
+        return newestFirst.filter { seen.insert(period($0.time.milliseconds / day.wholeMilliseconds)).inserted }
+            .prefix(count ?? 0).map(\.backup)
+    }
+
+    private static let day: Duration = .seconds(86_400)
+}

@@ -1,0 +1,87 @@
+import AgentFile
+import AgentState
+import Domain
+import Host
+import Ports
+
+/// What this host remembers of taking one set of backups.
+struct TakeRecord: Hashable, Codable, Sendable {
+    /// Its ``BackupAuthor/id`` without a fence.
+    var id: String = String(UInt64.random(in: 1 << 60 ... .max), radix: 16)
+    /// The start of its last complete backup, and the data that was in production then.
+    var takenAt: Timestamp?
+    var generation: DataGeneration?
+    /// Set from the start of an attempt until one succeeds, so that a killed attempt is repeated.
+    var retryAt: Timestamp?
+    var attempts: Int = 0
+    var failure: String?
+    var maintainedAt: Timestamp?
+    /// Since when a locked repository has prevented retention.
+    var postponedAt: Timestamp?
+}
+
+/// Changes whenever other data goes into production: with a move, a switch or an undo.
+struct DataGeneration: Hashable, Codable, Sendable {
+    var epoch: UInt64
+    /// The restored copy that is in production.
+    var copy: String?
+}
+
+/// Whether this host may take a backup, and whether one is due. It reads only local files, but may block on the disk.
+package struct TakeSchedule: Sendable {
+    package let name: BackupName
+    package let definition: TakeDefinition
+    private let directories: AgentDirectories
+    private var records: BackupRecords { BackupRecords(of: name, in: directories) }
+
+    package init(_ name: BackupName, _ definition: TakeDefinition, in directories: AgentDirectories) {
+        (self.name, self.definition, self.directories) = (name, definition, directories)
+    }
+
+    /// Whether `backup take --if-due` has work: a backup, or the rest of an attempt that has failed.
+    package func isDue(at now: Timestamp) -> Bool {
+        guard definition.every != nil, let generation = try? generation() else { return false }
+        let record: TakeRecord = records.take
+        guard let retry = record.retryAt else { return needsBackup(record, of: generation, at: now) }
+        // The clock may have been set back.
+        return retry <= now || retry - now > Self.maxRetryDelay
+    }
+
+    /// The active region now reports on these backups.
+    package func forgetFailure() throws(PortError) {
+        var record: TakeRecord = records.take
+        guard record.retryAt != nil else { return }
+        (record.retryAt, record.attempts, record.failure) = (nil, 0, nil)
+        try records.store(record)
+    }
+
+    func needsBackup(_ record: TakeRecord, of generation: DataGeneration, at now: Timestamp) -> Bool {
+        guard let last = record.takenAt, record.generation == generation, last <= now else { return true }
+        return definition.due(after: last).map { $0 <= now } ?? false
+    }
+
+    /// A failing copy must not delay the next backup.
+    func retryTime(after record: TakeRecord, at now: Timestamp) -> Timestamp {
+        let longest: Duration = min((definition.every?.value ?? Self.maxRetryDelay) / 4, Self.maxRetryDelay)
+        let retry: Timestamp = now + min(.seconds(15 << min(record.attempts, 10)), longest)
+        guard let next = record.takenAt.flatMap(definition.due), next > now else { return retry }
+        return min(retry, next)
+    }
+
+    /// - Throws: ``PortError/Code/rejected`` if this host's data is not known to be production's.
+    func generation() throws(PortError) -> DataGeneration {
+        // A ledger that cannot be read also prevents every switch.
+        let copies: [RestoreRecord] = (try? RestoreLedger(of: name, in: directories).records()) ?? []
+        if let open = copies.first(where: { $0.phase == .switching || $0.phase == .undoing }) {
+            throw PortError(.rejected, "copy \(open.name) is \(open.phase.rawValue); finish that first")
+        }
+        let copy: String? = copies.filter(\.phase.displacesOriginal).lastSwitched?.name
+        guard let application = definition.application else { return DataGeneration(epoch: 0, copy: copy) }
+        guard let epoch = directories.activeEpoch(of: application) else {
+            throw PortError(.rejected, "\(application) is not active on this host; take the backup in the active region")
+        }
+        return DataGeneration(epoch: epoch.rawValue, copy: copy)
+    }
+
+    private static let maxRetryDelay: Duration = .seconds(1800)
+}

@@ -1,0 +1,225 @@
+import AgentFile
+import Domain
+import Host
+import Ports
+
+/// `backup.take`: takes a backup, copies it, and applies retention (safety contract, 3.16).
+///
+/// It can be killed at any moment. It stops by itself when other data goes into production, and never holds a lock that
+/// a recovery needs.
+package struct TakeWorkflow: Sendable {
+    package struct Options: Sendable {
+        /// Does only what the schedule asks for.
+        package var isScheduled: Bool = false
+        package var createsRepositories: Bool = false
+        /// Writes although the newest backup is another author's.
+        package var takesOver: Bool = false
+
+        package init() {}
+    }
+
+    private let driver: any BackupDriver
+    private let taker: any BackupTaker
+    private let context: StepContext
+    private let schedule: TakeSchedule
+    private let records: BackupRecords
+    private let ledger: RestoreLedger
+    private let clock = SystemTime()
+
+    package init(of driver: any BackupDriver, context: StepContext) throws(PortError) {
+        guard let taker = driver.taker else {
+            throw PortError(.rejected, "Holdfast does not take these backups; add backups.\(driver.name).take")
+        }
+        (self.driver, self.taker, self.context) = (driver, taker, context)
+        schedule = TakeSchedule(driver.name, taker.definition, in: context.directories)
+        records = BackupRecords(of: driver.name, in: context.directories)
+        ledger = RestoreLedger(of: driver.name, in: context.directories)
+    }
+
+    package func run(_ options: Options = Options()) async throws(PortError) {
+        let lock: FileLock = try await self.lock()
+        defer { lock.release() }
+        if options.isScheduled, !schedule.isDue(at: clock.wall) { return context.summarize("no backup is due") }
+        let generation: DataGeneration = try schedule.generation()
+        var record: TakeRecord = records.take
+        record.retryAt = schedule.retryTime(after: record, at: clock.wall)
+        record.attempts += 1
+        try records.store(record)
+        do throws(PortError) {
+            if try await taker.isStandby() {
+                (record.attempts, record.failure) = (0, nil)
+            } else {
+                try await attempt(options, of: generation, &record)
+                (record.retryAt, record.attempts, record.failure) = (nil, 0, nil)
+                return try records.store(record)
+            }
+        } catch {
+            if context.interruption == nil, (try? schedule.generation()) == generation {
+                record.failure = error.message.shortened(to: Self.maxFailureLength)
+                record.retryAt = schedule.retryTime(after: record, at: clock.wall)
+            }
+            try? records.store(record)
+            throw error
+        }
+        try records.store(record)
+        if !options.isScheduled { throw PortError(.rejected, "this server is a standby; take the backup on the primary") }
+    }
+
+    /// `backup expire`: applies retention now, or only prints what it would do.
+    package func expire(isDryRun: Bool) async throws(PortError) {
+        guard let policy = RetentionPolicy(taker.definition) else {
+            throw PortError(.rejected, "every backup is kept; set backups.\(driver.name).take.retention")
+        }
+        guard !isDryRun else {
+            for (name, reason) in try await judge(by: policy) {
+                context.print(reason.map { "keep    \(name)  \($0.rawValue)" } ?? "delete  \(name)")
+            }
+            return
+        }
+        let lock: FileLock = try await self.lock()
+        defer { lock.release() }
+        let generation: DataGeneration = try schedule.generation()
+        try await requireSuccession(records.take, in: generation)
+        guard try await applyRetention(to: generation, withMaintenance: true) else {
+            throw PortError(.unavailable, Self.postponement)
+        }
+    }
+
+    private func attempt(_ options: Options, of generation: DataGeneration, _ record: inout TakeRecord)
+        async throws(PortError)
+    {
+        let author = BackupAuthor(id: taker.definition.application?.rawValue ?? record.id, epoch: generation.epoch)
+        if options.createsRepositories { try await taker.createRepositories(context) }
+        // Without a fence, only a runbook or an operator knows that this host has become the active one.
+        let hasMovedHere: Bool = taker.definition.application == nil && context.origin?.isInPlace == false
+        if !options.takesOver, !hasMovedHere { try await requireSuccession(record, in: generation) }
+        var summary: String = "the last backup is up to date in every repository"
+        if !options.isScheduled || schedule.needsBackup(record, of: generation, at: clock.wall) {
+            let start: Timestamp = clock.wall
+            let name: String = try await take(as: author, of: generation)
+            (record.takenAt, record.generation) = (start, generation)
+            try records.store(record)
+            summary = "took \(name) in \((clock.wall - start).rough)"
+            context.output("backup", name)
+        }
+        do throws(PortError) {
+            try await keepUp(as: author, generation, &record)
+        } catch {
+            throw PortError(error.code, "the backup is complete, but \(error.message)")
+        }
+        context.summarize(summary)
+    }
+
+    private func take(as author: BackupAuthor, of generation: DataGeneration) async throws(PortError) -> String {
+        let confirm: BackupTaker.Confirmation = confirmation(of: generation)
+        return try await Self.run(while: confirm) { () async throws(PortError) in
+            if let before = taker.definition.before {
+                _ = try await BackupTool(Command(before.words), named: "take.before").output(atMost: 0)
+            }
+            return try await taker.take(as: author, context, confirm: confirm)
+        }
+    }
+
+    /// Copies and retention.
+    private func keepUp(as author: BackupAuthor, _ generation: DataGeneration, _ record: inout TakeRecord)
+        async throws(PortError)
+    {
+        try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
+            try await taker.copy(as: author, context)
+        }
+        let now: Timestamp = clock.wall
+        record.maintainedAt = min(record.maintainedAt ?? now, now)
+        let isMaintenanceDue: Bool = now - (record.maintainedAt ?? now) >= CommandLimits.day * 0.9
+        if try await applyRetention(to: generation, withMaintenance: isMaintenanceDue) {
+            (record.maintainedAt, record.postponedAt) = (isMaintenanceDue ? now : record.maintainedAt, nil)
+            return
+        }
+        context.print(Self.postponement)
+        record.postponedAt = record.postponedAt ?? now
+        if let since = record.postponedAt, now - since > CommandLimits.day * 2 {
+            throw PortError(.unavailable, "\(Self.postponement), since \(since.text)")
+        }
+    }
+
+    /// A deposed primary, or a replaced server that comes back, would make its stale data the newest recovery point.
+    private func requireSuccession(_ record: TakeRecord, in generation: DataGeneration) async throws(PortError) {
+        let complete: [TakenBackup] = try await taker.inventory().filter { $0.author != nil }
+        guard let newest = complete.max(by: { $0.start < $1.start }), let last = newest.author else { return }
+        let isOwn: Bool = last.id == record.id || last.id == taker.definition.application?.rawValue
+        guard !isOwn || last.epoch > generation.epoch else { return }
+        let problem: String = isOwn ? "is of epoch \(last.epoch), not \(generation.epoch)" : "is another host's"
+        let remedy: String =
+            "if this host now has the production data, run holdfast-agent backup take \(driver.name) --take-over"
+        throw PortError(.rejected, "the newest backup, \(newest.name), \(problem); \(remedy)")
+    }
+
+    // MARK: Retention
+
+    /// - Returns: `false` if it must wait.
+    private func applyRetention(to generation: DataGeneration, withMaintenance: Bool) async throws(PortError) -> Bool {
+        guard !ledger.isLocked else { return false }
+        let confirm: BackupTaker.Confirmation = confirmation(of: generation)
+        let isUndisturbed: BackupTaker.Confirmation = { () throws(PortError) in
+            try confirm()
+            if ledger.isLocked { throw PortError(.unavailable, Self.postponement) }
+        }
+        do throws(PortError) {
+            return try await Self.run(while: isUndisturbed) { () async throws(PortError) in
+                var expired: [String] = []
+                if let policy = RetentionPolicy(taker.definition) {
+                    expired = try await judge(by: policy).filter { $0.kept == nil }.map(\.name)
+                }
+                guard withMaintenance || !expired.isEmpty else { return true }
+                try isUndisturbed()
+                guard try await taker.expire(expired, withMaintenance: withMaintenance, context) else { return false }
+                for name in expired { context.print("deleted \(name)") }
+                return true
+            }
+        } catch {
+            if ledger.isLocked { return false }
+            throw PortError(error.code, "retention failed: \(error.message)")
+        }
+    }
+
+    /// The oldest first.
+    private func judge(by policy: RetentionPolicy) async throws(PortError) -> [(name: String, kept: RetentionPolicy.Reason?)] {
+        let usable: [RecoveryPoint] = try await BackupSet(driver, in: context.directories).catalog().points
+        let backups: [TakenBackup] = try await taker.inventory().sorted { ($0.start, $0.name) < ($1.start, $1.name) }
+        let restoring: Set<String> = Set(try ledger.records().filter { $0.phase == .restoring }.map(\.point.backup))
+        let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(backups, usable: usable, restoring: restoring)
+        return backups.map { ($0.name, kept[$0.name]) }
+    }
+
+    // MARK: Exclusion
+
+    /// A runbook that asks for a backup needs one that starts after it, so it waits for a scheduled one to end.
+    private func lock() async throws(PortError) -> FileLock {
+        if let lock = try records.lockTaking() { return lock }
+        context.print("waiting for another backup of \(driver.name) to end")
+        while true {
+            if let interruption = context.interruption { throw interruption }
+            if let lock = try records.lockTaking() { return lock }
+            try? await Task.sleep(for: Self.pollInterval)
+        }
+    }
+
+    private func confirmation(of generation: DataGeneration) -> BackupTaker.Confirmation {
+        { () throws(PortError) in
+            if let interruption = context.interruption { throw interruption }
+            guard try schedule.generation() != generation else { return }
+            throw PortError(.rejected, "other data has gone into production meanwhile")
+        }
+    }
+
+    private static func run<Value: Sendable>(
+        while condition: @escaping BackupTaker.Confirmation,
+        _ work: @escaping @Sendable () async throws(PortError) -> Value
+    ) async throws(PortError) -> Value {
+        try await Precondition(every: pollInterval, condition).hold(during: work)
+    }
+
+    private static let pollInterval: Duration = .milliseconds(250)
+    /// Keeps the record within one page, which can be rewritten on a full disk.
+    private static let maxFailureLength: Int = 700
+    private static let postponement: String = "retention waits for a restore, or for a lock on a repository"
+}

@@ -1,0 +1,78 @@
+import AgentFile
+import AgentState
+import Domain
+import Driver
+import Host
+import Logging
+import Ports
+
+/// Starts the backups that are due on this host (safety contract, 3.16). Each runs in a process of its own, and none of
+/// their failures ends the agent, which holds the leases.
+package actor BackupScheduler {
+    private let leaseHolder: @Sendable (ApplicationID) -> LeaseHolderStatus?
+    private let logger: Logger
+    private var busy: Set<BackupName> = []
+    private var activations: [ApplicationID: Epoch] = [:]
+
+    package init(_ logger: Logger, leaseHolder: @escaping @Sendable (ApplicationID) -> LeaseHolderStatus?) {
+        (self.logger, self.leaseHolder) = (logger, leaseHolder)
+    }
+
+    /// Works until the task is cancelled, by the configuration that is in force at each moment.
+    package func run(_ capabilities: @Sendable () async -> AgentCapabilities) async {
+        await withDiscardingTaskGroup { group in
+            while (try? await Task.sleep(for: .seconds(2))) != nil {
+                let current: AgentCapabilities = await capabilities()
+                for backup in current.scheduledBackups {
+                    let holder: LeaseHolderStatus? = backup.schedule.definition.application.flatMap(leaseHolder)
+                    if let holder { recordActivation(of: holder, in: current.roleResources.directories) }
+                    guard busy.insert(backup.schedule.name).inserted else { continue }
+                    group.addTask { await self.attend(to: backup, isDeposed: holder?.isDeposed == true) }
+                }
+            }
+        }
+    }
+
+    private func recordActivation(of holder: LeaseHolderStatus, in directories: AgentDirectories) {
+        guard holder.activeUntil != nil, activations[holder.application] != holder.epoch,
+            (try? directories.recordActivation(of: holder.application, in: holder.epoch)) != nil
+        else { return }
+        activations[holder.application] = holder.epoch
+    }
+
+    private func attend(to backup: ScheduledBackup, isDeposed: Bool) async {
+        let schedule: TakeSchedule = backup.schedule
+        defer { busy.remove(schedule.name) }
+        let isDue: Bool = await DedicatedThread.run {
+            if isDeposed { try? schedule.forgetFailure() }
+            return schedule.isDue(at: SystemTime().wall)
+        }
+        guard isDue else { return }
+        do throws(PortError) {
+            guard let summary = try await backup.run() else { return }
+            logger.info("backup succeeded", metadata: ["backup": "\(schedule.name)", "summary": "\(summary)"])
+        } catch {
+            guard !Task.isCancelled else { return }
+            logger.error("backup failed", metadata: ["backup": "\(schedule.name)", "reason": "\(error.message)"])
+            // It may have failed before it could record when to retry.
+            try? await Task.sleep(for: .seconds(10))
+        }
+    }
+}
+
+/// A set of backups that Holdfast takes, with the command that does what is due.
+package struct ScheduledBackup: Sendable {
+    package let schedule: TakeSchedule
+    let command: [String]
+
+    /// - Returns: its summary; `nil` on a standby.
+    package func run() async throws(PortError) -> String? {
+        // Like a step, it uses the last good configuration.
+        let tool = BackupTool(Command(command, environment: ["HOLDFAST_EXECUTION": "schedule"]), named: "backup take")
+        let prefix: String = "\(StepContext.outputMark) summary="
+        return try await tool.reduce(into: String?.none) { summary, line in
+            if line.hasPrefix(prefix) { summary = String(line.trimmingPrefix(prefix)) }
+            return line.hasPrefix(StepContext.outputMark)
+        }
+    }
+}
