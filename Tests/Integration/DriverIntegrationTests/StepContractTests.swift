@@ -57,6 +57,16 @@ struct StepContractTests {
         }
     }
 
+    @Test func noBackupIsWrittenAfterTheEpoch() async throws {
+        let script = #"[ $1 = backup ] || exec echo "[]"; echo '{"message_type":"summary"}'"#
+        _ = try scratch.script("restic", "echo $1 >> \(scratch.file("calls")); \(script)")
+        let restic = "{repository: /none, password_file: none, environment: {PATH: '\(scratch.path):/usr/bin:/bin'}}"
+        let driver = try read(BackupDefinition.self, "{files: {path: ., restic: \(restic)}, take: {}}").makeDriver(named: "main")
+        try await StepContract.verify("backup.take", state: { scratch.text("calls") }) {
+            try await TakeWorkflow(of: driver, context: $0).run()
+        }
+    }
+
     @Test func parameterFileIsNotSetAfterTheEpoch() async throws {
         try scratch.write("host", "old\n")
         let parameter = try read(ParameterDefinition.self, "{file: host}")

@@ -194,18 +194,15 @@ package struct TakeWorkflow: Sendable {
 
     /// A runbook that asks for a backup needs one that starts after it, so it waits for a scheduled one to end.
     private func lock() async throws(PortError) -> FileLock {
+        // Polling would retry a disk that has failed.
         if let lock = try records.lockTaking() { return lock }
-        context.print("waiting for another backup of \(driver.name) to end")
-        while true {
-            if let interruption = context.interruption { throw interruption }
-            if let lock = try records.lockTaking() { return lock }
-            try? await Task.sleep(for: Self.pollInterval)
+        return try await context.poll(.server) { () throws(PortError) -> Polled<FileLock> in
+            try records.lockTaking().map { .done($0) } ?? .pending("another backup of \(driver.name) is running")
         }
     }
 
     private func confirmation(of generation: DataGeneration) -> BackupTaker.Confirmation {
         { () throws(PortError) in
-            if let interruption = context.interruption { throw interruption }
             guard try schedule.generation() != generation else { return }
             throw PortError(.rejected, "other data has gone into production meanwhile")
         }
