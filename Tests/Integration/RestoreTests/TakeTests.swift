@@ -79,6 +79,25 @@ struct TakeTests {
         #expect(try await judge().points.map(\.backup) == [verified, newest])
     }
 
+    @Test func backupOfACutOffPredecessorIsNoRecoveryPoint() async throws {
+        let (east, west) = ("copies: [\(repository("west"))]", "copies: [\(repository("east"))]")
+        try configure(east)
+        let first = try await take("--init")
+        try await host.sh("mv state old")
+        try configure("", in: "west")
+        let second = try await take("--take-over")
+        try await host.sh("mv state new; mv old state")
+        try configure("")
+        _ = try await take()
+
+        try configure(east)
+        await host.fail("take", with: "is another host's")
+        try await host.sh("rm -r state; mv new state")
+        try configure(west, in: "west")
+        let third = try await take()
+        #expect(try await judge().points.map(\.backup) == [first, second, third])
+    }
+
     @Test func killAfterAnyWriteLeavesARestorableBackup() async throws {
         try configure("retention: {daily: 1}")
         _ = try await take("--init")

@@ -29,6 +29,7 @@ package struct BackupSet: Sendable {
             request.maxLoss = limits.age
             listing = try await driver.list(request)
         } catch {
+            if let failure = await takeFailure { return .failure(BackupFault(message: failure, isOurs: false)) }
             return .failure(BackupFault(message: error.message, isOurs: error.code != .damaged))
         }
         var history: BackupHistory = await DedicatedThread.run { records?.history ?? BackupHistory() }
@@ -45,8 +46,7 @@ package struct BackupSet: Sendable {
         }
         var judgement = BackupJudgement(of: catalog, named: driver.name, by: limits)
         if let taker = driver.taker {
-            let failure: String? = await DedicatedThread.run { records?.take.failure }
-            judgement.review(taker.definition, of: driver.name, failure: failure, isOffSite: await taker.isOffSite(), at: clock.wall)
+            judgement.review(taker.definition, of: driver.name, failure: await takeFailure, isOffSite: await taker.isOffSite(), at: clock.wall)
         }
         let unsaved: String? = await record {
             $0.minSizePercent = limits.size
@@ -54,6 +54,13 @@ package struct BackupSet: Sendable {
         }
         judgement.notes += [failure, unsaved].compactMap { $0.map { "backups \(driver.name): \($0)" } }
         return .success(judgement)
+    }
+
+    private var takeFailure: String? {
+        get async {
+            guard driver.taker != nil else { return nil }
+            return await DedicatedThread.run { records?.take.failure }.map { "the last backup.take failed: \($0)" }
+        }
     }
 
     /// The catalog, with every backup read that the options may select. It waits for a file that has just been written.

@@ -43,14 +43,17 @@ package struct Restic: Sendable, CustomStringConvertible {
         return Command(["restic"] + (locks ? [] : ["--no-lock"]) + arguments, environment: environment)
     }
 
+    /// restic skips a snapshot that it cannot load, and still succeeds. The list is then not whole.
     package func snapshots<Snapshot: Decodable>(_ filters: [String], within limit: Duration) async throws(PortError)
-        -> [Snapshot]
+        -> (found: [Snapshot], isWhole: Bool)
     {
         // Since 0.17, exit code 10 means that there is no repository.
         let tool = BackupTool(command(["snapshots", "--json"] + filters), within: limit, errorCodes: [10: .damaged])
         // Warnings may surround the one line of JSON.
-        for line in try await tool.output(atMost: Self.maxListSize).split(separator: UInt8(ascii: "\n")) {
-            if let snapshots = try? JSONDecoder().decode([Snapshot].self, from: Data(line)) { return snapshots }
+        let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(separator: UInt8(ascii: "\n"))
+        let isWhole: Bool = !lines.contains { $0.starts(with: "Ignoring".utf8) || $0.starts(with: "could not load".utf8) }
+        for line in lines {
+            if let snapshots = try? JSONDecoder().decode([Snapshot].self, from: Data(line)) { return (snapshots, isWhole) }
         }
         throw PortError(.rejected, "restic: the list of snapshots is invalid or too long; narrow it with host or tag")
     }
@@ -65,14 +68,32 @@ package struct Restic: Sendable, CustomStringConvertible {
     }
 
     /// A killed restic leaves its lock. `restic unlock` removes those of dead processes, and those unrenewed for 30 min.
-    func clearingStaleLocks<Value>(_ work: () async throws(PortError) -> Value) async throws(PortError) -> Value {
-        do throws(PortError) { return try await work() } catch {
-            guard error.isResticLock else { throw error }
+    /// A live lock is waited for as long as `patience`.
+    func clearingStaleLocks<Value>(patience: Duration = .zero, _ work: () async throws(PortError) -> Value) async throws(PortError) -> Value {
+        var deadline: Instant?
+        while true {
+            do throws(PortError) { return try await work() } catch {
+                // Another host cannot tell that this one's lock is stale.
+                if Task.isCancelled { await unlock() }
+                guard error.isResticLock, deadline.map({ SystemTime().instant < $0 }) ?? true else { throw error }
+            }
+            if deadline == nil { deadline = SystemTime().instant + patience } else { try? await Task.sleep(for: .seconds(2)) }
+            await unlock()
         }
-        _ = try await BackupTool(command(["unlock"], locks: true)).output(atMost: 0)
-        return try await work()
     }
 
+    private func unlock() async {
+        let tool = BackupTool(command(["unlock"], locks: true), within: .seconds(20))
+        _ = try? await StepContext.cleanUp { () async throws(PortError) in try await tool.output(atMost: 0) }
+    }
+
+    /// Starts a program without the variables of restic, which may be secret.
+    package static func hiding(_ environment: [String: String]) -> [String] {
+        ["env"] + environment.keys.sorted().filter { $0 != "PATH" }.flatMap { ["-u", $0] }
+    }
+
+    /// Another set may be pruning the same repository.
+    static let lockPatience: Duration = .seconds(300)
     /// About 40,000 snapshots with their summaries.
     private static let maxListSize: Int = 32 << 20
 }

@@ -29,6 +29,8 @@ package struct ResticBackup: Sendable {
     package let name: String
     let start: Timestamp
     let snapshots: [Snapshot]
+    /// Whether it was taken after the first backup of its author's successor.
+    var isStale: Bool = false
 
     package var parts: [Snapshot] { snapshots.filter { $0.role == .part } }
 
@@ -38,9 +40,9 @@ package struct ResticBackup: Sendable {
             .replacing("%25", with: "%")
     }
 
-    /// `nil` unless the repository has its manifest and all its parts.
+    /// `nil` unless the repository has its manifest and all its parts, and it is not stale.
     package var point: RecoveryPoint? {
-        guard self["parts"] == "\(Set(parts.map(\.paths)).count)", let end = self["end"].flatMap({ Timestamp($0) }) else {
+        guard !isStale, self["parts"] == "\(Set(parts.map(\.paths)).count)", let end = self["end"].flatMap({ Timestamp($0) }) else {
             return nil
         }
         var point = RecoveryPoint(backup: name, time: start, bytes: self["bytes"].flatMap { UInt64($0) })
@@ -50,7 +52,7 @@ package struct ResticBackup: Sendable {
 
     var author: BackupAuthor? {
         guard point != nil else { return nil }
-        return BackupAuthor(id: self["author"] ?? "", epoch: self["epoch"].flatMap { UInt64($0) } ?? 0)
+        return BackupAuthor(id: self["author"] ?? "", epoch: self["epoch"].flatMap { UInt64($0) } ?? 0, takeovers: self["takeovers"].flatMap { UInt32($0) } ?? 0)
     }
 
     var isVerified: Bool { snapshots.contains { $0.role == .verified } }
@@ -66,18 +68,34 @@ package struct ResticBackup: Sendable {
         return [Self.filter(for: set)] + ([role.rawValue, "backup=\(name)", "start=\(start)"] + own).map { "--tag=\($0)" }
     }
 
+    /// For a reader of plain snapshots: whether one with given tags is a part whose manifest is not among `all`.
+    package static func orphanTest(among all: [[String]]) -> ([String]) -> Bool {
+        let complete: Set<String> = Set(all.filter { $0.contains(Role.manifest.rawValue) }.joined().filter { $0.hasPrefix("backup=") })
+        return { $0.contains(Role.part.rawValue) && complete.isDisjoint(with: $0) }
+    }
+
     fileprivate static func filter(for set: BackupName) -> String { "--tag=holdfast-set=\(set)" }
 }
 
 extension Restic {
     /// Complete or not, the oldest first. No other snapshot is ever copied or deleted.
     package func backups(of set: BackupName, within limit: Duration) async throws(PortError) -> [ResticBackup] {
-        let all: [ResticBackup.Snapshot] = try await snapshots([ResticBackup.filter(for: set)], within: limit)
+        try await listing(of: set, within: limit).backups
+    }
+
+    func listing(of set: BackupName, within limit: Duration) async throws(PortError) -> (backups: [ResticBackup], isWhole: Bool) {
+        let (all, isWhole): ([ResticBackup.Snapshot], Bool) = try await snapshots([ResticBackup.filter(for: set)], within: limit)
         let groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all) { $0.value(of: "backup") }
-        return groups.compactMap { name, snapshots -> ResticBackup? in
+        var backups: [ResticBackup] = groups.compactMap { name, snapshots -> ResticBackup? in
             guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else { return nil }
             return ResticBackup(name: name, start: start, snapshots: snapshots)
         }.sorted { ($0.start, $0.name) < ($1.start, $1.name) }
+        var highest: (UInt32, UInt64) = (0, 0)
+        for index in backups.indices {
+            guard let rank = backups[index].author?.rank else { continue }
+            if rank < highest { backups[index].isStale = true } else { highest = rank }
+        }
+        return (backups, isWhole)
     }
 
     /// A shell command that prints a part, and the variables that it needs.

@@ -19,6 +19,12 @@ package struct ResticContent: Sendable {
         case directory(String)
         /// The standard output of a program, under that file name. It passes neither this process nor the local disk.
         case output(of: Command, named: String)
+
+        fileprivate var identity: [UInt]? {
+            var status: stat = stat()
+            guard case .directory(let path) = self, stat(path, &status) == 0 else { return nil }
+            return [status.st_dev, status.st_ino]
+        }
     }
 
     let parts: [Part]
@@ -32,7 +38,8 @@ extension Restic {
     /// Saves one snapshot, and returns its size. A failure may leave a partial snapshot.
     func save(_ part: ResticContent.Part, tags: [String]) async throws(PortError) -> UInt64 {
         let tool = BackupTool(try command(saving: part, tags), named: "backup to \(self)", errorCodes: [3: .rejected])
-        return try await clearingStaleLocks { () async throws(PortError) -> UInt64 in
+        let identity: [UInt]? = part.identity
+        return try await clearingStaleLocks(patience: Self.lockPatience) { () async throws(PortError) -> UInt64 in
             let shared: Mutex<SaveReport> = Mutex(SaveReport())
             do throws(PortError) {
                 try await tool.reduce(into: ()) { _, line in shared.withLock { $0.read(line) } }
@@ -44,7 +51,9 @@ extension Restic {
             }
             let report: SaveReport = shared.withLock { $0 }
             guard let bytes = report.bytes else { throw PortError(.unavailable, "restic has not confirmed the snapshot") }
-            guard case .directory = part else { return bytes }
+            guard case .directory(let path) = part else { return bytes }
+            // restic takes that for files that were deleted.
+            guard part.identity == identity else { throw PortError(.rejected, "\(path) was moved or unmounted during the backup") }
             return Self.size(files: report.files, bytes: bytes)
         }
     }
@@ -59,8 +68,7 @@ extension Restic {
         switch part {
         case .directory(let path): command.arguments.append(path)
         case .output(let program, let file):
-            var source: [String] = ["env", "--chdir=/"] + command.environment.keys.sorted().filter { $0 != "PATH" }
-                .flatMap { ["-u", $0] }
+            var source: [String] = Self.hiding(command.environment) + ["--chdir=/"]
             if let user = program.user {
                 guard let account = Account(name: user) else { throw PortError(.rejected, "there is no user \(user)") }
                 if account.id != geteuid() { source += account.setpriv }
@@ -78,10 +86,12 @@ extension Restic {
 private struct SaveReport {
     private struct Message: Decodable {
         let type: String
+        let item: String?
         let files: UInt64?
         let bytes: UInt64?
 
         private enum CodingKeys: String, CodingKey {
+            case item
             case type = "message_type"
             case files = "total_files_processed"
             case bytes = "total_bytes_processed"
@@ -101,14 +111,16 @@ private struct SaveReport {
             return message?.type == "summary" || message?.type == "status"
         }
         errors += 1
-        // Older versions print no reason.
-        let item: String? = try? JSONDecoder().decode(Item.self, from: Data(line.utf8)).item
-        var status: stat = stat()
-        let isGone: Bool = item.map { $0.hasPrefix("/") && !$0.contains("\u{FFFD}") && lstat($0, &status) != 0 && errno == ENOENT } ?? false
-        guard isGone || line.contains(#"no such file or directory"}"#) || line.contains(#""Err":2}"#) else { return false }
+        let isDeleted: Bool = line.contains(#"no such file or directory"}"#) || line.contains(#""Err":2}"#)
+        guard isDeleted || message?.item.map(Self.isGone) == true else { return false }
         vanished += 1
         return true
     }
 
-    private struct Item: Decodable { let item: String }
+    /// Older versions print no reason, and all of them replace the bytes of a name that are not UTF-8.
+    private static func isGone(_ path: String) -> Bool {
+        var status: stat = stat()
+        guard path.hasPrefix("/"), !path.unicodeScalars.contains("\u{FFFD}"), lstat(path, &status) != 0 else { return false }
+        return errno == ENOENT
+    }
 }

@@ -38,12 +38,16 @@ package struct ResticTaker: BackupTaker {
     }
 
     package func inventory() async throws(PortError) -> [TakenBackup] {
-        var all: [ResticBackup] = try await backups(in: own)
-        for copy in copies { all += (try? await backups(in: copy, within: Self.copyListingLimit)) ?? [] }
+        var (all, isWhole): ([ResticBackup], Bool) = try await listing(of: own)
+        for copy in copies {
+            let found: (backups: [ResticBackup], isWhole: Bool)? = try? await listing(of: copy, within: Self.copyListingLimit)
+            all += found?.backups ?? []
+            isWhole = isWhole && found?.isWhole == true
+        }
         return Dictionary(grouping: all, by: \.name).map { name, instances in
             let authors: [BackupAuthor] = instances.compactMap(\.author)
             var backup = TakenBackup(name: name, start: instances[0].start, author: authors.first)
-            backup.isCopied = authors.isEmpty || authors.count == copies.count + 1
+            backup.isCopied = isWhole && (authors.isEmpty || authors.count == copies.count + 1)
             backup.isVerified = instances.contains(where: \.isVerified)
             return backup
         }
@@ -58,7 +62,7 @@ package struct ResticTaker: BackupTaker {
         for part in content.parts { bytes &+= try await own.save(part, tags: backup.tags(for: .part, of: name)) }
         var facts: [String: String] = content.facts
         (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(content.parts.count)", "\(bytes)")
-        (facts["author"], facts["epoch"]) = (author.id, "\(author.epoch)")
+        (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
         try confirm()
         try await mark(backup, as: .manifest, facts: facts)
         return label
@@ -68,7 +72,7 @@ package struct ResticTaker: BackupTaker {
         var failures: [String] = []
         for copy in copies {
             do throws(PortError) {
-                let there: [ResticBackup] = try await backups(in: copy, within: Self.copyListingLimit)
+                let there: [ResticBackup] = try await listing(of: copy, within: Self.copyListingLimit).backups
                 let here: [ResticBackup] = try await backups(in: own)
                 try await transfer(here, from: own, to: copy, having: there)
                 try await transfer(there, from: copy, to: own, having: here)
@@ -96,6 +100,9 @@ package struct ResticTaker: BackupTaker {
                 let ids: [String] = try await backups(in: repository).filter { names.contains($0.name) }
                     .flatMap(\.snapshots).map(\.id)
                 for batch in Self.batches(of: ids) { try await repository.run(["forget", "--quiet"] + batch) }
+                if !ids.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) }) {
+                    throw PortError(.rejected, "\(left.name) cannot be deleted from \(repository); check the permissions")
+                }
                 if withMaintenance { try await repository.run(["prune", "--quiet"]) }
             }
         } catch {
@@ -123,7 +130,7 @@ package struct ResticTaker: BackupTaker {
         let ids: [String] = missing(from: present)
         guard !ids.isEmpty else { return }
         for batch in Self.batches(of: ids) {
-            try await source.clearingStaleLocks { () async throws(PortError) in
+            try await source.clearingStaleLocks(patience: Restic.lockPatience) { () async throws(PortError) in
                 try await target.run(["copy", "--quiet"] + batch, environment: source.asSource)
             }
         }
@@ -131,10 +138,12 @@ package struct ResticTaker: BackupTaker {
         throw PortError(.unavailable, "snapshot \(id.prefix(8)) has not arrived in \(target)")
     }
 
-    private func backups(in repository: Restic, within limit: Duration = .seconds(600)) async throws(PortError)
-        -> [ResticBackup]
+    private func backups(in repository: Restic) async throws(PortError) -> [ResticBackup] { try await listing(of: repository).backups }
+
+    private func listing(of repository: Restic, within limit: Duration = .seconds(600)) async throws(PortError)
+        -> (backups: [ResticBackup], isWhole: Bool)
     {
-        do throws(PortError) { return try await repository.backups(of: name, within: limit) } catch {
+        do throws(PortError) { return try await repository.listing(of: name, within: limit) } catch {
             guard error.message.contains("unable to open config file") else { throw error }
             let remedy: String = "if the repository is new, run holdfast-agent backup take \(name) --init"
             throw PortError(error.code, "\(error.message); \(remedy)")

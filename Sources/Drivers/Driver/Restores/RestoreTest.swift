@@ -54,9 +54,15 @@ package struct RestoreTest: Sendable {
             throw failure ?? error
         }
         if let failure { throw failure }
-        do throws(PortError) { try await driver.taker?.markVerified(request.backup.name) } catch {
+        do throws(PortError) { try await markVerified(request.backup.name) } catch {
             outputs["summary"]? += "; warning: retention will not know that it has passed: \(error.message)"
         }
         context.output(outputs)
+    }
+
+    private func markVerified(_ backup: String) async throws(PortError) {
+        guard let taker = driver.taker else { return }
+        let timeout = Precondition(every: .seconds(120)) { () throws(PortError) in throw PortError(.unavailable, "timed out") }
+        try await timeout.hold { () async throws(PortError) in try await taker.markVerified(backup) }
     }
 }

@@ -44,8 +44,15 @@ package struct BackupAuthor: Hashable, Sendable {
     package var id: String
     /// 0 without a fence.
     package var epoch: UInt64
+    /// How often an operator has handed these backups to another author.
+    package var takeovers: UInt32
 
-    package init(id: String, epoch: UInt64) { (self.id, self.epoch) = (id, epoch) }
+    package init(id: String, epoch: UInt64, takeovers: UInt32 = 0) {
+        (self.id, self.epoch, self.takeovers) = (id, epoch, takeovers)
+    }
+
+    /// Unlike the time of a backup, this does not grow on a predecessor that is cut off.
+    var rank: (UInt32, UInt64) { (takeovers, epoch) }
 }
 
 /// A backup that Holdfast has taken, or what an interrupted attempt has left.

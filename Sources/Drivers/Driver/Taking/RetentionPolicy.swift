@@ -1,5 +1,6 @@
 import AgentFile
 import Domain
+import Host
 
 /// Decides which of the backups that Holdfast has taken are still needed (safety contract, 3.16). It does no I/O.
 struct RetentionPolicy {
@@ -21,7 +22,7 @@ struct RetentionPolicy {
     /// `nil` if nothing is ever deleted.
     init?(_ take: TakeDefinition) {
         guard let retention = take.retention else { return nil }
-        (self.retention, maxGap) = (retention, max(take.every?.value ?? .zero, Self.day) * 2)
+        (self.retention, maxGap) = (retention, max(take.every?.value ?? .zero, CommandLimits.day) * 2)
     }
 
     /// Why each backup is kept; the others have expired. `usable` are the catalog's recovery points.
@@ -64,9 +65,7 @@ struct RetentionPolicy {
     /// `period` numbers the day, week or month of a day since 1970. Periods without a backup do not count.
     private static func newest(of newestFirst: [RecoveryPoint], inEachOf count: Int?, period: (Int64) -> Int64) -> [String] {
         var seen: Set<Int64> = []
-        return newestFirst.filter { seen.insert(period($0.time.milliseconds / day.wholeMilliseconds)).inserted }
+        return newestFirst.filter { seen.insert(period($0.time.milliseconds / CommandLimits.day.wholeMilliseconds)).inserted }
             .prefix(count ?? 0).map(\.backup)
     }
-
-    private static let day: Duration = .seconds(86_400)
 }

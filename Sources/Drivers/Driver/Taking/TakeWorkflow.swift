@@ -79,7 +79,7 @@ package struct TakeWorkflow: Sendable {
         let lock: FileLock = try await self.lock()
         defer { lock.release() }
         let generation: DataGeneration = try schedule.generation()
-        try await requireSuccession(records.take, in: generation)
+        _ = try await author(records.take, in: generation, takingOver: false)
         guard try await applyRetention(to: generation, withMaintenance: true) else {
             throw PortError(.unavailable, Self.postponement)
         }
@@ -88,11 +88,8 @@ package struct TakeWorkflow: Sendable {
     private func attempt(_ options: Options, of generation: DataGeneration, _ record: inout TakeRecord)
         async throws(PortError)
     {
-        let author = BackupAuthor(id: taker.definition.application?.rawValue ?? record.id, epoch: generation.epoch)
         if options.createsRepositories { try await taker.createRepositories(context) }
-        // Without a fence, only a runbook or an operator knows that this host has become the active one.
-        let hasMovedHere: Bool = taker.definition.application == nil && context.origin?.isInPlace == false
-        if !options.takesOver, !hasMovedHere { try await requireSuccession(record, in: generation) }
+        let author: BackupAuthor = try await author(record, in: generation, takingOver: options.takesOver)
         var summary: String = "the last backup is up to date in every repository"
         if !options.isScheduled || schedule.needsBackup(record, of: generation, at: clock.wall) {
             let start: Timestamp = clock.wall
@@ -103,7 +100,7 @@ package struct TakeWorkflow: Sendable {
             context.output("backup", name)
         }
         do throws(PortError) {
-            try await keepUp(as: author, generation, &record)
+            try await keepUp(as: author, generation, isScheduled: options.isScheduled, &record)
         } catch {
             throw PortError(error.code, "the backup is complete, but \(error.message)")
         }
@@ -121,7 +118,7 @@ package struct TakeWorkflow: Sendable {
     }
 
     /// Copies and retention.
-    private func keepUp(as author: BackupAuthor, _ generation: DataGeneration, _ record: inout TakeRecord)
+    private func keepUp(as author: BackupAuthor, _ generation: DataGeneration, isScheduled: Bool, _ record: inout TakeRecord)
         async throws(PortError)
     {
         try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
@@ -129,7 +126,10 @@ package struct TakeWorkflow: Sendable {
         }
         let now: Timestamp = clock.wall
         record.maintainedAt = min(record.maintainedAt ?? now, now)
-        let isMaintenanceDue: Bool = now - (record.maintainedAt ?? now) >= CommandLimits.day * 0.9
+        let interval: Duration = min(CommandLimits.day * 0.9, (taker.definition.retention?.within?.value).map { $0 / 2 } ?? CommandLimits.day)
+        let isMaintenanceDue: Bool = now - (record.maintainedAt ?? now) >= interval
+        // Deleting locks the other region's repository too, and that lock would outlive this region.
+        guard isMaintenanceDue || !isScheduled else { return }
         if try await applyRetention(to: generation, withMaintenance: isMaintenanceDue) {
             (record.maintainedAt, record.postponedAt) = (isMaintenanceDue ? now : record.maintainedAt, nil)
             return
@@ -142,15 +142,18 @@ package struct TakeWorkflow: Sendable {
     }
 
     /// A deposed primary, or a replaced server that comes back, would make its stale data the newest recovery point.
-    private func requireSuccession(_ record: TakeRecord, in generation: DataGeneration) async throws(PortError) {
-        let complete: [TakenBackup] = try await taker.inventory().filter { $0.author != nil }
-        guard let newest = complete.max(by: { $0.start < $1.start }), let last = newest.author else { return }
-        let isOwn: Bool = last.id == record.id || last.id == taker.definition.application?.rawValue
-        guard !isOwn || last.epoch > generation.epoch else { return }
+    private func author(_ record: TakeRecord, in generation: DataGeneration, takingOver: Bool) async throws(PortError) -> BackupAuthor {
+        var author = BackupAuthor(id: taker.definition.application?.rawValue ?? record.id, epoch: generation.epoch)
+        let complete: [(name: String, author: BackupAuthor)] = try await taker.inventory().sorted { $0.start > $1.start }
+            .compactMap { backup in backup.author.map { (backup.name, $0) } }
+        guard let (name, last) = complete.max(by: { $0.author.rank < $1.author.rank }) else { return author }
+        let isOwn: Bool = last.id == record.id || last.id == author.id
+        author.takeovers = last.takeovers &+ (takingOver ? 1 : 0)
+        if takingOver || isOwn && last.epoch <= author.epoch { return author }
         let problem: String = isOwn ? "is of epoch \(last.epoch), not \(generation.epoch)" : "is another host's"
         let remedy: String =
             "if this host now has the production data, run holdfast-agent backup take \(driver.name) --take-over"
-        throw PortError(.rejected, "the newest backup, \(newest.name), \(problem); \(remedy)")
+        throw PortError(.rejected, "the newest backup, \(name), \(problem); \(remedy)")
     }
 
     // MARK: Retention
@@ -183,10 +186,15 @@ package struct TakeWorkflow: Sendable {
 
     /// The oldest first.
     private func judge(by policy: RetentionPolicy) async throws(PortError) -> [(name: String, kept: RetentionPolicy.Reason?)] {
-        let usable: [RecoveryPoint] = try await BackupSet(driver, in: context.directories).catalog().points
-        let backups: [TakenBackup] = try await taker.inventory().sorted { ($0.start, $0.name) < ($1.start, $1.name) }
+        let catalog: BackupCatalog = try await BackupSet(driver, in: context.directories).catalog()
+        let listed: Set<String> = Set(catalog.entries.map(\.facts.name))
+        var backups: [TakenBackup] = try await taker.inventory().sorted { ($0.start, $0.name) < ($1.start, $1.name) }
+        // The listing may have missed the very backup that a month should keep.
+        for index in backups.indices where backups[index].author != nil && !listed.contains(backups[index].name) {
+            backups[index].isCopied = false
+        }
         let restoring: Set<String> = Set(try ledger.records().filter { $0.phase == .restoring }.map(\.point.backup))
-        let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(backups, usable: usable, restoring: restoring)
+        let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(backups, usable: catalog.points, restoring: restoring)
         return backups.map { ($0.name, kept[$0.name]) }
     }
 

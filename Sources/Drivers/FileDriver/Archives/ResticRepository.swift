@@ -56,8 +56,9 @@ struct ResticRepository: FileArchive {
 
     private func snapshots(within limit: Duration) async throws(PortError) -> [ResticSnapshot] {
         let filters: [String] = [restic.host.map { "--host=\($0)" }, restic.tag.map { "--tag=\($0)" }].compactMap { $0 }
-        let snapshots: [ResticSnapshot] = try await Restic(restic).snapshots(filters, within: limit)
-        let own: [ResticSnapshot] = snapshots.filter(hasDirectory)
+        let snapshots: [ResticSnapshot] = try await Restic(restic).snapshots(filters, within: limit).found
+        let isOrphan: ([String]) -> Bool = ResticBackup.orphanTest(among: snapshots.compactMap(\.tags))
+        let own: [ResticSnapshot] = snapshots.filter { hasDirectory($0) && !isOrphan($0.tags ?? []) }
         let hosts: [String] = Set(own.compactMap(\.hostname)).sorted()
         // The newest snapshot could be of a staging host.
         guard hosts.count < 2 || !filters.isEmpty else {

@@ -25,6 +25,7 @@ struct ResticSnapshot: Decodable {
     let time: String
     let paths: [String]
     let hostname: String?
+    let tags: [String]?
     /// Set if it was tagged, rewritten or copied.
     let original: String?
     let summary: Summary?
