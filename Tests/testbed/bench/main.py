@@ -18,6 +18,7 @@ from testbed.bench import overload
 from testbed.bench import restore
 from testbed.bench import soak
 from testbed.bench import switchover
+from testbed.bench import take
 from testbed.bench import throttle
 from testbed.bench.runs import apart, failures, spread
 from testbed.bench.times import TIMES, named
@@ -78,6 +79,7 @@ def main():
     soak.add_command(commands)
     switchover.add_command(commands)
     objects.add_command(commands)
+    take.add_command(commands)
     restore.add_command(commands)
     listing.add_command(commands)
     limits.add_command(commands)

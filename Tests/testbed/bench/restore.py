@@ -29,6 +29,8 @@ controllers: ["127.0.0.1:1"]
 tls: {certificate: none.crt, key: none.key, trust: none.crt}
 state_dir: state
 runtime_dir: state
+"""
+RESOURCES = """
 backups:
   dump:
     directory: dumps
@@ -100,7 +102,7 @@ def positive(text: str) -> int:
 class Site:
     """A directory with the backups of one database."""
 
-    def __init__(self, directory: Path, binaries: str, megabytes: int) -> None:
+    def __init__(self, directory: Path, binaries: str, megabytes: int, resources: str = RESOURCES) -> None:
         self.directory = directory
         self.program = Path(binaries).resolve() / "holdfast-agent"
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
@@ -112,7 +114,8 @@ class Site:
         }
         shutil.chown(directory, "postgres")
         (directory / "state").mkdir()
-        (directory / "agent.yaml").write_text(AGENT.replace("PROGRAMS", str(programs)))
+        resources = resources.replace("PROGRAMS", str(programs)).replace("DIRECTORY", str(directory))
+        (directory / "agent.yaml").write_text(AGENT + resources)
 
     def shell(self, script: str) -> None:
         done = subprocess.run(["sh", "-euc", script], cwd=self.directory, env=self.environment, user="postgres",
@@ -122,7 +125,7 @@ class Site:
 
     def agent(self, *arguments: str) -> float:
         """Returns the peak memory of the agent itself in MB; getrusage would include PostgreSQL's."""
-        command = [str(self.program), "backup", *arguments, "--copy", "bench", "--config", f"{self.directory}/agent.yaml"]
+        command = [str(self.program), "backup", *arguments, "--config", f"{self.directory}/agent.yaml"]
         peak = 0.0
         with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
             while process.poll() is None:
@@ -137,9 +140,9 @@ class Site:
         """Seconds, and peak memory."""
         os.sync()
         begin = time.monotonic()
-        peak = self.agent("restore", source, "--query", QUERY)
+        peak = self.agent("restore", source, "--copy", "bench", "--query", QUERY)
         seconds = time.monotonic() - begin
-        self.agent("discard", source)
+        self.agent("discard", source, "--copy", "bench")
         return seconds, peak
 
     def by_hand(self, script: str) -> float:
@@ -152,12 +155,12 @@ class Site:
 
 
 @contextmanager
-def backed_up(binaries: str, megabytes: int) -> Iterator[Site]:
+def prepared(binaries: str, megabytes: int, script: str = BACK_UP, resources: str = RESOURCES) -> Iterator[Site]:
     # /tmp may be in memory.
     with tempfile.TemporaryDirectory(dir="/var/tmp") as directory:
-        site = Site(Path(directory), binaries, megabytes)
+        site = Site(Path(directory), binaries, megabytes, resources)
         try:
-            site.shell(BACK_UP)
+            site.shell(script)
             yield site
         finally:
             site.shell("for data in source manual scratch/*/data; do pg_ctl -D $data -m immediate stop || :; done")
@@ -182,10 +185,10 @@ def compare(site: Site, source: str, runs: int) -> dict[str, Any]:
 def measure(chosen: argparse.Namespace) -> tuple[dict[str, Any], Callable[[dict[str, Any]], None]]:
     if not shutil.which("pgbackrest"):
         raise Failure("there is no pgbackrest: apt install pgbackrest")
-    with backed_up(chosen.binaries, chosen.size) as site:
+    with prepared(chosen.binaries, chosen.size) as site:
         sources = {source: compare(site, source, chosen.runs) for source in BY_HAND}
     smaller = max(chosen.size // SMALLER, round(MB_PER_SCALE))
-    with backed_up(chosen.binaries, smaller) as site:
+    with prepared(chosen.binaries, smaller) as site:
         for source, facts in sources.items():
             facts["smaller_peak_mb"] = round(site.by_holdfast(source)[1], 1)
     return {"size_mb": chosen.size, "smaller_size_mb": smaller, "sources": sources}, report

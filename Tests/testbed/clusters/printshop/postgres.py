@@ -156,10 +156,10 @@ class Postgres:
             return "", told
         return told, inside(region, program, *shlex.split(told.splitlines()[-1])[1:])
 
-    def start_customer(self, name, where, *regions, first=1, ports=(PORT,)):
+    def start_customer(self, name, where, *regions, first=1, ports=(PORT,), database="postgres"):
         """A customer in that region, who orders from the first of these that takes orders; returns the file of those taken."""
         file = self.directory.parent / f"{name}.orders"
-        places = [f"host={one.address} port={port} user=postgres dbname=postgres" for one in regions for port in ports]
+        places = [f"host={one.address} port={port} user=postgres dbname={database}" for one in regions for port in ports]
         self.units.add(name, where, [PYTHON, "-B", TESTBED / "clients/orders.py", file, first, *places])
         self.units.start(name)
         return file
