@@ -217,6 +217,12 @@ let drivers: [Target] = [
         ],
         small
     ),
+    // Dumps of MariaDB and MySQL.
+    library(
+        "Drivers/MySQLDriver",
+        ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports"],
+        small
+    ),
     // Backups of any other store, behind an operator's program.
     library("Drivers/CommandDriver", ["AgentFile", "Domain", "Driver", "Host", "Ports"], small),
     // Chooses the driver for a database or a set of backups.
@@ -224,7 +230,7 @@ let drivers: [Target] = [
         "Drivers/DriverFactory",
         [
             "AgentFile", "CloudNativePGDriver", "CommandDriver", "Domain", "Driver", "FileDriver", "HTTP",
-            "PostgresDriver", "RDSDriver",
+            "MySQLDriver", "PostgresDriver", "RDSDriver",
         ],
         small
     ),

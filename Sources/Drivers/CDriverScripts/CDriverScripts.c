@@ -38,6 +38,9 @@ const char *const script_make_readable = (const char[]){
 const char *const script_mark_archived = (const char[]){
 #embed "Files/mark-archived.sh" suffix(, 0)
 };
+const char *const script_mysql_servers = (const char[]){
+#embed "Files/mysql-servers.sh" suffix(, 0)
+};
 const char *const script_overwrite = (const char[]){
 #embed "Files/overwrite.sh" suffix(, 0)
 };
@@ -49,6 +52,9 @@ const char *const script_read_access_stamp = (const char[]){
 };
 const char *const script_read_content = (const char[]){
 #embed "Files/read-content.sh" suffix(, 0)
+};
+const char *const script_read_mysql_dump = (const char[]){
+#embed "Files/read-mysql-dump.sh" suffix(, 0)
 };
 const char *const script_remote_hook = (const char[]){
 #embed "Files/remote-hook.sh" suffix(, 0)

@@ -6,6 +6,7 @@ import Driver
 import FileDriver
 import FoundationEssentials
 import HTTP
+import MySQLDriver
 import PostgresDriver
 import RDSDriver
 
@@ -41,6 +42,7 @@ extension BackupDefinition {
     ) -> any BackupDriver {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         if let driver = FileBackups(self, named: name, protecting: paths, environment: environment) { return driver }
+        if let driver = MySQLBackups(self, named: name, protecting: paths, environment: environment) { return driver }
         if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }
         let replaced: ConfiguredDatabase? = restore?.replaces.flatMap { name in

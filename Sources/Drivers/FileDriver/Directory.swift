@@ -8,10 +8,10 @@ import Host
 import Ports
 
 /// The absolute path of a directory, which need not exist. Renames are on disk when they return.
-struct Directory: Hashable, CustomStringConvertible {
-    let path: String
+package struct Directory: Hashable, Sendable, CustomStringConvertible {
+    package let path: String
 
-    init(path: String) { self.path = "/" + path.pathSegments.joined(separator: "/") }
+    package init(path: String) { self.path = "/" + path.pathSegments.joined(separator: "/") }
 
     /// Resolves `..` by name, without touching a disk.
     init(normalizing path: String) {
@@ -23,7 +23,7 @@ struct Directory: Hashable, CustomStringConvertible {
     }
 
     /// Follows symbolic links, as far as the path exists.
-    init(resolving path: String) {
+    package init(resolving path: String) {
         let plain = Directory(path: path)
         if let real = realpath(path, nil) {
             defer { free(real) }
@@ -35,28 +35,28 @@ struct Directory: Hashable, CustomStringConvertible {
         }
     }
 
-    var description: String { path }
+    package var description: String { path }
     var parent: Directory { Directory(path: path.pathSegments.dropLast().joined(separator: "/")) }
     var nearestExisting: Directory { exists || path == "/" ? self : parent.nearestExisting }
 
     /// Whether the other is this one, or below it.
-    func contains(_ other: Directory) -> Bool { other.path.pathSegments.starts(with: path.pathSegments) }
+    package func contains(_ other: Directory) -> Bool { other.path.pathSegments.starts(with: path.pathSegments) }
 
     /// Whether anything has this name. What cannot be examined may exist.
-    var exists: Bool {
+    package var exists: Bool {
         var status: stat = stat()
         return lstat(path, &status) == 0 || errno != ENOENT
     }
 
     /// Survives renames and reboots, unlike a device number; `nil` if there is no directory.
-    var identity: String? {
+    package var identity: String? {
         guard let status, mode_t(status.stx_mode) & S_IFMT == S_IFDIR else { return nil }
         // Inode numbers are reused. The birth time is zero on file systems that have none.
         return "\(status.stx_ino)-\(status.stx_btime.tv_sec).\(status.stx_btime.tv_nsec)"
     }
 
     /// Whether it has an entry or, if the path is that of a regular file, a byte.
-    var hasContent: Bool {
+    package var hasContent: Bool {
         if let status, mode_t(status.stx_mode) & S_IFMT == S_IFREG { return status.stx_size > 0 }
         return (try? FileManager.default.contentsOfDirectory(atPath: path))?.isEmpty == false
     }
@@ -67,7 +67,7 @@ struct Directory: Hashable, CustomStringConvertible {
     private var mountPoints: [String] { Mount.all().map(\.point).filter { contains(Directory(path: $0)) } }
 
     /// Why it cannot be exchanged with a sibling; `nil` if no reason is known.
-    var exchangeDefect: String? {
+    package var exchangeDefect: String? {
         if let defect = parent.nearestExisting.writeDefect { return defect }
         if exists, identity == nil { return "\(path) is not a directory; move it away" }
         if let point = mountPoints.first {
@@ -78,7 +78,7 @@ struct Directory: Hashable, CustomStringConvertible {
     }
 
     /// Why no directory with its owner can be created beside it; `nil` if no reason is known.
-    var siblingDefect: String? {
+    package var siblingDefect: String? {
         if let defect = parent.nearestExisting.writeDefect { return defect }
         guard geteuid() != 0, let status else { return nil }
         var groups: [gid_t] = Array(repeating: getegid(), count: Int(max(getgroups(0, nil), 0)) + 1)
@@ -89,7 +89,7 @@ struct Directory: Hashable, CustomStringConvertible {
         return "\(path) belongs to \(owner), and this user cannot restore that owner; run Holdfast as root"
     }
 
-    var siblingSpace: FreeSpace { FreeSpace(path: parent.nearestExisting.path) }
+    package var siblingSpace: FreeSpace { FreeSpace(path: parent.nearestExisting.path) }
 
     /// Why its entries cannot be created and renamed.
     private var writeDefect: String? {
@@ -139,14 +139,14 @@ struct Directory: Hashable, CustomStringConvertible {
         try await parent.sync()
     }
 
-    func remove() async throws(PortError) {
+    package func remove() async throws(PortError) {
         guard exists else { return }
         try requireRemovable()
         try await BackupTool.run("rm", "-rf", "--one-file-system", "--", path)
         try await parent.sync()
     }
 
-    func requireRemovable() throws(PortError) {
+    package func requireRemovable() throws(PortError) {
         guard exists, let point = mountPoints.first else { return }
         throw PortError(.rejected, "\(path) cannot be deleted while \(point) is mounted; unmount it")
     }

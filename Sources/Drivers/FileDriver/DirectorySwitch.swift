@@ -2,23 +2,23 @@ import Ports
 
 /// Exchanges a directory in production with a restored copy. Each step is one rename, and the copy is recognised by
 /// its identity, so an interrupted call can be repeated or reversed.
-struct DirectorySwitch {
-    private(set) var production: Directory
+package struct DirectorySwitch: Sendable {
+    package private(set) var production: Directory
     /// Where the tool extracts the backup.
-    let staging: Directory
+    package let staging: Directory
     /// The verified copy. Data that has been in production never has this name.
-    let restored: Directory
+    package let restored: Directory
     /// The original after a switch, and the copy after an undo.
-    let kept: Directory
+    package let kept: Directory
 
-    init(production: Directory, label: String) {
+    package init(production: Directory, label: String) {
         self.production = production
         staging = Directory(path: "\(production).restoring-\(label)")
         restored = Directory(path: "\(production).restored-\(label)")
         kept = Directory(path: "\(production).kept-\(label)")
     }
 
-    func switchOver(to copy: String) async throws(PortError) {
+    package func switchOver(to copy: String) async throws(PortError) {
         guard production.identity != copy else { return try await production.parent.sync() }
         if let defect = production.exchangeDefect { throw PortError(.rejected, defect) }
         if restored.identity == copy { try await restored.move(to: kept) }
@@ -34,7 +34,7 @@ struct DirectorySwitch {
     }
 
     /// Switches and undoes, with an empty sibling in the place of production.
-    func rehearse(with copy: String) async throws(PortError) {
+    package func rehearse(with copy: String) async throws(PortError) {
         var rehearsal: DirectorySwitch = self
         rehearsal.production = staging
         try await rehearsal.switchOver(to: copy)
@@ -42,7 +42,7 @@ struct DirectorySwitch {
     }
 
     /// - Returns: where the copy is now; `nil` if somebody has removed it.
-    func undoSwitch(to copy: String) async throws(PortError) -> Directory? {
+    package func undoSwitch(to copy: String) async throws(PortError) -> Directory? {
         if production.identity == copy {
             guard kept.identity != nil else {
                 let remedy: String = "put it back, or create an empty directory there, and undo again"

@@ -5,7 +5,7 @@ import Ports
 /// A file or directory that Holdfast needs during and after a switch, which therefore must not replace it.
 package struct ProtectedPath: Sendable {
     private let path: String
-    private let purpose: String
+    package let purpose: String
     private let remedy: String
     /// Set for the directory of a set of backups. Two sets may share one, but neither may contain the other.
     private(set) var production: Directory?
@@ -21,7 +21,7 @@ package struct ProtectedPath: Sendable {
     }
 
     /// Why the directory must not be switched; `nil` if it has none of the paths.
-    static func conflict(of paths: [ProtectedPath], with directory: Directory) async -> String? {
+    package static func conflict(of paths: [ProtectedPath], with directory: Directory) async -> String? {
         // Another set's storage may hang, which must not block this recovery. Such a path is compared as it is written.
         let results: [OneShot<Bool?>] = paths.map { path in
             let result: OneShot<Bool?> = OneShot()

@@ -25,6 +25,8 @@ package struct BackupDefinition: Sendable, Codable {
     package var member: String?
     /// How to restore PostgreSQL; `nil` if that is not configured.
     package var restore: RestoreDefinition?
+    /// Set if `directory` or `restic` has dumps of MariaDB or MySQL.
+    package var mysql: MySQLDefinition?
     /// Patterns of the tables or directories that a restored copy may lack (glob(7)).
     package var ignore: [String]?
     /// Set if Holdfast takes these backups itself.
@@ -36,7 +38,7 @@ package struct BackupDefinition: Sendable, Codable {
 extension BackupDefinition {
     /// The steps that these settings allow.
     package var actions: [BackupAction] {
-        guard rds != nil || files != nil || command != nil || restore != nil else { return [.test] }
+        guard rds != nil || files != nil || command != nil || restore != nil || mysql != nil else { return [.test] }
         let switches: Bool = restore.map { $0.replaces != nil } ?? command?.switches ?? true
         return switches ? BackupAction.allCases : [.test, .restore, .discard]
     }
@@ -55,6 +57,12 @@ extension BackupDefinition {
         }
         if files != nil || command != nil, names != nil || log != nil || restore != nil {
             throw PortError(.rejected, "\(key): names, log and restore are for PostgreSQL; remove them")
+        }
+        if let mysql {
+            guard directory != nil || restic != nil, log == nil, member == nil, restore == nil else {
+                throw PortError(.rejected, "\(key).mysql needs directory or restic, without log, member and restore")
+            }
+            try mysql.validate(at: "\(key).mysql")
         }
         if pgbackrest != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
@@ -97,14 +105,14 @@ extension BackupDefinition {
         if restic != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): Holdfast finds its own dumps in restic; remove names and log")
         }
-        if restic != nil, restore?.database == nil {
+        if restic != nil, mysql == nil, restore?.database == nil {
             throw PortError(.rejected, "\(key).restore.database is missing: name the database in the dumps")
         }
         guard let take else { return }
         guard restic != nil || files?.restic != nil || pgbackrest != nil else {
             throw PortError(.rejected, "\(key).take works only with restic, files.restic or pgbackrest")
         }
-        if take.every != nil, files == nil, restore?.replaces == nil {
+        if take.every != nil, files == nil, mysql == nil, restore?.replaces == nil {
             throw PortError(.rejected, "\(key).restore.replaces is missing: name the entry under databases to back up")
         }
         if let data = files?.path.path.pathSegments,

@@ -9,7 +9,9 @@ extension AgentConfiguration {
     /// The state, the configuration, credentials, backups and databases: what no switch of a directory may replace.
     /// Hooks, parameters and replicated directories belong to the application, and may be restored with it.
     package func protectedPaths(in path: String) -> [ProtectedPath] {
-        guard shared.own.backups?.values.contains(where: { $0.files != nil }) == true else { return [] }
+        guard shared.own.backups?.values.contains(where: { $0.files != nil || $0.mysql != nil }) == true else {
+            return []
+        }
         let standalone: StandaloneFiles? = FileManager.default.contents(atPath: StandaloneFiles.path(beside: path))
             .flatMap { try? JSONDecoder().decode(StandaloneFiles.self, from: $0) }
         let program: String? = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")

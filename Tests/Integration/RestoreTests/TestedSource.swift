@@ -4,6 +4,8 @@ import TestSupport
 /// A backup source for the contract suite. Its production, in `data`, holds one value. The properties are shell scripts.
 enum TestedSource: CaseIterable {
     case tar, restic, mariadb
+    /// MariaDB behind the example program.
+    case command
 
     /// Runs the test on a host whose production is empty.
     func withHost(_ test: (RestoreHost) async throws -> Void) async throws {
@@ -14,19 +16,19 @@ enum TestedSource: CaseIterable {
         let enter: String = "cd \(host.scratch.path)\n"
         _ = try host.scratch.script("start", enter + Self.startServer)
         let stop: String = try host.scratch.script("stop", enter + Self.stopServers)
-        defer { _ = try? Program(stop, "pid data.restored-*/pid") }
+        defer { _ = try? Program(stop, "pid data.*/pid") }
         try await host.sh("mkdir backups; \(setUp)")
         try await test(host)
     }
 
-    var read: String { self == .mariadb ? "\(Self.client) -e 'SELECT value FROM shop.shown'" : "cat data/value" }
+    var read: String { isDatabase ? "\(Self.client) -e 'SELECT value FROM shop.shown'" : "cat data/value" }
 
     func read(at connection: String) -> String {
-        self == .mariadb ? "\(connection) -Ne 'SELECT value FROM shown'" : "cat \(connection)/value"
+        isDatabase ? "\(connection) -Ne 'SELECT value FROM shown'" : "cat \(connection)/value"
     }
 
     func write(_ value: String) -> String {
-        self == .mariadb
+        isDatabase
             ? "\(Self.client) -e \"UPDATE shop.kept SET value = '\(value)'\"" : "echo \(value) > data/value"
     }
 
@@ -37,7 +39,7 @@ enum TestedSource: CaseIterable {
         return switch self {
         case .tar: "tar -czf backups/\(day).tar.gz -C data .; \(date)"
         case .restic: "TZ=Asia/Kolkata \(Self.resticCommand) backup --time '2020-01-0\(day) 17:30:00' $PWD/data"
-        case .mariadb: "\(dump) | gzip -1 > backups/\(day).sql.gz; \(date)"
+        case .mariadb, .command: "\(dump) | gzip -1 > backups/\(day).sql.gz; \(date)"
         }
     }
 
@@ -48,8 +50,18 @@ enum TestedSource: CaseIterable {
             : "truncate -s -100 backups/2.*; touch -d 2020-01-02T12:00:00Z backups/2.*"
     }
 
-    var passingQuery: String { self == .mariadb ? "SELECT count(*) FROM shown" : "val*" }
-    var failingQuery: String { self == .mariadb ? "SELECT count(*) FROM shown WHERE false" : "missing" }
+    var passingQuery: String { isDatabase ? "SELECT count(*) FROM shown" : "val*" }
+    var failingQuery: String { isDatabase ? "SELECT count(*) FROM shown WHERE false" : "missing" }
+
+    /// The settings for the server of ``mariadb``.
+    static func mysql(in directory: String) -> String {
+        """
+        {database: shop, socket: socket, data: data, stop: [\(directory)/stop], start: [\(directory)/start], \
+        server_options: [\(small.replacing(" ", with: ", "))]}
+        """
+    }
+
+    private var isDatabase: Bool { self == .mariadb || self == .command }
 
     private func definition(in directory: String) -> String {
         let example: URL = repositoryFile("deploy/examples/mysql-dumps")
@@ -60,7 +72,8 @@ enum TestedSource: CaseIterable {
             {files: {path: data, restic: {repository: \(directory)/backups, password_file: password, \
             environment: {RESTIC_CACHE_DIR: \(directory)/cache}}}}
             """
-        case .mariadb:
+        case .mariadb: "{directory: backups, mysql: \(Self.mysql(in: directory))}"
+        case .command:
             """
             {command: {run: ["\(example.path)"], environment: {DUMPS: \(directory)/backups, DATADIR: \(directory)/data, \
             DATABASE: shop, STOP: \(directory)/stop, START: \(directory)/start, SERVER_OPTIONS: "\(Self.small)"}}}
@@ -73,17 +86,18 @@ enum TestedSource: CaseIterable {
         return switch self {
         case .tar: files
         case .restic: "\(files); echo secret > password; \(Self.resticCommand) init"
-        case .mariadb:
+        case .mariadb, .command:
             """
             mariadb-install-db \(Self.server) --skip-test-db --skip-name-resolve; ./start
             \(Self.client) -e "CREATE DATABASE shop; CREATE TABLE shop.kept (value text); INSERT shop.kept VALUES ('');
-                CREATE VIEW shop.shown AS SELECT value FROM shop.kept"
+                CREATE USER app@localhost; GRANT ALL ON shop.* TO app@localhost;
+                CREATE DEFINER = app@localhost VIEW shop.shown AS SELECT value FROM shop.kept"
             """
         }
     }
 
     private static let resticCommand: String = "restic --repo backups --password-file password --no-cache"
-    private static let client: String = "mariadb --no-defaults --socket=$PWD/socket --user=root -N"
+    static let client: String = "mariadb --no-defaults --socket=$PWD/socket --user=root -N"
     private static let small: String = "--innodb-log-file-size=8M --innodb-buffer-pool-size=16M"
     private static let server: String = "--no-defaults --user=mysql --datadir=$PWD/data --tmpdir=$PWD \(small)"
     private static let startServer: String = """

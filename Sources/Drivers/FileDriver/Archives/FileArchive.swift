@@ -41,15 +41,15 @@ extension UInt64 {
 }
 
 /// A regular file below a directory of backups.
-struct StoredFile {
+package struct StoredFile: Sendable {
     /// Relative to that directory.
-    let path: String
-    let created: Timestamp?
-    let modified: Timestamp
-    let bytes: UInt64
+    package let path: String
+    package let created: Timestamp?
+    package let modified: Timestamp
+    package let bytes: UInt64
 
     /// Lists in another process, because a network file system may hang. `pruned` is an expression of find(1).
-    static func list(
+    package static func list(
         in directory: String,
         pruning pruned: [String] = ["-false"],
         within limit: Duration,

@@ -1,0 +1,384 @@
+#!/bin/bash
+# mysql-servers SETTING SOCKET DEFAULTS-FILE DATA USER COPY WORK DATABASE FUNCTION [ARGUMENT...]
+#
+# Runs the programs of MariaDB or MySQL on production, and on a private server whose data directory is COPY.
+# Each line of a result begins with "=" and has tab-separated fields. DEFAULTS-FILE and DATABASE may be empty.
+# shellcheck disable=SC2016 # Backticks quote SQL names.
+set -euo pipefail
+shopt -s inherit_errexit nullglob
+export LC_ALL=C PATH=$PATH:/usr/sbin:/usr/libexec
+unset MYSQL_PWD
+umask 077
+setting=$1 socket=$2 defaults=$3 data=$4 user=$5 copy=$6 work=$7 database=$8
+shift 8
+
+if command -v mariadbd >/dev/null; then
+    server=mariadbd client=mariadb dumper=mariadb-dump replication='ALL SLAVES' administrator=$(id -un)
+    # Without grant tables, MariaDB does not fill information_schema.events.
+    events='(SELECT db AS event_schema, name AS event_name FROM mysql.event) e'
+else
+    server=mysqld client=mysql dumper=mysqldump replication=REPLICA administrator=root events=information_schema.events
+fi
+# System databases, and those in which a switch keeps tables.
+internal="'^(mysql|sys|information_schema|performance_schema|#mysql50#.*|holdfast_[0-9a-f]+_(original|copy))$'"
+
+fail() { echo "$*" >&2; exit 1; }
+literal() { echo "CONVERT(x'$(printf %s "$1" | od -An -v -tx1 | tr -d ' \n')' USING utf8mb4)"; }
+# An SQL expression for the value of another as an identifier.
+quoted() { printf 'CONCAT("`", REPLACE(%s, "`", "``"), "`")' "$1"; }
+name=\`${database//\`/\`\`}\`
+own="CAST($(literal "$database") AS BINARY)"
+
+# connect production|copy PROGRAM [ARGUMENT...]
+connect() {
+    local login=(--no-defaults "--user=$administrator") path=$work/run/socket
+    if [ "$1" = production ]; then
+        path=$socket
+        [ -z "$defaults" ] || login=("--defaults-file=$defaults")
+    fi
+    "$2" "${login[@]}" --host=localhost --protocol=socket --socket="$path" --default-character-set=utf8mb4 \
+        --max-allowed-packet=1G "${@:3}"
+}
+
+# Binary mode disables client commands such as `system`.
+session() {
+    connect "$1" "$client" --binary-mode --batch --skip-column-names --comments --local-infile=0 --skip-force \
+        --skip-reconnect --connect-timeout=10 --init-command="SET sql_mode = '', autocommit = 1, lock_wait_timeout = 30" "${@:2}"
+}
+
+sql() { session "$1" "${@:3}" <<<"$2"; }
+
+dump() {
+    local options=(--hex-blob --quick --skip-lock-tables --skip-force) versioned
+    versioned=$(sql "$1" "SELECT 1 FROM information_schema.tables WHERE table_type = 'SYSTEM VERSIONED' LIMIT 1")
+    if [[ -n $versioned && $("$dumper" --no-defaults --help) == *--dump-history* ]]; then options+=(--dump-history); fi
+    [ $server = mariadbd ] || options+=(--set-gtid-purged=OFF)
+    connect "$1" "$dumper" "${options[@]}" "${@:2}"
+}
+
+require_programs() {
+    for program in $server $client $dumper; do
+        command -v "$program" >/dev/null || fail "there is no program $program; install the MariaDB or MySQL server"
+    done
+}
+
+# Production
+
+# Prints "up", "down", or why the server refuses the login. It fails if the socket leads to another server.
+state() {
+    local answer
+    if answer=$(sql production 'SELECT @@datadir' --raw 2>&1); then
+        answer=${answer##*$'\n'}
+        [ "$answer" -ef "$data" ] ||
+            fail "the server at $socket has its data in $answer, not in $data; correct $setting.socket or $setting.data"
+        answer=up
+    elif [[ $answer =~ ERROR\ 20(02|13) ]]; then
+        answer=down
+    fi
+    printf '=\t%s\n' "${answer//$'\n'/ }"
+}
+
+require_production() {
+    local found
+    found=$(state | cut -f 2)
+    [ "$found" != down ] || fail "no server answers at $socket; start it, or set $setting.socket"
+    [ "$found" = up ] || fail "cannot log in at $socket: $found; put an administrator's login into $setting.defaults_file"
+}
+
+replication_sources() {
+    require_production
+    sql production "SHOW $replication STATUS" | sed 's/.*/=\treplica/'
+}
+
+version() { sql production "SELECT '=', SUBSTRING_INDEX(@@version, '.', 2)"; }
+
+# Only InnoDB has snapshots. Other engines need a lock, which blocks all writes.
+take() {
+    local consistency
+    require_production
+    consistency=$(sql production "SELECT IF(count(*), '--lock-all-tables', '--single-transaction')
+        FROM information_schema.tables WHERE engine <> 'InnoDB' AND table_schema NOT RLIKE $internal")
+    dump production --all-databases --routines --events --triggers "$consistency"
+}
+
+# What would stay behind if the data directory were exchanged.
+directory_obstacles() {
+    sql production "SHOW GLOBAL VARIABLES WHERE variable_name IN ('innodb_data_home_dir', 'innodb_log_group_home_dir',
+        'innodb_undo_directory', 'aria_log_dir_path', 'innodb_data_file_path', 'wsrep_on')" | while read -r variable value; do
+        case $variable in
+            wsrep_on) [ "$value" = OFF ] ;;
+            innodb_data_file_path) [[ $value != */* ]] ;;
+            *) (cd "$data" && [ "${value:-.}" -ef . ]) ;;
+        esac || printf '=\t%s\n' "$variable = $value"
+    done
+}
+
+# The copy
+
+# After a reboot, the process ID may belong to another program.
+copy_is_running() { [ -s "$work/pid" ] && grep -qszxF -- "--datadir=$copy" "/proc/$(cat "$work/pid")/cmdline"; }
+
+# In its own session, so that it outlives the step. It must not inherit the agent's protection from the OOM killer.
+start_copy() {
+    local options
+    if ! copy_is_running; then
+        [ -d "$copy/mysql" ] || fail "the copy is no longer at $copy; restore again"
+        mapfile -t options <"$work/options"
+        (
+            echo $BASHPID >"$work/pid"
+            echo 500 >/proc/self/oom_score_adj || true
+            exec setsid $server --no-defaults "${options[@]}" --socket="$work/run/socket" --pid-file="$work/run/pid" \
+                --skip-networking --skip-slave-start --skip-log-bin --event-scheduler=OFF --skip-symbolic-links \
+                --loose-mysqlx=OFF --secure-file-priv="$work/run" --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=0
+        ) </dev/null >"$work/log" 2>&1 &
+    fi
+    until sql copy 'DO 0' 2>"$work/error"; do
+        grep -q 'ERROR 20' "$work/error" || fail "the copy: $(cat "$work/error")"
+        sleep 0.1
+        copy_is_running || [ -n "$(jobs -r)" ] || fail "the server on the copy did not start: $(tail "$work/log")"
+    done
+}
+
+stop_copy() {
+    if copy_is_running; then kill "-$1" "$(cat "$work/pid")" || true; fi
+    while copy_is_running; do sleep 0.05; done
+}
+
+# create_copy [SERVER-OPTION...]
+create_copy() {
+    local options install=(mariadb-install-db --no-defaults --skip-test-db --skip-name-resolve)
+    [ $server = mariadbd ] || install=(mysqld --no-defaults --initialize-insecure)
+    install -d -m 711 "$work"
+    install -d -m 700 -o "$user" -g "$(id -g "$user")" "$copy" "$work/run"
+    {
+        if [ "$(state 2>&1)" = $'=\tup' ]; then
+            sql production "SHOW GLOBAL VARIABLES WHERE variable_name IN ('lower_case_table_names', 'innodb_page_size',
+                'innodb_data_file_path', 'innodb_strict_mode', 'innodb_file_per_table', 'character_set_server',
+                'collation_server') AND value NOT LIKE '%/%'" | sed 's/^/--/; s/\t/=/'
+        fi
+        printf '%s\n' "$@" "--user=$user" "--datadir=$copy" "--tmpdir=$work/run"
+    } >"$work/options"
+    mapfile -t options <"$work/options"
+    "${install[@]}" "${options[@]}" >"$work/log" 2>&1 || fail "${install[0]}: $(grep -i error "$work/log" || tail "$work/log")"
+    start_copy
+}
+
+# The client would print a failed statement, with its data.
+load() { bash -o pipefail -c "$1" | session copy "${@:2}" 2>&1 >/dev/null | sed -n '/^ERROR/p'; }
+
+# load_server READER VERSION
+load_server() {
+    load "$1"
+    stop_copy TERM
+    # The dump's passwords are unknown. Only the server's user and root can reach the socket.
+    echo --skip-grant-tables >>"$work/options"
+    start_copy
+    if [[ $server == mariadbd && -n $2 && $(sql copy 'SELECT @@version') != "$2".* ]]; then
+        TMPDIR=$work mariadb-upgrade --no-defaults --protocol=socket --socket="$work/run/socket" --user=root --force \
+            --upgrade-system-tables
+        # That has enabled the grant tables.
+        stop_copy TERM
+        start_copy
+    fi
+    # Debian's package upgrades read the version of the data from these.
+    for flag in "$data"/debian-*.flag; do install -T -m 644 /dev/null "$copy/${flag##*/}"; done
+    [ ! -d "$data" ] || chmod --reference="$data" "$copy"
+}
+
+definers() {
+    start_copy
+    sql copy "SELECT definer FROM information_schema.views WHERE table_schema = $own
+        UNION SELECT definer FROM information_schema.routines WHERE routine_schema = $own
+        UNION SELECT definer FROM information_schema.triggers WHERE trigger_schema = $own
+        UNION SELECT definer FROM information_schema.events WHERE event_schema = $own" --raw | sed 's/^/=\t/'
+}
+
+# load_database READER [--database=NAME], with that option unless the dump creates the database.
+load_database() {
+    local account
+    [ $# = 1 ] || sql copy "CREATE DATABASE $name"
+    load "$@"
+    # A view works only if its definer exists. These placeholders never reach production.
+    definers | cut -f 2 | sed 's/`/``/g' | while IFS= read -r definer; do
+        account="\`${definer%@*}\`@\`${definer##*@}\`"
+        sql copy "CREATE USER IF NOT EXISTS $account ACCOUNT LOCK; GRANT SELECT, EXECUTE ON *.* TO $account"
+    done
+    sql copy 'FLUSH TABLES; FLUSH ENGINE LOGS'
+}
+
+connection() { printf '=\t%s\n' $client --no-defaults --user "$administrator" --socket "$work/run/socket" ${database:+"$database"}; }
+
+# The query is sent as data, and only a single SELECT is valid in parentheses.
+verify() {
+    local value
+    value=$(sql copy "SET SESSION TRANSACTION READ ONLY; SET sql_select_limit = 1; SET @query = $(literal "(${1%;}"$'\n)');
+        PREPARE query FROM @query; EXECUTE query" --database="${database:-mysql}" | sed -n '1s/\t.*//;1p')
+    [[ ! $value =~ ^(NULL|0(\.0*)?)?$ ]] || fail "it returns ${value:-nothing}"
+}
+
+# Comparison
+
+reach() { if [ "$1" = copy ]; then start_copy; else require_production; fi; }
+
+# Prints the kind, database and name of each object. For a table, its rows and creation time follow.
+profile() {
+    local counts
+    reach "$1"
+    counts=$(sql "$1" "SELECT CONCAT('SELECT ''='', ''table'', ', QUOTE(table_schema), ', ', QUOTE(table_name), ', ',
+            IF(engine IN ('InnoDB', 'MyISAM', 'Aria'), CONCAT('(SELECT count(*) FROM (SELECT 1 FROM ',
+                $(quoted table_schema), '.', $(quoted table_name), ' LIMIT 10000) t)'), 'NULL'),
+            ', ', QUOTE(UNIX_TIMESTAMP(create_time)), ';')
+        FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_schema NOT RLIKE $internal" --raw)
+    sql "$1" "$counts
+        SELECT '=', 'view', table_schema, table_name FROM information_schema.views WHERE table_schema NOT RLIKE $internal;
+        SELECT '=', 'routine', routine_schema, routine_name FROM information_schema.routines WHERE routine_schema NOT RLIKE $internal;
+        SELECT '=', 'trigger', trigger_schema, trigger_name FROM information_schema.triggers WHERE trigger_schema NOT RLIKE $internal;
+        SELECT '=', 'event', event_schema, event_name FROM $events WHERE event_schema NOT RLIKE $internal"
+}
+
+accounts() {
+    reach "$1"
+    sql "$1" "SELECT '=', CONCAT(user, '@', host), SHA2(CONCAT(HEX(plugin), HEX(authentication_string)), 256) FROM mysql.user"
+}
+
+databases() {
+    reach "$1"
+    sql "$1" "SELECT DISTINCT '=', table_schema FROM information_schema.tables WHERE table_schema NOT RLIKE $internal"
+}
+
+# The switch of one database, while the server runs
+#
+# Each side, "original" and "copy", keeps its tables in the database PREFIX_SIDE while it is not in production. One
+# RENAME TABLE exchanges them, and moves a marker table to the side that is now in production. Views, triggers, routines
+# and events cannot be renamed: KEPT/SIDE.sql has them, and exists unless all of them are in production.
+#
+# stage, activate and drop_kept take the arguments SERVER PREFIX KEPT. A drill passes the copy as the server.
+
+open_switch() {
+    target=$1 prefix=$2 kept=$3 marker=$2_in_production
+    reach "$target"
+}
+
+# A killed attempt's last statement may still be running. Only the right server has the database.
+change() { { echo "DO GET_LOCK('$prefix', 86400); USE ${prefix}_original;"; cat; } | session "$target" "$@"; }
+
+# save FILE COMMAND...
+save() {
+    "${@:2}" >"$kept/new"
+    sync "$kept/new"
+    mv "$kept/new" "$kept/$1"
+    sync "$kept" "$kept/.."
+}
+
+# dump_tables SERVER CONDITION
+dump_tables() {
+    local list tables
+    list=$(sql "$1" "SELECT table_name FROM information_schema.tables WHERE table_schema = $own AND $2" --raw)
+    mapfile -t tables <<<"$list"
+    [ -z "$list" ] || dump "$1" --skip-triggers --skip-add-locks -- "$database" "${tables[@]}"
+}
+
+# A view whose table is gone has an error as its comment, and can be neither dumped nor created.
+dump_objects() {
+    dump "$1" --no-data --no-create-info --skip-triggers --routines -- "$database"
+    dump_tables "$1" "table_type = 'VIEW' AND table_comment = 'VIEW'"
+    dump "$1" --no-data --no-create-info --triggers --events -- "$database"
+}
+
+# Dropping a routine revokes its grants, and loading one may change the database's collation.
+dump_settings() {
+    echo "ALTER DATABASE $name COLLATE $(collation "$target"); USE mysql;"
+    dump "$target" --no-create-info --skip-triggers --skip-add-locks --replace --where="db = $own" mysql procs_priv
+    echo 'FLUSH PRIVILEGES;'
+}
+
+collation() { sql "$1" "SELECT default_collation_name FROM information_schema.schemata WHERE schema_name = $own"; }
+
+drop_objects() {
+    local drops
+    drops=$(change --raw <<<"
+        SELECT CONCAT('DROP EVENT IF EXISTS ', $(quoted event_name), ';') FROM information_schema.events WHERE event_schema = $own;
+        SELECT CONCAT('DROP VIEW ', $(quoted table_name), ';') FROM information_schema.views WHERE table_schema = $own;
+        SELECT CONCAT('DROP TRIGGER ', $(quoted trigger_name), ';') FROM information_schema.triggers WHERE trigger_schema = $own;
+        SELECT CONCAT(IF(routine_type LIKE 'PACKAGE%', 'SET sql_mode = ORACLE; ', ''), 'DROP ', routine_type, ' IF EXISTS ',
+            $(quoted routine_name), ';') FROM information_schema.routines WHERE routine_schema = $own")
+    change <<<"USE $name; $drops"
+}
+
+install_objects() {
+    [ -e "$kept/$1.sql" ] || return 0
+    drop_objects
+    { echo "USE $name;"; cat "$kept/$1.sql" "$kept/settings.sql"; } | change
+    rm "$kept/$1.sql"
+    sync "$kept"
+}
+
+active_side() {
+    change <<<"SELECT SUBSTRING_INDEX(table_schema, '_', -1) FROM information_schema.tables WHERE table_name = '$marker'"
+}
+
+# A foreign key would follow the table that it refers to.
+require_independence() {
+    local other
+    other=$(sql "$1" "SELECT CONCAT(constraint_schema, '.', table_name) FROM information_schema.referential_constraints
+        WHERE unique_constraint_schema = $own AND constraint_schema <> $own AND constraint_schema NOT RLIKE $internal LIMIT 1")
+    [ -z "$other" ] || fail "$other has a foreign key into $database; drop it, or restore a dump of the whole server"
+}
+
+# Loads the copy's tables beside the original.
+stage() {
+    open_switch "$@"
+    [ ! -e "$kept/staged" ] || return 0
+    local used
+    used=$(sql "$target" "SELECT 1 FROM information_schema.schemata WHERE schema_name = '${prefix}_original'")
+    [ -z "$used" ] || [ -d "$kept" ] || fail "$kept is missing, although this switch has begun; put it back"
+    require_independence "$target"
+    start_copy
+    mkdir -p "$kept"
+    save copy.sql dump_objects copy
+    sql "$target" "CREATE DATABASE IF NOT EXISTS ${prefix}_original"
+    change <<<"CREATE TABLE IF NOT EXISTS $marker (id int PRIMARY KEY); DROP DATABASE IF EXISTS ${prefix}_copy;
+        CREATE DATABASE ${prefix}_copy COLLATE $(collation copy); CREATE DATABASE IF NOT EXISTS $name COLLATE $(collation copy)"
+    { echo "USE ${prefix}_copy;"; dump_tables copy "table_type <> 'VIEW'"; echo 'FLUSH LOCAL ENGINE LOGS;'; } | change
+    save staged true
+}
+
+# moves FROM TO, as SQL expressions: the clauses that rename all tables.
+moves() {
+    change --raw <<<"SELECT CONCAT($(quoted table_schema), '.', $(quoted table_name), ' TO ', $(quoted "$2"), '.', $(quoted table_name), ',')
+        FROM information_schema.tables WHERE table_schema = $1 AND table_type <> 'VIEW'"
+}
+
+# activate SERVER PREFIX KEPT SIDE
+activate() {
+    local active renames
+    open_switch "$@"
+    if [ ! -e "$kept/staged" ]; then
+        [ "$(active_side 2>/dev/null)" != copy ] || fail "$kept is missing, with the original's views and routines; put it back"
+        return
+    fi
+    active=$(active_side) || active=
+    [ -n "$active" ] || fail "the server at $socket has no table $marker, so it is not the one on which this switch began"
+    if [ "$active" != "$4" ]; then
+        require_independence "$target"
+        change <<<"CREATE DATABASE IF NOT EXISTS $name"
+        if [ ! -e "$kept/$active.sql" ]; then
+            save "$active-views.txt" sql "$target" "SELECT * FROM information_schema.views WHERE table_schema = $own"
+            save settings.sql dump_settings
+            save "$active.sql" dump_objects "$target"
+        fi
+        renames=$(moves "$own" "'${prefix}_$active'"; moves "'${prefix}_$4'" "$own")
+        drop_objects
+        change <<<"RENAME TABLE $renames ${prefix}_$active.$marker TO ${prefix}_$4.$marker" || true
+        active=$(active_side)
+    fi
+    install_objects "$active"
+    [ "$active" = "$4" ] || fail "the tables of $database could not be exchanged; stop its clients, and try again"
+}
+
+drop_kept() {
+    open_switch "$@"
+    sql "$target" "DROP DATABASE IF EXISTS ${prefix}_copy; DROP DATABASE IF EXISTS ${prefix}_original"
+}
+
+"$@"
