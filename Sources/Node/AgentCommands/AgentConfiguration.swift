@@ -174,15 +174,27 @@ extension AgentConfiguration {
                     let owner: ApplicationID? = backup.restore?.replaces.flatMap { resources.databases?[$0]?.server?.application }
                     backups[name]?.take?.application = try fence(for: take, owner: owner, at: "\(key).take.application")
                 }
-                if let replaced = backup.restore?.replaces, resources.databases?[replaced]?.server == nil {
-                    let problem: String =
-                        resources.databases?[replaced] == nil
-                        ? "there is no database \(replaced); define it under databases"
-                        : "a switch must stop and start \(replaced); add databases.\(replaced).server"
-                    throw PortError(.rejected, "\(key).restore.replaces: \(problem)")
-                }
+                try requireReplaceable(by: backup, at: "\(key).restore")
             }
             return backups
+        }
+    }
+
+    /// A connection string is enough only for the dumps of one database.
+    private func requireReplaceable(by backup: BackupDefinition, at key: String) throws(PortError) {
+        guard let name = backup.restore?.replaces else { return }
+        guard let database = resources.databases?[name] else {
+            throw PortError(.rejected, "\(key).replaces: there is no database \(name); define it under databases")
+        }
+        guard database.server == nil else { return }
+        guard !database.isManaged else {
+            throw PortError(.rejected, "\(key).replaces: name an entry with a server, or with only a connection string")
+        }
+        guard backup.pgbackrest == nil, backup.log == nil else {
+            throw PortError(.rejected, "\(key).replaces: a switch must stop and start \(name); add databases.\(name).server")
+        }
+        guard backup.restore?.database != nil else {
+            throw PortError(.rejected, "\(key).database is missing: name the database to replace, or add databases.\(name).server")
         }
     }
 

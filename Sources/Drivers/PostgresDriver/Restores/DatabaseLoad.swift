@@ -28,17 +28,20 @@ struct DatabaseLoad: Sendable {
     /// It is only read; `nil` in a drill while production is stopped.
     let production: SuperuserSession?
     let target: SuperuserSession
+    /// Whether it leaves out the application's rows, and only tests the privileges in a hosted server.
+    var isTrial: Bool = false
 
     /// For the databases, and for the intermediate dump and the WAL.
     static func space(for copy: CopyDirectory) async -> Int64 { Int64(clamping: await copy.size) * 2 }
 
     func run(_ databases: [Names]) async throws(PortError) {
         let present: [String] = try await production?.databases() ?? []
-        if let production {
+        // The roles of a hosted server are its operator's to create.
+        if let production, !target.isHosted {
             try await warnOfNewRoles(in: production)
             if copy.isTest { try await target.run(generatedBy: Self.roleNames, on: production) }
         }
-        try await target.run(generatedBy: RoleScript.missingRoles, on: copy.session)
+        if !target.isHosted { try await target.run(generatedBy: RoleScript.missingRoles, on: copy.session) }
         for database in databases {
             try await load(database, replacing: present.contains(database.live) ? production : nil)
         }
@@ -50,19 +53,17 @@ struct DatabaseLoad: Sendable {
         // It may be too damaged to answer.
         let live: SuperuserSession? = production?.using(database.live)
         let hasTables: Bool? = try? await live?.hasTables
-        let tablespace: String? = await tablespace(of: live)
-        try await target.run(generatedBy: Self.creation(of: database, in: tablespace), on: model)
+        let tablespace: String? = await tablespace(of: target.isHosted ? nil : live)
+        let properties: String = Self.properties(of: database, isHosted: target.isHosted)
+        try await target.run(generatedBy: creation(of: database, in: tablespace, isNew: production == nil), on: model)
         try await transfer(database)
         if let live, hasTables != nil {
             try await RestoredFence.transfer(from: live, to: target.using(database.restored))
         }
-        try await target.run(generatedBy: Self.closing(of: database) + Self.properties(of: database), on: model)
+        try await target.run(generatedBy: closing(of: database) + properties, on: model)
         if hasTables == false {
             // Provisioning has created it after the loss, so the dump knows better.
-            try await target.run(
-                generatedBy: Self.owner(of: database) + Self.properties(of: database),
-                on: copy.session
-            )
+            try await target.run(generatedBy: Self.owner(of: database) + properties, on: copy.session)
         } else if let production {
             try await compareSettings(of: database.live, with: production)
         }
@@ -86,30 +87,57 @@ struct DatabaseLoad: Sendable {
 
     /// Only the proven server has a database with the temporary name, so these programs cannot change another.
     private func transfer(_ database: Names) async throws(PortError) {
-        let (directory, jobs): (String, String) = ("\(copy.path)/transfer", "--jobs=\(CopyDirectory.jobs)")
+        let count: Int = target.isHosted ? min(CopyDirectory.jobs, Self.maxHostedJobs) : CopyDirectory.jobs
+        let (directory, jobs): (String, String) = ("\(copy.path)/transfer", "--jobs=\(count)")
         let source: String = "--dbname=\(copy.session.connection(to: database.live))"
         let destination: String = "--dbname=\(target.connection(to: database.restored))"
         let total: UInt64 = await Self.size(of: database.live, in: copy.session)
-        let phase: String =
+        let action: String =
             copy.isTest ? "rehearsing the switch of \(database.live)" : "loading \(database.live) into the server"
+        let phase: String = isTrial ? "testing the schema of \(database.live) in \(database.restored)" : action
         async let _ = copy.reportProgress(phase, of: total) { await Self.size(of: database.restored, in: target) }
         try await copy.owner.run(["rm", "-rf", directory])
-        try await call(
-            "pg_dump",
-            "--format=directory",
-            "--compress=1",
-            "--no-sync",
-            jobs,
-            "--file=\(directory)",
-            source
-        )
-        try await call("pg_restore", "-w", "--exit-on-error", jobs, destination, directory)
-        try await call("vacuumdb", "-wq", "--analyze-only", jobs, destination)
+        let dump: [String] = ["--format=directory", "--compress=1", "--no-sync", jobs, "--file=\(directory)", source]
+        let omitted: [String] = try await omissions(from: database.live)
+        try await call("pg_dump", omitted + dump)
+        let restore: [String] = ["-w", "--exit-on-error", jobs, destination, directory]
+        if target.isHosted {
+            try await copy.owner.shell(Self.listing, copy.program("pg_restore"), directory)
+            for list in ["first", "rest"] { try await call("pg_restore", ["--use-list=\(directory)/\(list)"] + restore) }
+        } else {
+            try await call("pg_restore", restore)
+        }
+        if !isTrial { try await call("vacuumdb", ["-wq", "--analyze-only", jobs, destination]) }
         try await copy.owner.run(["rm", "-rf", directory])
     }
 
-    private func call(_ program: String, _ options: String...) async throws(PortError) {
+    /// Small plans allow few connections.
+    private static let maxHostedJobs: Int = 4
+
+    /// Only a superuser can give an object to a role that may not yet create it, so the grants on schemas come first. An
+    /// extension may belong to the provider, and brings its own comment.
+    private static let listing: String = #"""
+        cd "$2"; "$1" --list . >all; first='/^[0-9; ]* (SCHEMA|EXTENSION|ACL - SCHEMA) /'
+        sed -En "${first}p" all >first; sed -E "${first}d; /^[0-9; ]* COMMENT - EXTENSION /d" all >rest
+        """#
+
+    /// Options of `pg_dump`. A trial keeps the rows of extensions, whose tables the role may be unable to write.
+    private func omissions(from database: String) async throws(PortError) -> [String] {
+        let options: [String] = target.isHosted ? ["--no-subscriptions"] : []
+        guard isTrial else { return options }
+        let tables: [String] = try await copy.session.using(database).texts(
+            """
+            SELECT format('--exclude-table-data=%s.%I', relnamespace::regnamespace, relname) FROM pg_class
+            WHERE oid >= 16384 AND (relkind = 'm' OR relkind = 'r' AND pg_relation_size(oid) > 0)
+                AND (tableoid, oid) NOT IN (SELECT classid, objid FROM pg_depend WHERE deptype = 'e')
+            """
+        )
+        return options + ["--no-blobs"] + tables
+    }
+
+    private func call(_ program: String, _ options: [String]) async throws(PortError) {
         let arguments: [String] = [copy.program(program)] + options
+        if target.isHosted { return try await target.owner.run(arguments) }
         guard copy.isTest else { return try await copy.owner.run(arguments) }
         let command: Command = try copy.enclosed.command(arguments)
         _ = try await BackupTool(command, named: program, errorCodes: [1: .rejected]).output(atMost: 0)
@@ -152,11 +180,15 @@ struct DatabaseLoad: Sendable {
         SELECT format('SELECT %L WHERE to_regrole(%L) IS NULL \gexec', format('CREATE ROLE %I', rolname), oid::regrole) FROM pg_roles
         """#
 
-    /// Only superusers can connect to it. The column of the locale was renamed in PostgreSQL 17.
-    private static func creation(of database: Names, in tablespace: String?) -> String {
-        """
-        SELECT format('CREATE DATABASE %I TEMPLATE template0 CONNECTION LIMIT 0 OWNER %s ENCODING %s LC_COLLATE %L LC_CTYPE %L %s %s %s;',
-            \(database.restored.sqlLiteral), datdba::regrole, encoding, datcollate, datctype,
+    /// Only superusers can connect to it, or its owner in a hosted server, which lacks the copy's superuser. The column of
+    /// the locale was renamed in PostgreSQL 17.
+    private func creation(of database: Names, in tablespace: String?, isNew: Bool) -> String {
+        let (limit, revocation): (Int, String) =
+            target.isHosted ? (-1, "REVOKE ALL ON DATABASE %1$I FROM PUBLIC;") : (0, "")
+        return """
+        SELECT format('CREATE DATABASE %I TEMPLATE template0 CONNECTION LIMIT \(limit) OWNER %s ENCODING %s LC_COLLATE %L LC_CTYPE %L %s %s %s;\(revocation)',
+            \(database.restored.sqlLiteral), CASE WHEN \(target.isHosted && isNew) AND datdba < 16384 THEN 'DEFAULT' ELSE datdba::regrole::text END,
+            encoding, datcollate, datctype,
             'LOCALE_PROVIDER ' || CASE datlocprovider WHEN 'i' THEN 'icu ICU_LOCALE ' WHEN 'b' THEN 'builtin BUILTIN_LOCALE ' ELSE 'libc' END
                 || coalesce(quote_literal(coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')), ''),
             'ICU_RULES ' || quote_literal(to_jsonb(d) ->> 'daticurules'), 'TABLESPACE ' || quote_ident(\(tablespace?.sqlLiteral ?? "NULL")))
@@ -164,14 +196,15 @@ struct DatabaseLoad: Sendable {
         """
     }
 
-    private static func closing(of database: Names) -> String {
-        "SELECT format('ALTER DATABASE %I ALLOW_CONNECTIONS false CONNECTION LIMIT -1;', \(database.restored.sqlLiteral));"
+    private func closing(of database: Names) -> String {
+        let grant: String = target.isHosted ? "GRANT CONNECT, TEMPORARY ON DATABASE %1$I TO PUBLIC;" : ""
+        return "SELECT format('ALTER DATABASE %I ALLOW_CONNECTIONS false CONNECTION LIMIT -1;\(grant)', \(database.restored.sqlLiteral));"
     }
 
     /// For a database of the same name in another server.
     static func ownerAndProperties(of database: String) -> String {
         let names = Names(live: database, restored: database, original: database)
-        return owner(of: names) + properties(of: names)
+        return owner(of: names) + properties(of: names, isHosted: false)
     }
 
     /// A dump that names no owner leaves its database to the bootstrap superuser.
@@ -182,22 +215,42 @@ struct DatabaseLoad: Sendable {
         """
     }
 
-    /// Settings are copied as rows, because `ALTER DATABASE … SET` quotes lists differently for each of them. An extension
-    /// may have set some already, and catalogs have no `ON CONFLICT`.
-    private static func properties(of database: Names) -> String {
+    private static func properties(of database: Names, isHosted: Bool) -> String {
         let (name, model): (String, String) = (database.restored.sqlLiteral, "datname = \(database.live.sqlLiteral)")
-        // A limit of -2 marks a database whose DROP was interrupted. SECURITY LABEL would need its provider's library.
+        // A limit of -2 marks a database whose DROP was interrupted.
         return """
             SELECT format(statement, \(name), datconnlimit, comment) FROM pg_database, shobj_description(oid, 'pg_database') comment, LATERAL (VALUES
                 ('ALTER DATABASE %I CONNECTION LIMIT %s;', datconnlimit >= 0), ('ALTER DATABASE %I IS_TEMPLATE true;', datistemplate),
                 ('REVOKE ALL ON DATABASE %I FROM PUBLIC;', datacl IS NOT NULL), ('COMMENT ON DATABASE %I IS %3$L;', comment IS NOT NULL)
             ) s (statement, applies) WHERE \(model) AND applies;
-            SELECT format($$INSERT INTO pg_shseclabel SELECT oid, tableoid, %2$L, %3$L FROM pg_database WHERE datname = %1$L
-                    AND oid NOT IN (SELECT objoid FROM pg_shseclabel WHERE provider = %2$L);$$, \(name), provider, label)
-                FROM pg_shseclabel JOIN pg_database d ON (d.oid, d.tableoid) = (objoid, classoid) WHERE \(model);
             SELECT format('GRANT %s ON DATABASE %I TO %s %s;', privilege_type, \(name),
                 CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
                 FROM pg_database, aclexplode(datacl) WHERE \(model);
+            \(isHosted ? settingStatements(for: database) : settingRows(for: database))
+            """
+    }
+
+    /// For a role that cannot write to catalogs. `SET` would quote a list of names as one name.
+    private static func settingStatements(for database: Names) -> String {
+        """
+        SELECT format('SECURITY LABEL FOR %I ON DATABASE %I IS %L;', provider, \(database.restored.sqlLiteral), label)
+            FROM pg_shseclabel JOIN pg_database d ON (d.oid, d.tableoid) = (objoid, classoid) WHERE datname = \(database.live.sqlLiteral);
+        SELECT format(CASE WHEN name ~ '^(search_path|temp_tablespaces|.*_preload_libraries)$'
+                THEN 'BEGIN; SELECT set_config(%3$L, %4$L, true); ALTER %1$s %2$I SET %3$I FROM CURRENT; COMMIT;' ELSE 'ALTER %s %I SET %I = %L;' END,
+            CASE setrole WHEN 0 THEN 'DATABASE' ELSE format('ROLE %s IN DATABASE', setrole::regrole) END,
+            \(database.restored.sqlLiteral), name, substr(setting, length(name) + 2))
+            FROM (SELECT setrole, setting, split_part(setting, '=', 1) AS name FROM \(settings(of: database.live))) s;
+        """
+    }
+
+    /// Rows need neither validation nor the library of a label's provider. An extension may have set some already, and
+    /// catalogs have no `ON CONFLICT`.
+    private static func settingRows(for database: Names) -> String {
+        let (name, model): (String, String) = (database.restored.sqlLiteral, "datname = \(database.live.sqlLiteral)")
+        return """
+            SELECT format($$INSERT INTO pg_shseclabel SELECT oid, tableoid, %2$L, %3$L FROM pg_database WHERE datname = %1$L
+                    AND oid NOT IN (SELECT objoid FROM pg_shseclabel WHERE provider = %2$L);$$, \(name), provider, label)
+                FROM pg_shseclabel JOIN pg_database d ON (d.oid, d.tableoid) = (objoid, classoid) WHERE \(model);
             SELECT format($$WITH loaded AS (SELECT oid FROM pg_database WHERE datname = %1$L), changed AS (
                     UPDATE pg_db_role_setting SET setconfig = ARRAY(SELECT s FROM unnest(setconfig) s WHERE split_part(s, '=', 1) <> %4$L) || ARRAY[%3$L]
                     WHERE setdatabase = (TABLE loaded) AND setrole = %2$L::regrole RETURNING 1)

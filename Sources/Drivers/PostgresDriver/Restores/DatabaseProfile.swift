@@ -10,11 +10,11 @@ import Synchronization
 /// Roles and the properties of a database are left out, because a switch takes them from production.
 struct DatabaseProfile: Sendable {
     let session: SuperuserSession
-    /// Production's data directory; `nil` for a copy.
+    /// Production's data directory; `nil` for a copy or a hosted server.
     var data: String?
 
     /// If so, it gives way to the application, and leaves tables uncounted that would take too long.
-    private var isProduction: Bool { data != nil }
+    private var isProduction: Bool { data != nil || session.isHosted }
 
     func take(of databases: [String]) async throws(PortError) -> DataProfile {
         let clock = SystemTime()
@@ -79,16 +79,22 @@ struct DatabaseProfile: Sendable {
     /// Each table is counted in its own transaction, so only one is locked at a time, and a busy one is skipped.
     private func script(countingUntil deadline: Timestamp) -> String {
         let isInTime: String = isProduction ? "now() < to_timestamp(\(deadline.milliseconds / 1000))" : "true"
+        // Only a superuser may silence the log. Any other role must not count just the rows that a policy shows it.
+        let settings: String =
+            session.isHosted ? "SET row_security = off;" : "SET log_min_error_statement = panic; SET log_statement = none;"
+        // On a hosted server, an ordinary role may have the name of the copy's superuser.
+        let roles: String =
+            "SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper AND rolname <> \(session.superuser.sqlLiteral)"
         return #"""
             SET search_path = pg_catalog, pg_temp; SET default_transaction_read_only = on; SET jit = off;
             SET default_transaction_isolation = 'read committed'; SET max_parallel_workers_per_gather = 0;
-            SET constraint_exclusion = off; SET log_min_error_statement = panic; SET log_statement = none;
+            SET constraint_exclusion = off; \#(settings)
             \#(isProduction ? "SET lock_timeout = '1s'; SET statement_timeout = '20s';" : "")
             \#(Self.objects)
             SELECT encode(convert_to(name, 'UTF8'), 'hex'), CASE WHEN counted >= 16384 THEN pg_relation_filepath(counted) END,
-                CASE WHEN owner IN (SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper) THEN 'its owner (pg_dump --no-owner)' END,
+                CASE WHEN owner IN (\#(roles)) THEN 'its owner (pg_dump --no-owner)' END,
                 CASE WHEN EXISTS (SELECT FROM aclexplode(nullif(acl, '{}')) WHERE grantee <> owner
-                    AND (grantee = 0 AND is_private OR grantee IN (SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper)))
+                    AND (grantee = 0 AND is_private OR grantee IN (\#(roles))))
                     THEN 'its grants (pg_dump --no-acl)' END,
                 CASE WHEN name = '(large objects)' THEN 'their data (pg_dump --blobs)' END
             FROM objects LIMIT \#(Self.maxItems);

@@ -1,7 +1,17 @@
+import CDriverScripts
 import Driver
 import FoundationEssentials
 import Host
 import Ports
+
+/// A server whose databases a ``DatabaseSwitch`` replaces.
+protocol SwitchDestination: Sendable {
+    /// A session that can write. `isSwitching` is false for an undo or a discard.
+    func openSession(isSwitching: Bool) async throws(PortError) -> SuperuserSession
+    func requireMayBecomePrimary() throws(PortError)
+    /// Refuses a running copy whose databases it cannot take.
+    func requireCapacity(for copy: CopyDirectory) async throws(PortError)
+}
 
 /// Puts the databases of a restored dump into a running server, whose other databases, roles and standbys stay as they are.
 ///
@@ -11,26 +21,26 @@ struct DatabaseSwitch {
     private typealias Names = DatabaseLoad.Names
 
     let copy: CopyDirectory
-    let server: ReplacedServer
+    let server: any SwitchDestination
     /// Distinguishes the temporary names of this copy from all others.
     let token: String
+    let context: StepContext
 
-    private var files: ServerFiles { server.files }
     /// It lists the databases, from before the first is loaded. The copy's `switchMark` says that all are,
     /// and lists the originals.
     private var listFile: String { "\(copy.path)/databases.json" }
 
-    var hasBegun: Bool { get throws(PortError) { try files.exists(listFile) } }
+    var hasBegun: Bool { get throws(PortError) { try ServerFiles.pathExists(listFile) } }
 
     func run() async throws(PortError) -> [String: String] {
-        let remedy: String = """
-            if it is beyond repair, move \(files.data) away and retry the switch: the copy then becomes the server, \
-            with only the databases and roles of the dump (see restore/postgresql.md)
-            """
-        let production = try await connect(remedy: remedy)
-        if try !files.exists(copy.switchMark) { try await load(into: production) }
+        let production = try await connect(isSwitching: true)
+        if try !ServerFiles.pathExists(copy.switchMark) { try await load(into: production) }
         try await copy.stop()
         if try await !isSwitched(production) { try await exchange(in: production, from: \.restored, to: \.original) }
+        // If the connection string now leads to another server, that lacks the temporary names too.
+        if production.isHosted, let missing = try await missingOriginal(in: production) {
+            throw PortError(.rejected, "the server has no database \(missing): correct the connection string")
+        }
         return try await outputs(keeping: \.original, in: production)
     }
 
@@ -45,18 +55,29 @@ struct DatabaseSwitch {
 
     /// Without its original, an undo would leave no database in production.
     private func requireOriginals(in production: SuperuserSession) async throws(PortError) {
-        let present = Set(try await production.databases())
-        guard let missing = try names(in: copy.switchMark).first(where: { !present.contains($0) }) else { return }
+        guard let missing = try await missingOriginal(in: production) else { return }
         throw PortError(
             .rejected,
             "the database \(missing) is gone, so the switch cannot be undone: restore a backup instead"
         )
     }
 
+    private func missingOriginal(in production: SuperuserSession) async throws(PortError) -> String? {
+        let present: Set<String> = try await presentDatabases(in: production)
+        return try names(in: copy.switchMark).first { !present.contains($0) }
+    }
+
+    /// A complete switch or undo must be recorded, even if its epoch has ended since.
+    private func presentDatabases(in production: SuperuserSession) async throws(PortError) -> Set<String> {
+        try await StepContext.cleanUp { () async throws(PortError) -> Set<String> in
+            Set(try await production.databases())
+        }
+    }
+
     func discard() async throws(PortError) {
         let production = try await connect()
         let unused: [String] = try databases().flatMap { [$0.restored, $0.original] }
-        try files.context.beginDeletion()
+        try context.beginDeletion()
         // Without it, an undo after an interrupted discard renames nothing.
         try await copy.owner.shell(#"rm -f "$1"; sync "${1%/*}""#, copy.switchMark)
         for name in unused { try await production.drop(name) }
@@ -64,25 +85,16 @@ struct DatabaseSwitch {
     }
 
     /// Also opens the databases that an interrupted exchange has closed.
-    private func connect(remedy: String? = nil) async throws(PortError) -> SuperuserSession {
-        try await server.production.requireOwnData()
-        try server.requireMayBecomePrimary()
-        guard try !files.exists(files.signal) else {
-            throw PortError(
-                .rejected,
-                "a dump cannot be loaded into a fenced server or a standby: unfence or promote it first"
-            )
-        }
-        try await server.start(remedy: remedy)
-        let production = try await server.production.session()
-        if try files.exists(copy.switchMark) { try await allowConnections(true, in: production) }
+    private func connect(isSwitching: Bool = false) async throws(PortError) -> SuperuserSession {
+        let production: SuperuserSession = try await server.openSession(isSwitching: isSwitching)
+        if try ServerFiles.pathExists(copy.switchMark) { try await allowConnections(true, in: production) }
         return production
     }
 
     private func write(_ names: [String], to file: String) async throws(PortError) {
-        try await files.replace(
-            file,
-            with: String(decoding: (try? JSONEncoder().encode(names)) ?? Data(), as: UTF8.self)
+        try await copy.owner.run(
+            ["sh", "-c", String(cString: script_replace), "sh", file],
+            input: String(decoding: (try? JSONEncoder().encode(names)) ?? Data(), as: UTF8.self)
         )
     }
 
@@ -98,7 +110,7 @@ struct DatabaseSwitch {
     }
 
     private func isSwitched(_ production: SuperuserSession) async throws(PortError) -> Bool {
-        guard try files.exists(copy.switchMark) else { return false }
+        guard try ServerFiles.pathExists(copy.switchMark) else { return false }
         let present = Set(try await production.databases())
         return present.isDisjoint(with: try databases().map(\.restored))
     }
@@ -106,7 +118,7 @@ struct DatabaseSwitch {
     private func outputs(keeping name: (Names) -> String, in production: SuperuserSession) async throws(PortError)
         -> [String: String]
     {
-        let present = Set(try await server.readResult(production.databases))
+        let present: Set<String> = try await presentDatabases(in: production)
         let kept = try databases().map(name).filter(present.contains)
         return kept.isEmpty ? [:] : ["kept": kept.joined(separator: ", ")]
     }
@@ -119,7 +131,7 @@ struct DatabaseSwitch {
         let present = try await production.databases()
         try await write(restored, to: listFile)
         for database in try databases() { try await production.drop(database.restored) }
-        try FreeSpace(path: files.data).require(await DatabaseLoad.space(for: copy))
+        try await server.requireCapacity(for: copy)
         try await DatabaseLoad(copy: copy, production: production, target: production).run(try databases())
         try await write(try databases().filter { present.contains($0.live) }.map(\.original), to: copy.switchMark)
     }
@@ -136,15 +148,15 @@ struct DatabaseSwitch {
         let renames = databases.flatMap { [($0.live, outgoing($0)), (incoming($0), $0.live)] }.filter {
             present.contains($0.0)
         }
-        let names = renames.map(\.0.sqlLiteral).joined(separator: ", ")
+        let termination: String = SuperuserSession.termination(in: renames.map { $0.0 })
         let statements = renames.map { "ALTER DATABASE \($0.sqlIdentifier) RENAME TO \($1.sqlIdentifier);" }
         // Stopping halfway would leave production closed.
-        try await files.context.mutate { () async throws(PortError) in
+        try await context.mutate { () async throws(PortError) in
             try await allowConnections(false, in: production)
             do throws(PortError) {
                 try await production.run(
                     """
-                    SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname IN (\(names));
+                    \(termination)
                     BEGIN; \(statements.joined(separator: "\n")) COMMIT;
                     """
                 )

@@ -9,7 +9,8 @@ extension PostgresBackups {
     package func restoreDefect() async -> String? {
         guard let definition else { return nil }
         return await PortError.defect { () async throws(PortError) in
-            if Account(name: definition.owner) == nil || definition.replaces == nil && definition.scratch != nil {
+            let usesScratch: Bool = definition.replaces == nil || hosted() != nil
+            if Account(name: definition.owner) == nil || usesScratch && definition.scratch != nil {
                 try await requireScratch()
             }
             for program in ["postgres", "initdb", "pg_ctl", "pg_controldata", "psql", "pg_dump", "pg_restore"] {
@@ -35,6 +36,10 @@ extension PostgresBackups {
 
     package func switchDefect() async -> String? {
         await PortError.defect { () async throws(PortError) in
+            if let server = hosted() {
+                if await self.hasDumps(within: Self.probeLimit) == false { throw server.refusalOfBaseBackup }
+                return try await server.requirePrivileges()
+            }
             guard let preflight = try preflight() else { return }
             try await preflight.requireServer()
             guard let hasDumps = await hasDumps(within: Self.probeLimit) else { return }
@@ -44,6 +49,11 @@ extension PostgresBackups {
     }
 
     package func profileProduction() async throws(PortError) -> DataProfile? {
+        if let remote = hosted(within: .seconds(60)) {
+            guard let session = try await remote.primarySession() else { return nil }
+            let databases: [String] = try await session.openDatabases().filter { $0 == remote.database }
+            return try await DatabaseProfile(session: session).take(of: databases)
+        }
         // A standby or a fenced server may be far behind.
         guard let server = try production(within: .seconds(60)), server.isPrimary else { return nil }
         var profile: DataProfile
@@ -93,6 +103,18 @@ extension PostgresBackups {
             files: ServerFiles(server, within: limit),
             place: try replaced.definition.place.connectionString(of: replaced.name, in: environment)
         )
+    }
+
+    /// `nil` unless the replaced database has only a connection string. `limit` applies to each program.
+    func hosted(within limit: Duration = Self.probeLimit) -> HostedServer? {
+        guard let definition, let replaced, replaced.definition.server == nil else { return nil }
+        return HostedServer(configured: replaced, definition: definition, limit: limit)
+    }
+
+    /// `nil` if production cannot be asked.
+    func workingSession() async -> SuperuserSession? {
+        if let server = hosted() { return try? await server.session() }
+        return try? await production()?.workingSession
     }
 
     private static let probeLimit: Duration = .seconds(15)

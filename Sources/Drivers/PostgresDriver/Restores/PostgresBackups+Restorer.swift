@@ -48,7 +48,7 @@ extension PostgresBackups: Restorer {
                 )
                 let missing: [String] = try await MissingData.review(in: session, isDump: isDump)
                 found.withLock { $0.warnings = missing }
-                try await RestoredFence.adapt(in: session, to: try? production(), context)
+                try await RestoredFence.adapt(in: session, to: self, context)
                 try await copy.verify(database, by: request.queries)
                 if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
                 let findings: Findings = await examine(copy, of: input.backup, in: session, request, context)
@@ -132,6 +132,11 @@ extension PostgresBackups: Restorer {
         async throws(PortError)
     {
         do throws(PortError) {
+            // Only a plan that switches may create a database there.
+            if request.precedesSwitch, let remote = hosted(within: CommandLimits.day) {
+                guard isDump else { throw remote.refusalOfBaseBackup }
+                return try await remote.requireLoadable(copy)
+            }
             guard let preflight = try preflight() else { return }
             let files: ServerFiles = preflight.server.files
             if isDump { try await preflight.requireLoadable(copy) } else { try await files.requireMovable() }
@@ -178,6 +183,7 @@ extension PostgresBackups: Restorer {
             doubts = await restoredAccess()?.doubts(about: state) ?? []
             if let change = copy.details[Detail.collation] { doubts.append(change) }
         }
+        if request.precedesSwitch, let remote = hosted() { doubts += await remote.doubts() }
         let tables: [String] = (copy.details[Detail.emptied] ?? "").split(separator: "\n").map(String.init).filter {
             !request.ignores($0)
         }
@@ -217,6 +223,17 @@ extension PostgresBackups: Restorer {
     }
 
     package func switchOver(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+        if let remote = hosted() {
+            guard let change = try hostedSwitch(to: copy, context) else { throw remote.refusalOfBaseBackup }
+            var result: [String: String] = try await change.run()
+            do throws(PortError) {
+                try await StepContext.cleanUp { () async throws(PortError) in try await remote.requireLogin() }
+            } catch {
+                throw PortError(error.code, "the copy is in production, but \(error.message); retry the switch")
+            }
+            result["address"] = replaced?.definition.address
+            return result
+        }
         let (directory, databases) = try switches(to: copy, context)
         var outputs: [String: String] = try await directory.server.locked { () async throws(PortError) in
             // On a host without data, the cluster into which a dump was loaded becomes the server.
@@ -263,6 +280,17 @@ extension PostgresBackups: Restorer {
     }
 
     package func undoSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+        if hosted() != nil {
+            guard let change = try hostedSwitch(to: copy, context) else { return [:] }
+            guard try ServerFiles.pathExists(change.copy.data) else {
+                let remedy: String = "rename the databases yourself (see restore/postgresql.md)"
+                throw PortError(.rejected, "\(change.copy.path) is gone, with the record of the switch: \(remedy)")
+            }
+            var result: [String: String] = [:]
+            if try change.hasBegun { result = try await change.undo() }
+            result["address"] = replaced?.definition.address
+            return result
+        }
         let (directory, databases) = try switches(to: copy, context)
         var outputs: [String: String] = try await directory.server.locked { () async throws(PortError) in
             if let databases, try databases.hasBegun, try !directory.hasBegun { return try await databases.undo() }
@@ -281,9 +309,11 @@ extension PostgresBackups: Restorer {
             defer { lock.release() }
             return try await copy.remove()
         }
-        guard replaced != nil else {
+        guard replaced?.definition.server != nil else {
             if definition?.scratch == nil { try await requireScratch() }
             let unused: CopyDirectory = try directory(beside: nil, context)
+            if let change = try hostedSwitch(to: copy, context), try change.hasBegun { return try await change.discard() }
+            if copy == nil, try ServerFiles.pathExists(unused.switchMark) { return }
             try context.beginDeletion()
             return try await unused.remove()
         }
@@ -312,7 +342,7 @@ extension PostgresBackups: Restorer {
     private static let testLocks: Mutex<[String: FileLock]> = Mutex([:])
 
     private func server(_ context: StepContext) throws(PortError) -> ReplacedServer? {
-        guard let replaced else { return nil }
+        guard let replaced, replaced.definition.server != nil else { return nil }
         return try ReplacedServer(replaced, context)
     }
 
@@ -329,6 +359,12 @@ extension PostgresBackups: Restorer {
         )
     }
 
+    /// `nil` unless it is the copy of a dump, for a hosted server.
+    private func hostedSwitch(to restored: RestoredCopy?, _ context: StepContext) throws(PortError) -> DatabaseSwitch? {
+        guard let remote = hosted(within: CommandLimits.day), let token = restored?.details[Detail.token] else { return nil }
+        return DatabaseSwitch(copy: try directory(beside: nil, context), server: remote, token: token, context: context)
+    }
+
     private func switches(to restored: RestoredCopy?, _ context: StepContext) throws(PortError) -> (
         DirectorySwitch, DatabaseSwitch?
     ) {
@@ -339,7 +375,7 @@ extension PostgresBackups: Restorer {
         let copy = try directory(beside: server, context)
         return (
             DirectorySwitch(copy: copy, server: server, identity: restored?.details[Detail.identity]),
-            restored?.details[Detail.token].map { DatabaseSwitch(copy: copy, server: server, token: $0) }
+            restored?.details[Detail.token].map { DatabaseSwitch(copy: copy, server: server, token: $0, context: context) }
         )
     }
 }

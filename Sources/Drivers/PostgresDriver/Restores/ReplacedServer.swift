@@ -151,3 +151,26 @@ struct ReplacedServer: Sendable {
         throw PortError(.rejected, "the commit at \(first) is not in the WAL archive yet: \(remedy)")
     }
 }
+
+extension ReplacedServer: SwitchDestination {
+    func openSession(isSwitching: Bool) async throws(PortError) -> SuperuserSession {
+        try await production.requireOwnData()
+        try requireMayBecomePrimary()
+        guard try !files.exists(files.signal) else {
+            throw PortError(
+                .rejected,
+                "a dump cannot be loaded into a fenced server or a standby: unfence or promote it first"
+            )
+        }
+        let remedy: String = """
+            if it is beyond repair, move \(files.data) away and retry the switch: the copy then becomes the server, \
+            with only the databases and roles of the dump (see restore/postgresql.md)
+            """
+        try await start(remedy: isSwitching ? remedy : nil)
+        return try await production.session()
+    }
+
+    func requireCapacity(for copy: CopyDirectory) async throws(PortError) {
+        try FreeSpace(path: files.data).require(await DatabaseLoad.space(for: copy))
+    }
+}

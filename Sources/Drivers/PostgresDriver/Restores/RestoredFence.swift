@@ -13,7 +13,7 @@ import PostgreSQL
 /// | is lost or empty | keeps the backup's: closed if an agent runs on this host, otherwise as if just installed |
 enum RestoredFence {
     /// Adapts the fences that the backup has brought.
-    static func adapt(in copy: SuperuserSession, to server: ProductionServer?, _ context: StepContext)
+    static func adapt(in copy: SuperuserSession, to backups: PostgresBackups, _ context: StepContext)
         async throws(PortError)
     {
         let isMove: Bool = context.origin?.isInPlace == false
@@ -23,7 +23,7 @@ enum RestoredFence {
             // A damaged database must not prevent the recovery of the others.
             guard (try? await restored.holds(isInstalled)) == true else { continue }
             // In the target of a move, the local data is stale.
-            let live: SuperuserSession? = isMove ? nil : await server?.workingSession?.using(database)
+            let live: SuperuserSession? = isMove ? nil : await backups.workingSession()?.using(database)
             let isFenced: Bool? = try? await live?.holds(isInstalled)
             if isFenced == false, (try? await live?.hasTables) == true {
                 context.print("\(database) has no fence in production: removing the backup's")

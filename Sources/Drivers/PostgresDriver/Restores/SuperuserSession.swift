@@ -4,6 +4,7 @@ import Ports
 import PostgreSQL
 
 /// Runs psql as the owner of a server on this host, which `peer` authentication admits as the superuser.
+/// For a ``HostedServer``, it logs in as the most privileged role there is: that of the connection string.
 struct SuperuserSession: Sendable {
     let host: String
     let port: Int
@@ -15,6 +16,13 @@ struct SuperuserSession: Sendable {
     var precondition: String?
     /// By default the one database that a switch never renames.
     var database: String = "template1"
+    /// It takes the place of the host, port and superuser. The password is in the environment of ``owner``.
+    var login: ConnectionString?
+
+    var isHosted: Bool { login != nil }
+
+    static let options: String =
+        "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none"
 
     func using(_ database: String) -> SuperuserSession {
         var session: SuperuserSession = self
@@ -29,8 +37,8 @@ struct SuperuserSession: Sendable {
     }
 
     func connection(to database: String) -> String {
-        let options =
-            "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none"
+        if let login { return login.using(database: database).withoutPassword }
+        let options: String = Self.options
         return [("host", host), ("port", "\(port)"), ("user", superuser), ("dbname", database), ("options", options)]
             .map { "\($0)=\(ConnectionString.quoted($1))" }.joined(separator: " ")
     }
@@ -88,7 +96,7 @@ struct SuperuserSession: Sendable {
     func drop(_ database: String) async throws(PortError) {
         let subscriptions: String =
             "pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = \(database.sqlLiteral)"
-        if try await holds("EXISTS (SELECT FROM \(subscriptions))") {
+        if !isHosted, try await holds("EXISTS (SELECT FROM \(subscriptions))") {
             // Their workers must not start, and consume changes that production needs.
             try await run(
                 """
@@ -100,13 +108,26 @@ struct SuperuserSession: Sendable {
                 #"SELECT format('DROP SUBSCRIPTION %I', subname) FROM \#(subscriptions) \gexec"#
             )
         }
+        // Without a superuser, FORCE fails on an autovacuum worker.
+        if isHosted { try await run(Self.termination(in: [database])) }
         try await run(
             #"""
             SELECT format('ALTER DATABASE %I IS_TEMPLATE false', datname) FROM pg_database WHERE datname = \#(database.sqlLiteral) AND datistemplate \gexec
-            DROP DATABASE IF EXISTS \#(database.sqlIdentifier) WITH (FORCE)
+            DROP DATABASE IF EXISTS \#(database.sqlIdentifier) \#(isHosted ? "" : "WITH (FORCE)")
             """#
         )
     }
+
+    /// Ends the sessions that this role may end. `RENAME` and `DROP` wait five seconds for the others.
+    static func termination(in databases: [String]) -> String {
+        "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = ANY (\(databases.sqlArray)) AND \(isTerminable);"
+    }
+
+    /// A condition on `pg_stat_activity`.
+    static let isTerminable: String = """
+        (current_setting('is_superuser')::boolean OR usesysid IN (SELECT oid FROM pg_roles
+            WHERE NOT rolsuper AND (pg_has_role(oid, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE'))))
+        """
 
     private static let databaseNames: String = "SELECT datname FROM pg_database WHERE datname !~ '^template[01]$'"
 }

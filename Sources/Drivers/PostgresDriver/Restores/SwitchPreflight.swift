@@ -104,8 +104,9 @@ struct SwitchPreflight: Sendable {
         guard server.isPrimary else { return }
         let session: SuperuserSession = try await server.session()
         let (start, state): (Instant, [String]) = (SystemTime().instant, files.pidFileLines)
+        let query: String = "\(Self.loginObstacle) UNION ALL \(Self.obstacles(to: databases))"
         let obstacles: [String]
-        do throws(PortError) { obstacles = try await session.texts(Self.obstacles(to: databases)) } catch {
+        do throws(PortError) { obstacles = try await session.texts(query) } catch {
             let isLate: Bool = SystemTime().instant - start >= files.programs.limit
             guard !isLate, files.pidFileLines == state, await !isFull else {
                 throw PortError(.unavailable, error.message)
@@ -147,23 +148,26 @@ struct SwitchPreflight: Sendable {
         for warning in try await session.texts(Self.replication(of: databases)) { copy.print("warning: \(warning)") }
     }
 
+    private static let loginObstacle: String = """
+        SELECT format('%I cannot log in to new databases: add "local all %1$I peer" to pg_hba.conf', current_user)
+            FROM pg_hba_file_rules, unnest(database) name
+            WHERE auth_method IN ('trust', 'peer', 'ident') AND (type = 'local') = (inet_client_addr() IS NULL)
+            HAVING bool_or(name = 'template1' AND user_name && ARRAY['all', current_user::text]) AND NOT bool_or(name ~ '^(all$|/)')
+        """
+
     /// A transaction manager ends its prepared transactions within moments.
-    private static func obstacles(to databases: [String]) -> String {
+    static func obstacles(to databases: [String]) -> String {
         let prepared: String = "pg_prepared_xacts WHERE database = ANY (\(databases.sqlArray)) AND prepared < now()"
         return """
             SELECT 'the server is read-only: turn off default_transaction_read_only'
                 WHERE current_setting('transaction_read_only')::boolean AND NOT pg_is_in_recovery()
-            UNION ALL SELECT format('%I cannot log in to new databases: add "local all %1$I peer" to pg_hba.conf', current_user)
-                FROM pg_hba_file_rules, unnest(database) name
-                WHERE auth_method IN ('trust', 'peer', 'ident') AND (type = 'local') = (inet_client_addr() IS NULL)
-                HAVING bool_or(name = 'template1' AND user_name && ARRAY['all', current_user::text]) AND NOT bool_or(name ~ '^(all$|/)')
             UNION ALL SELECT 'waited' WHERE CASE WHEN EXISTS (SELECT FROM \(prepared)) THEN pg_sleep(2) IS NULL END
             UNION ALL SELECT format('%I cannot be renamed while the transaction %L is prepared: commit it, or roll it back', database, gid)
                 FROM \(prepared)
             """
     }
 
-    private static func replication(of databases: [String]) -> String {
+    static func replication(of databases: [String]) -> String {
         """
         SELECT format('after a switch, the replication slot %I stays with the original %I, and retains WAL: recreate it', slot_name, database)
             FROM pg_replication_slots WHERE database = ANY (\(databases.sqlArray)) AND NOT temporary

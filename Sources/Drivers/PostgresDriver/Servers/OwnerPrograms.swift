@@ -9,6 +9,8 @@ struct OwnerPrograms: Sendable {
     let user: String
     /// How long each program may take.
     var limit = CommandLimits.day
+    /// Added to the environment of each.
+    var variables: [String: String] = [:]
 
     /// Runs the program to its end.
     ///
@@ -77,7 +79,7 @@ struct OwnerPrograms: Sendable {
     func command(_ arguments: [String], environment: [String: String] = [:], input: String = "") -> Command {
         Command(
             Command.withoutSecrets + Command.endingWithThis + arguments,
-            environment: environment.merging(Command.plainLocale) { own, _ in own },
+            environment: environment.merging(variables) { own, _ in own }.merging(Command.plainLocale) { own, _ in own },
             user: user,
             input: input
         )

@@ -256,7 +256,9 @@ struct ServerFiles: Sendable {
     }
 
     /// A file that cannot be examined does not count as missing.
-    func exists(_ path: String) throws(PortError) -> Bool {
+    func exists(_ path: String) throws(PortError) -> Bool { try Self.pathExists(path) }
+
+    static func pathExists(_ path: String) throws(PortError) -> Bool {
         guard access(path, F_OK) != 0 else { return true }
         guard errno == ENOENT || errno == ENOTDIR else {
             throw PortError(.rejected, "\(path) cannot be accessed: \(errorText(errno))")
