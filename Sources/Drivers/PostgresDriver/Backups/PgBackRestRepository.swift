@@ -11,6 +11,8 @@ import Synchronization
 struct PgBackRestRepository: BackupSource {
     let definition: PgBackRestDefinition
     let user: String
+    /// As in `repo1-path`.
+    let number: Int
 
     var description: String { "pgBackRest stanza \(definition.stanza)" }
     var archivingDelay: Duration { .seconds(1) }
@@ -36,6 +38,42 @@ struct PgBackRestRepository: BackupSource {
         ])
         let fetch: [String] = program + paths + ["--no-archive-async", "archive-get"]
         return fetch.map(ShellText.word).joined(separator: " ") + #" "$1" "$2""#
+    }
+
+    /// Its backups in the order of their labels, which is how pgBackRest counts them.
+    func backups(within limit: Duration = .seconds(600)) async throws(PortError) -> [PgBackRestBackup] {
+        do throws(BackupFault) {
+            let (stanzas, _): ([Stanza], String?) = try await decoded(["info"], until: SystemTime().instant + limit)
+            guard let stanza = stanzas.first else { return [] }
+            if let fault = stanza.fault { throw fault }
+            let current: Int? = stanza.db?.map(\.id).max()
+            var backups: [PgBackRestBackup] = []
+            for set in stanza.backup.sorted(by: { $0.label < $1.label }) {
+                let prior: PgBackRestBackup? = backups.last { $0.label == set.prior }
+                let backup = PgBackRestBackup(
+                    label: set.label,
+                    start: Timestamp(seconds: set.timestamp.start ?? 0),
+                    firstSegment: set.archive.start ?? "",
+                    chain: (prior?.chain ?? []) + [set.label],
+                    annotations: set.database.id == current ? set.annotation ?? [:] : [:]
+                )
+                backups.append(backup)
+            }
+            return backups
+        } catch {
+            let remedy: String = error.isOurs ? "" : "; if it is new, run holdfast-agent backup take with --init"
+            throw PortError(.unavailable, "repo\(number) of \(description): \(error.message)\(remedy)")
+        }
+    }
+
+    /// Runs a command that writes.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` only if another pgBackRest holds the stanza's lock.
+    func run(_ command: String, _ options: [String], environment: [String: String] = [:]) async throws(PortError) {
+        // That command always works on all repositories.
+        let words: [String] = (command == "stanza-create" ? stanzaProgram : program) + [command] + options
+        let process: Command = OwnerPrograms(user: user).command(words, environment: environment)
+        _ = try await BackupTool(process, named: "pgbackrest \(command)", errorCodes: [50: .rejected]).output(atMost: 0)
     }
 
     private func inventory(until deadline: Instant) async throws(BackupFault) -> BackupInventory {
@@ -66,6 +104,9 @@ struct PgBackRestRepository: BackupSource {
             // Unlike pg_basebackup, pgBackRest keeps the WAL that makes a backup consistent only in the archive.
             let missing = [set.archive.start, set.archive.stop].compactMap { $0 }.first { times[$0] == nil }
             backup.condition = missing.map { .damaged("the WAL archive lacks \($0)") } ?? .intact
+            if PgBackRestBackup.isUnconfirmed(set.annotation ?? [:]) {
+                backup.condition = .unfinished("Holdfast has not finished taking or deleting it", settles: nil)
+            }
             backup.version = Int(current.id.prefix(while: \.isNumber))
             backup.system = stanza.db?.first { $0.id == current.database.id }?.system
             backup.dependencies = set.reference ?? []
@@ -92,10 +133,12 @@ struct PgBackRestRepository: BackupSource {
 
     // MARK: The program
 
-    private var program: [String] {
+    private var program: [String] { stanzaProgram + ["--repo=\(number)"] }
+
+    private var stanzaProgram: [String] {
         let config: [String] = definition.config.map { ["--config=\($0)"] } ?? []
         return [
-            "pgbackrest", "--stanza=\(definition.stanza)", "--repo=\(definition.repository)", "--log-level-console=off",
+            "pgbackrest", "--stanza=\(definition.stanza)", "--log-level-console=off",
             "--log-level-stderr=error", "--log-level-file=off",
         ] + config
     }
@@ -199,6 +242,8 @@ private struct Stanza: Decodable {
         var info: Sizes
         var error: Bool?
         var reference: [String]?
+        var prior: String?
+        var annotation: [String: String]?
 
         static let usualSegmentBytes: UInt64 = 16 << 20
 

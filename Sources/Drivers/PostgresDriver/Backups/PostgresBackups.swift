@@ -44,7 +44,8 @@ package struct PostgresBackups: BackupDriver {
             return
         }
         if let repository = definition.pgbackrest {
-            configured = PgBackRestRepository(definition: repository, user: definition.restore?.owner ?? "postgres")
+            let user: String = definition.restore?.owner ?? "postgres"
+            configured = PgBackRestRepository(definition: repository, user: user, number: repository.repository)
             opaque = nil
             return
         }
@@ -58,6 +59,9 @@ package struct PostgresBackups: BackupDriver {
     }
 
     package var taker: (any BackupTaker)? {
+        if let take, let repository = configured as? PgBackRestRepository {
+            return PgBackRestTaker(take, of: self, into: repository)
+        }
         guard let take, let dumps = configured as? TakenDumps else { return nil }
         return ResticTaker(take, named: name, of: DumpSource(backups: self), into: dumps.restic)
     }

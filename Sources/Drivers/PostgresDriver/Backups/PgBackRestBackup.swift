@@ -1,0 +1,36 @@
+import Domain
+import Driver
+
+/// A backup in one pgBackRest repository, with what Holdfast has noted on it.
+struct PgBackRestBackup: Sendable {
+    enum Annotation: String {
+        /// The name in agent.yaml. It is stored with the backup, and the others are added later.
+        case owner = "holdfast-set"
+        case author = "holdfast-author"
+        case epoch = "holdfast-epoch"
+        case verified = "holdfast-verified"
+
+        /// An empty value removes it.
+        func option(_ value: String) -> String { "--annotation=\(rawValue)=\(value)" }
+    }
+
+    let label: String
+    /// By the database server's clock.
+    let start: Timestamp
+    let firstSegment: String
+    /// The labels from its full backup to itself. Expiring any of them deletes it.
+    let chain: [String]
+    /// Empty if it precedes a major upgrade: the catalog does not list those, so retention cannot judge them.
+    let annotations: [String: String]
+
+    subscript(annotation: Annotation) -> String? { annotations[annotation.rawValue] }
+
+    var author: BackupAuthor? {
+        guard let id = self[.author], let epoch = UInt64(self[.epoch] ?? "") else { return nil }
+        return BackupAuthor(id: id, epoch: epoch)
+    }
+
+    static func isUnconfirmed(_ annotations: [String: String]) -> Bool {
+        annotations[Annotation.owner.rawValue] != nil && annotations[Annotation.author.rawValue] == nil
+    }
+}

@@ -1,0 +1,239 @@
+import AgentFile
+import Domain
+import Driver
+import Host
+import Ports
+
+/// Takes backups with pgBackRest.
+///
+/// It cannot copy a backup, so each repository gets its own, with another label and time. Retention judges those in the
+/// set's own repository. The others are named `repo2/LABEL`, and are kept as dependencies of their neighbours in time.
+struct PgBackRestTaker: BackupTaker {
+    private typealias Annotation = PgBackRestBackup.Annotation
+
+    /// How pgBackRest reaches the server in `restore.replaces`, and that server's time.
+    private struct Target {
+        let options: [String]
+        let environment: [String: String]
+        let now: Timestamp
+    }
+
+    let definition: TakeDefinition
+    private let driver: PostgresBackups
+    private let own: PgBackRestRepository
+    private let copies: [PgBackRestRepository]
+
+    init(_ definition: TakeDefinition, of driver: PostgresBackups, into own: PgBackRestRepository) {
+        (self.definition, self.driver, self.own) = (definition, driver, own)
+        copies = (own.definition.copies ?? []).map {
+            PgBackRestRepository(definition: own.definition, user: own.user, number: $0)
+        }
+    }
+
+    func isOffSite() async -> Bool? {
+        guard let settings = try? await PgBackRestSettings.read(for: own) else { return nil }
+        let numbers: [Int] = ([own] + copies).map(\.number)
+        let places: [BackupListing.Location?] = await DedicatedThread.run { numbers.map { settings.location(of: $0) } }
+        return places.contains(.remote) ? true : places.contains(nil) ? nil : false
+    }
+
+    func isStandby() async throws(PortError) -> Bool { try await server().session().holds("pg_is_in_recovery()") }
+
+    func createRepositories(_: StepContext) async throws(PortError) {
+        let target: Target = try await provenTarget()
+        try await own.run("stanza-create", target.options, environment: target.environment)
+    }
+
+    // MARK: Taking
+
+    func take(as author: BackupAuthor, _ context: StepContext, confirm: BackupTaker.Confirmation)
+        async throws(PortError) -> String
+    {
+        // A drill may have found the last full backup damaged.
+        let catalog: BackupCatalog? = try? await BackupSet(driver, in: context.directories).catalog()
+        let usable: [String]? = catalog?.points.map(\.backup)
+        let label: String = try await backUp(into: own, after: try await own.backups(), usable: usable)
+        try confirm()
+        try await sign(label, in: own, as: author)
+        return label
+    }
+
+    func copy(as author: BackupAuthor, _ context: StepContext) async throws(PortError) {
+        guard !copies.isEmpty, let newest = try await own.backups().last(where: isComplete) else { return }
+        var failures: [String] = []
+        for repository in copies {
+            do throws(PortError) {
+                let present: [PgBackRestBackup] = try await repository.backups(within: Self.copyListingLimit)
+                if present.contains(where: { isComplete($0) && $0.start > newest.start }) { continue }
+                let label: String = try await backUp(into: repository, after: present, usable: nil)
+                if let interruption = context.interruption { throw interruption }
+                try await sign(label, in: repository, as: author)
+                context.print("took \(name(of: label, in: repository))")
+            } catch {
+                failures.append("the copy to repo\(repository.number) failed: \(error.message)")
+            }
+        }
+        if !failures.isEmpty { throw PortError(.unavailable, failures.joined(separator: "; ")) }
+    }
+
+    func markVerified(_ backup: String) async throws(PortError) {
+        let all: [PgBackRestBackup] = try await own.backups()
+        guard all.contains(where: { $0.label == backup && isComplete($0) && $0[.verified] == nil }) else { return }
+        try await own.run("annotate", ["--set=\(backup)", Annotation.verified.option("yes")])
+    }
+
+    /// Returns the label. `usable` is `nil` if the repository's recovery points are unknown.
+    private func backUp(into repository: PgBackRestRepository, after present: [PgBackRestBackup], usable: [String]?)
+        async throws(PortError) -> String
+    {
+        let target: Target = try await provenTarget()
+        var type: String = "full"
+        // Another job would expire ours together with its own full backup.
+        if let full = present.last(where: { $0.chain.count == 1 }), isComplete(full) {
+            // The margin keeps a run that starts a little early from postponing it.
+            let isDue: Bool = target.now - full.start >= own.definition.fullInterval * 0.95
+            if !isDue, usable?.contains(full.label) != false { type = "diff" }
+        }
+        let options: [String] = [
+            "--type=\(type)", "--no-expire-auto", "--archive-check", "--reset-backup-standby",
+            Annotation.owner.option("\(driver.name)"),
+        ]
+        try await repository.run("backup", options + target.options, environment: target.environment)
+        let known: Set<String> = Set(present.map(\.label))
+        let added: [PgBackRestBackup] = try await repository.backups().filter { isOurs($0) && !known.contains($0.label) }
+        guard added.count == 1 else {
+            let problem: String = "repo\(repository.number) has \(added.count) new backups instead of one"
+            throw PortError(.unavailable, "\(problem): make sure that no other host writes to it")
+        }
+        return added[0].label
+    }
+
+    /// Makes it a recovery point.
+    private func sign(_ label: String, in repository: PgBackRestRepository, as author: BackupAuthor)
+        async throws(PortError)
+    {
+        let signature: [String] = [Annotation.author.option(author.id), Annotation.epoch.option("\(author.epoch)")]
+        try await repository.run("annotate", ["--set=\(label)"] + signature)
+    }
+
+    private func server() throws(PortError) -> ProductionServer {
+        if let server = try driver.production() { return server }
+        let remedy: String = "name an entry under databases that has a server"
+        throw PortError(.rejected, "backups.\(driver.name).restore.replaces: \(remedy)")
+    }
+
+    /// The session proves that its socket leads to that server. The options override any variable of pgBackRest.
+    private func provenTarget() async throws(PortError) -> Target {
+        let production: ProductionServer = try server()
+        let session: SuperuserSession = try await production.session()
+        let path: String = try await PgBackRestSettings.read(for: own).dataDirectory ?? ""
+        guard await session.owner.end(of: ["test", path, "-ef", production.files.data]).0 == .exited(0) else {
+            let remedy: String = "set its pg1-path to \(production.files.data), without pg1-host, in a file that \(own.user) can read"
+            throw PortError(.rejected, "\(own.description) is not of \(production.key): \(remedy)")
+        }
+        let answer: [String] = try await session.run("SELECT (extract(epoch FROM now()) * 1000)::bigint")
+        guard let now = Int64(answer.last ?? "") else {
+            throw PortError(.unavailable, "\(production.key) has not reported its time")
+        }
+        return Target(
+            options: ["--pg1-path=\(path)", "--pg1-port=\(session.port)", "--reset-pg1-host", "--reset-pg1-socket-path"],
+            environment: ["PGHOST": session.host],
+            now: Timestamp(milliseconds: now)
+        )
+    }
+
+    // MARK: Retention
+
+    func inventory() async throws(PortError) -> [TakenBackup] {
+        var here: [TakenBackup] = taken(among: try await own.backups(), in: own)
+        var elsewhere: [TakenBackup] = []
+        for repository in copies {
+            let listed: [PgBackRestBackup] = (try? await repository.backups(within: Self.copyListingLimit)) ?? []
+            let there: [TakenBackup] = taken(among: listed, in: repository)
+            for index in here.indices where here[index].author != nil {
+                let start: Timestamp = here[index].start
+                // Only the earlier one reaches every time that this backup does.
+                let earlier: TakenBackup? = there.last { $0.author != nil && $0.start <= start }
+                let later: TakenBackup? = there.first { $0.author != nil && $0.start > start }
+                for case let other? in [earlier, later] { here[index].dependencies += [other.name] + other.dependencies }
+                if later == nil { here[index].isCopied = false }
+            }
+            elsewhere += there
+        }
+        return here + elsewhere
+    }
+
+    func expire(_ expired: [String], withMaintenance _: Bool, _ context: StepContext) async throws(PortError) -> Bool {
+        guard !expired.isEmpty else { return true }
+        do throws(PortError) {
+            for repository in copies + [own] { try await delete(Set(expired), from: repository, context) }
+        } catch {
+            if error.code == .rejected { return false }
+            throw error
+        }
+        return true
+    }
+
+    private func taken(among all: [PgBackRestBackup], in repository: PgBackRestRepository) -> [TakenBackup] {
+        let ours: [PgBackRestBackup] = all.filter(isOurs)
+        // Retention does not see other jobs' backups, so the newest of ours, which it always keeps, stands in for them.
+        let pinned: [String] = all.filter { !isOurs($0) }.flatMap(\.chain)
+        return ours.map { (backup: PgBackRestBackup) -> TakenBackup in
+            var entry = TakenBackup(name: name(of: backup.label, in: repository), start: backup.start, author: backup.author)
+            var needed: [String] = Array(backup.chain.dropLast())
+            if backup.label == ours.last?.label { needed += pinned }
+            entry.dependencies = needed.map { name(of: $0, in: repository) }
+            entry.isVerified = backup[.verified] != nil
+            return entry
+        }
+    }
+
+    private func delete(_ names: Set<String>, from repository: PgBackRestRepository, _ context: StepContext)
+        async throws(PortError)
+    {
+        var remaining: [PgBackRestBackup] = try await repository.backups()
+        let expired: [PgBackRestBackup] = remaining.filter { isOurs($0) && names.contains(name(of: $0.label, in: repository)) }
+        for backup in expired.reversed() {
+            if let dependent = remaining.first(where: { $0.chain.dropLast().contains(backup.label) }) {
+                throw PortError(.unavailable, "\(name(of: dependent.label, in: repository)) still depends on \(backup.label)")
+            }
+            let choice: [String] = ["--set=\(backup.label)"]
+            // pgBackRest deletes the manifest before it stops listing the backup.
+            if backup.author != nil { try await repository.run("annotate", choice + [Annotation.author.option("")]) }
+            try await repository.run("expire", choice + Self.retention(in: repository, walOfLast: Self.unlimited))
+            remaining = try await repository.backups()
+        }
+        // The retention period starts from a later backup than any complete one that has expired. Earlier ones, such as
+        // monthly ones, keep only the WAL that makes them consistent.
+        guard let last = expired.last(where: isComplete) else { return }
+        let continuous: [PgBackRestBackup] = Array(remaining.drop(while: { isOurs($0) && $0.label < last.label }))
+        guard let first = continuous.first else { return }
+        if first.label < last.label {
+            context.print("all WAL since \(name(of: first.label, in: repository)) is kept until you expire that backup")
+        }
+        // pgBackRest deletes every lower timeline.
+        guard continuous.allSatisfy({ $0.firstSegment >= first.firstSegment }) else { return }
+        try await repository.run("expire", Self.retention(in: repository, walOfLast: continuous.count))
+    }
+
+    /// Overrides the configured retention, so that no backup expires by it.
+    private static func retention(in repository: PgBackRestRepository, walOfLast count: Int) -> [String] {
+        let settings: [String] = [
+            "full-type=count", "full=\(unlimited)", "diff=\(unlimited)", "archive-type=incr", "archive=\(count)",
+        ]
+        return settings.map { "--repo\(repository.number)-retention-\($0)" }
+    }
+
+    private func isOurs(_ backup: PgBackRestBackup) -> Bool { backup[.owner] == "\(driver.name)" }
+
+    private func isComplete(_ backup: PgBackRestBackup) -> Bool { isOurs(backup) && backup.author != nil }
+
+    private func name(of label: String, in repository: PgBackRestRepository) -> String {
+        repository.number == own.number ? label : "repo\(repository.number)/\(label)"
+    }
+
+    /// The highest retention that pgBackRest accepts.
+    private static let unlimited: Int = 9_999_999
+    /// A lost region must not delay backups for long.
+    private static let copyListingLimit: Duration = .seconds(60)
+}

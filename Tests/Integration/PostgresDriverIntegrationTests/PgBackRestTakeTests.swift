@@ -1,0 +1,129 @@
+import ConfigurationFile
+import Domain
+import Foundation
+import Ports
+import TestSupport
+import Testing
+
+@testable import AgentFile
+@testable import Driver
+@testable import PostgresDriver
+@testable import PostgresFixtures
+
+/// Two repositories, filled by the guide's archive script. pgBackRest dates backups by the server's clock.
+@Suite(aFewAtOnce) struct PgBackRestTakeTests {
+    private let site: RestoreSite
+
+    init() throws {
+        site = try RestoreSite(settings: ["archive_command": #"'sh "$PWD.backups/archive-wal" %p'"#])
+        let source: String = #filePath
+        let root: String = source.components(separatedBy: "/Tests/Integration/")[0]
+        let script: String = #"""
+            printf '%s\n' "$1" | sed -n '/^#!/,/^exit/p' |
+                sed "s|/etc/pgbackrest/conf.d|$PWD|; s|/var/spool/pgbackrest|$PWD/spool|g" >archive-wal
+            common='[global] log-level-file=off compress-type=lz4'
+            printf '%s\n' '[main]' "pg1-path=$PGDATA" $common start-fast=y "lock-path=$PWD/lock" >all.conf
+            for repo in repo1 repo2; do
+                printf '%s\n' $common "$repo-path=$PWD/$repo" >$repo.conf
+                printf "$repo-%s\n" "path=$PWD/$repo" bundle=y retention-full=1 retention-diff=1 >>all.conf
+            done
+            """#
+        try site.shell(script, try String(contentsOfFile: "\(root)/deploy/guide/restore/point-in-time.md", encoding: .utf8))
+    }
+
+    @Test func periodStaysRestorableFromBothRepositoriesAcrossFailoverAndFailback() async throws {
+        let (east, west) = (try region(1, within: .seconds(2 * 86_400 - 600)), try region(2, within: .seconds(2 * 86_400 - 600)))
+        var times: [Timestamp] = []
+        for (day, active) in [east, east, east, west, west, east].enumerated() {
+            try restart(daysAgo: 6 - day, promoting: day == 3 || day == 5)
+            try await take(active, isFirst: day == 0)
+            try site.server.execute("INSERT INTO orders VALUES (0)")
+            let now: String = try site.server.execute("SELECT ceil(extract(epoch FROM now()) * 1000)::bigint")
+            times.append(Timestamp(milliseconds: try #require(Int64(now))))
+            try await site.archive(after: .zero)
+            if day == 0, let first = try await site.points(of: west).first { try await west.taker?.markVerified(first.backup) }
+        }
+        try restart(daysAgo: 0, promoting: false)
+        // The verified backup outlives its WAL.
+        #expect(try await types(in: east) == "FDFD")
+        #expect(try await types(in: west) == "FFDFD")
+        let (kept, verified) = (try await site.points(of: east), try await site.points(of: west).first)
+        #expect(kept.allSatisfy { $0.time > times[1] })
+        for backups in [east, west] {
+            _ = try await site.restore(backups, to: .time(times[3]), query: "SELECT count(*) = 104 FROM orders")
+        }
+        let oldest: String = try #require(verified).backup
+        _ = try await site.restore(west, to: .backup(oldest), query: "SELECT count(*) = 100 FROM orders")
+        await site.expectRefusal("does not reach") { try await site.restore(west, to: .time(times[1])) }
+    }
+
+    @Test func lostRepositoryCatchesUpAndOtherJobsKeepTheirChain() async throws {
+        let backups = try region(1, within: nil, fullEvery: .zero)
+        try await take(backups, isFirst: true)
+        try site.shell("TZ=UTC pgbackrest --config=$PWD/all.conf --stanza=main --pg1-port=$PGPORT --no-expire-auto backup")
+        try site.shell("mv repo2 lost")
+        await site.expectRefusal("the copy to repo2 failed") { try await take(backups) }
+        #expect(try await types(in: backups) == "FIF")
+        let time = try await site.order()
+        try site.shell("mv lost repo2")
+        try await take(backups)
+        #expect(try await types(in: backups) == "FIF")
+        for source in [backups, try region(2, within: nil)] {
+            _ = try await site.restore(source, to: .time(time), query: "SELECT count(*) = 101 FROM orders")
+        }
+    }
+
+    @Test func unconfirmedBackupAndAnotherServerGiveNoRecoveryPoint() async throws {
+        let backups = try region(1, within: nil)
+        let taker = try #require(backups.taker)
+        await site.expectRefusal("--init") { try await take(backups) }
+        try await taker.createRepositories(site.context())
+        #expect(await taker.isOffSite() == false)
+        let deposed: BackupTaker.Confirmation = { () throws(PortError) in throw PortError(.rejected, "deposed") }
+        await site.expectRefusal("deposed") {
+            try await taker.take(as: BackupAuthor(id: "app", epoch: 1), site.context(), confirm: deposed)
+        }
+        #expect(try await taker.inventory().map(\.author) == [nil])
+        try site.shell("sed -i 's/^pg1-path=.*/&.scratch/' all.conf")
+        await site.expectRefusal("set its pg1-path") { try await take(backups) }
+        #expect(try await types(in: backups) == "")
+    }
+
+    /// Without `within`, only the newest backup is kept.
+    private func region(_ number: Int, within: Duration?, fullEvery: Duration = .seconds(2 * 86_400)) throws -> PostgresBackups {
+        let repository = PgBackRestDefinition(
+            stanza: "main",
+            config: ConfiguredPath("\(site.path("backups"))/all.conf"),
+            repo: number,
+            copies: [3 - number],
+            fullEvery: ConfiguredDuration(fullEvery)
+        )
+        let retention = TakeDefinition.Retention(within: within.map { ConfiguredDuration($0) }, daily: 1)
+        return BackupDefinition(pgbackrest: repository, restore: site.restoreDefinition(), take: TakeDefinition(retention: retention))
+            .postgres(replacing: try site.database(), at: site.server.place())
+    }
+
+    private func take(_ backups: PostgresBackups, isFirst: Bool = false) async throws {
+        var options = TakeWorkflow.Options()
+        options.createsRepositories = isFirst
+        try await TakeWorkflow(of: backups, context: site.host.context()).run(options)
+    }
+
+    /// One letter for each recovery point: full, differential or incremental.
+    private func types(in backups: PostgresBackups) async throws -> String {
+        String(try await site.points(of: backups).compactMap(\.backup.last))
+    }
+
+    /// Also dates the WAL of the day that ends.
+    private func restart(daysAgo days: Int, promoting: Bool) throws {
+        let script: String = #"""
+            pg_ctl -s stop
+            find . -path '*/archive/main/*' -type f -mmin -600 -exec touch -d "$(($1 + 1)) days ago 1 minute" {} +
+            if $2; then touch "$PGDATA/standby.signal"; fi
+            LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME=-$1d NO_FAKE_STAT=1 \
+                FAKETIME_DONT_FAKE_MONOTONIC=1 pg_ctl -s -l "$PGDATA.moved.log" start
+            if $2; then pg_ctl -s promote; fi
+            """#
+        try site.shell(script, "\(days)", "\(promoting)")
+    }
+}
