@@ -23,6 +23,9 @@ const char *const host_script_check_configuration = (const char[]){
 const char *const host_script_etcd = (const char[]){
 #embed "Files/etcd.sh" suffix(, 0)
 };
+const char *const host_script_find_database = (const char[]){
+#embed "Files/find-database.sh" suffix(, 0)
+};
 const char *const host_script_history = (const char[]){
 #embed "Files/history.sh" suffix(, 0)
 };

@@ -26,7 +26,9 @@ struct HoldfastCommand: ParsableCommand {
             ),
             CommandGroup(
                 name: "Prepare",
-                subcommands: [PlanCommand.self, DrillCommand.self, DNSCommand.self, NotifyCommand.self]
+                subcommands: [
+ PlanCommand.self, DrillCommand.self, ScheduleCommand.self, DNSCommand.self, NotifyCommand.self,
+]
             ),
             CommandGroup(
                 name: "Act",
@@ -100,6 +102,7 @@ extension HoldfastCommand {
 
             GET STARTED:
               holdfast init                       Set up a cluster, then: holdfast check
+              holdfast init --repository REPO     Back up this server's database
               holdfast ready PLAN.yaml            Check a plan here, without a cluster
               holdfast drill run PLAN.yaml DRILL  Rehearse that plan
 

@@ -28,6 +28,7 @@ struct HostScript: Sendable {
     static let addControllers = HostScript(host_script_check_configuration, host_script_add_controllers)
     static let applications = HostScript(host_script_check_configuration, host_script_applications)
     static let changeAddress = HostScript(host_script_change_address)
+    static let findDatabase: HostScript = HostScript(host_script_find_database)
     static let history = HostScript(host_script_history)
     static let maintenance = HostScript(host_script_maintenance)
     static let rotateSecret = HostScript(host_script_check_configuration, host_script_rotate_secret)

@@ -31,6 +31,7 @@ struct Holdfast {
             onHost: SecureShell.run,
             desktop: Desktop(serve: HostDesktop.serve, open: HostDesktop.open)
         )
+        commandEnvironment.host = LocalMachine()
         commandEnvironment.validateCommands = { paths, plan throws(PortError) in _ = try CommandsFile(paths, of: plan) }
         commandEnvironment.fenceScripts = {
             (TableFenceSetup.installationScript(for: $0, operatedBy: $1), TableFenceSetup.removalScript(for: $0))

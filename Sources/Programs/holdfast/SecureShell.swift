@@ -7,18 +7,7 @@ enum SecureShell {
         // It has no terminal, so it must not ask for anything.
         let options = ["BatchMode=yes", "ConnectTimeout=5", "ServerAliveInterval=10"].flatMap { ["-o", $0] }
         let command = Command(["ssh"] + options + ["root@\(host)", "sh"], input: script)
-        let run = CommandRun(
-            command,
-            limits: CommandLimits(timeout: maxDuration, starting: CommandLimits.slowStartTimeout)
-        )
-        let tail = OutputTail(size: 4 * HostAnswer.maxScriptSize)
-        let end = await withTaskCancellationHandler(
-            operation: { await run.run(output: { tail.append($0) }) },
-            onCancel: run.stop
-        )
-        let lines = tail.written.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
-        let output = lines.last == "" ? lines.dropLast() : lines[...]
-        return HostAnswer(hasSucceeded: end == .exited(0), lines: output.isEmpty ? [end.summary] : Array(output))
+        return await command.answer(within: maxDuration)
     }
 
     /// Enough to install a package from a slow mirror.

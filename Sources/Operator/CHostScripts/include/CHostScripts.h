@@ -8,6 +8,7 @@ extern const char *_Nonnull const host_script_certificates;
 extern const char *_Nonnull const host_script_change_address;
 extern const char *_Nonnull const host_script_check_configuration;
 extern const char *_Nonnull const host_script_etcd;
+extern const char *_Nonnull const host_script_find_database;
 extern const char *_Nonnull const host_script_history;
 extern const char *_Nonnull const host_script_maintenance;
 extern const char *_Nonnull const host_script_make_etcd_renewable;

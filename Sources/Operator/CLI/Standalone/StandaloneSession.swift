@@ -68,7 +68,7 @@ struct StandaloneSession: Sendable {
         throw failure
     }
 
-    private init(
+    init(
         _ command: any StandaloneCommand,
         _ file: String,
         _ open: @escaping StandaloneEngine.Open,
@@ -91,6 +91,9 @@ struct StandaloneSession: Sendable {
         paths = StandalonePaths(plan: file, application: plan.application, stateDirectory: commands.stateDirectory)
         reopen = { () throws(CommandFailure) in try StandaloneSession(command, file, open, base) }
         try Self.requireNotMoved(plan.application, paths)
+        if command is any OperatorCommandSource, base.host?.interruptScheduledDrill(paths) == true {
+            base.warn("a scheduled drill was running, and has been stopped")
+        }
         do throws(PortError) {
             (engine, access) = try Self.openEngine(for: command, paths, plan.application, open)
         } catch { throw CommandFailure(local: error) }
@@ -128,7 +131,7 @@ struct StandaloneSession: Sendable {
             : "name a writable directory for the journal with --state-dir"
     }
 
-    private static func requireNotMoved(_ application: ApplicationID, _ paths: StandalonePaths) throws(CommandFailure) {
+    static func requireNotMoved(_ application: ApplicationID, _ paths: StandalonePaths) throws(CommandFailure) {
         guard TextFile.exists(paths.moved) else { return }
         let cluster: Substring = try TextFile.read(paths.moved).prefix { !$0.isNewline }
         throw CommandFailure(
@@ -147,7 +150,7 @@ struct StandaloneSession: Sendable {
         return state
     }
 
-    private func journalledState() async throws(CommandFailure) -> StandaloneState? {
+    func journalledState() async throws(CommandFailure) -> StandaloneState? {
         do throws(PortError) { return try await engine.state() } catch { throw CommandFailure(local: error) }
     }
 

@@ -17,6 +17,8 @@ package struct CommandEnvironment: Sendable {
     package var desktop: Desktop
     /// The controller of a standalone run, which takes the place of a cluster.
     package var embedded: (any OperatorLink)?
+    /// `nil` where commands may not act on this machine.
+    package var host: (any StandaloneHost)?
     /// Throws the first mistake in the commands file of a standalone plan.
     package var validateCommands: (@Sendable (StandalonePaths, Plan) throws(PortError) -> Void)?
     /// The psql scripts for an application's fence inside PostgreSQL, given the agents' role.

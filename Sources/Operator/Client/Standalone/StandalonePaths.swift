@@ -10,6 +10,8 @@ package struct StandalonePaths: Hashable, Sendable {
     package let commandsConflict: String?
     /// The plan's directory, in which hooks start.
     package let directory: String
+    /// The `--state-dir`, if one was given.
+    package let customStateDirectory: String?
     /// Holds everything below.
     package let state: String
     /// Holds a directory for each embedded agent.
@@ -41,6 +43,7 @@ package struct StandalonePaths: Hashable, Sendable {
         directory = file.deletingLastPathComponent().path
         let root: String =
             stateDirectory.map { URL(fileURLWithPath: $0).path } ?? "\(directory)/\(Self.defaultStateDirectory)"
+        customStateDirectory = stateDirectory == nil ? nil : root
         state = "\(root)/\(application)"
         agents = "\(state)/agents"
     }
@@ -53,6 +56,10 @@ package struct StandalonePaths: Hashable, Sendable {
     package var moved: String { "\(state)/moved" }
     /// Names the execution whose result the operator has not seen yet.
     package var pending: String { "\(state)/pending" }
+    /// The locks and the record of `holdfast schedule run`.
+    package var schedule: String { "\(state)/schedule" }
+    /// The arguments that lead another command to this journal.
+    package var stateOptions: [String] { customStateDirectory.map { ["--state-dir", $0] } ?? [] }
     package var reports: String { "\(state)/reports" }
     package func agent(of region: RegionID) -> String { "\(agents)/\(region)" }
     package func agentFile(of region: RegionID) -> String { "\(agent(of: region))/agent.json" }

@@ -262,7 +262,7 @@ extension ApplicationOptions {
     }
 
     /// As for systemctl, a name without a type is a service.
-    private static func unit(_ text: String) throws(CommandFailure) -> String {
+    static func unit(_ text: String) throws(CommandFailure) -> String {
         guard text.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9_.:@-]{0,200}/) != nil else {
             throw CommandFailure(.usage, "write the name of a systemd unit, such as gitea.service")
         }
@@ -307,7 +307,7 @@ extension ApplicationOptions {
         return ports
     }
 
-    private static func url(_ text: String) throws(CommandFailure) -> String? {
+    static func url(_ text: String) throws(CommandFailure) -> String? {
         guard text.isEmpty || WebAddress(text) != nil else {
             throw CommandFailure(.usage, "write a URL, such as https://alerts.example.com/holdfast")
         }

@@ -6,7 +6,7 @@ import Domain
 struct InitCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Sets up a cluster: its CA, a bundle for each host, your certificate and a first plan.",
+        abstract: "Sets up a cluster with its CA, host bundles and a first plan, or the backups of one server.",
         discussion: """
             On a terminal it asks for what you leave out. With the cluster's name, --active and --standby it asks nothing:
 
@@ -34,6 +34,12 @@ struct InitCommand: RunnableCommand {
 
             holdfast init shop --kubernetes --images registry.example.com/holdfast:1 --active east=10.1.0.8,10.1.0.9 \
             --standby west=10.2.0.8,10.2.0.9 --witness witness=10.3.0.9 --cnpg east=shop-east --cnpg west=shop-west
+
+            With --repository it sets up no cluster. It finds the database on this server, writes a standalone plan \
+            into the current directory, and takes the first backup. Here --postgres also takes a data directory, \
+            --files adds a directory to back up, and --job names a unit to stop during a restore:
+
+            holdfast init --repository s3:s3.amazonaws.com/acme-backups/shop --files /srv/uploads --job shop
             """
     )
 
@@ -46,9 +52,14 @@ struct InitCommand: RunnableCommand {
     var stateDir: String?
     @OptionGroup var stack: StackOptions
     @OptionGroup var kubernetes: KubernetesOptions
+    @OptionGroup var backups: BackupInitOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        if let repository = backups.repository {
+            return try await BackupInit(command: self, repository: repository, environment: environment).run()
+        }
+        try backups.requireUnused()
         if kubernetes.kubernetes { return try await generateManifests(in: environment) }
         try kubernetes.requireUnused()
         if let level = stack.aws { return try generateStack(level, in: environment) }

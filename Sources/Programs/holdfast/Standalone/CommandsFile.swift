@@ -50,15 +50,16 @@ struct CommandsFile {
         let resources: AgentResources = contents.own.shared.overridden(by: own?.shared)
         var configuration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
         try DurableFile.createDirectory(paths.agent(of: region))
-        try write(configuration, to: paths.agentFile(of: region))
         try write(
             StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state),
             to: StandaloneFiles.path(beside: paths.agentFile(of: region))
         )
+        let withoutHooks: AgentConfiguration = configuration
         configuration.own.hooks = try hooks(of: contents.own, at: "")
             .merging(try hooks(of: own, at: "regions.\(region).")) { $1 }
+        let capabilities: AgentCapabilities
         do throws(PortError) {
-            return try AgentCapabilities(
+            capabilities = try AgentCapabilities(
                 configuration,
                 in: paths.agentFile(of: region),
                 subcommand: [EmbeddedAgentCommand.name]
@@ -66,6 +67,9 @@ struct CommandsFile {
         } catch {
             throw located(own == nil ? error.message : "regions.\(region): \(error.message)")
         }
+        // Only valid settings: the schedule gets here while the steps of a recovery read that file.
+        try write(withoutHooks, to: paths.agentFile(of: region))
+        return capabilities
     }
 
     private func hooks(of sections: Sections?, at key: String) throws(PortError) -> [HookName: HookDefinition] {

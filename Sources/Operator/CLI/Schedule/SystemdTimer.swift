@@ -1,0 +1,109 @@
+import Client
+import Cryptography
+import Domain
+
+/// The systemd units that call `holdfast schedule run` for one plan.
+struct SystemdTimer {
+    let name: String
+    private let paths: StandalonePaths
+    private let host: any StandaloneHost
+
+    init(of application: ApplicationID, _ paths: StandalonePaths, on host: any StandaloneHost) {
+        name = "holdfast-schedule-\(application)"
+        self.paths = paths
+        self.host = host
+    }
+
+    func install(searchPath: String) async throws(CommandFailure) {
+        let start: [String] = ["/usr/bin/env", "--chdir", paths.directory, "PATH=\(searchPath)", host.program]
+        let words: [String] = start + ["schedule", "run", paths.plan] + paths.stateOptions
+        guard !words.joined().contains(where: \.isNewline) else {
+            throw CommandFailure(.usage, "a timer cannot use a path with a line break; rename it")
+        }
+        guard Self.hasSystemd, host.isRoot else {
+            let cause: String = Self.hasSystemd ? "only root can install a timer" : "this host does not run systemd"
+            let line: String = words.map(ShellText.word).joined(separator: " ").escaping(["%": #"\%"#])
+            throw CommandFailure(
+                .failed,
+                "nothing is scheduled yet: \(cause). Add this line with crontab -e:\n* * * * * \(line) >/dev/null"
+            )
+        }
+        try requireOwnUnits()
+        try TextFile.replace(file("service"), with: service(running: words), .everyone)
+        try TextFile.replace(file("timer"), with: timer, .everyone)
+        try await run("systemctl", "daemon-reload")
+        try await run("systemctl", "enable", "--now", "\(name).timer")
+    }
+
+    /// Returns whether it was installed.
+    func remove() async throws(CommandFailure) -> Bool {
+        guard TextFile.exists(file("service")) else { return false }
+        try requireOwnUnits()
+        if TextFile.exists(file("timer")) { try await run("systemctl", "disable", "--now", "\(name).timer") }
+        try await run("systemctl", "stop", "\(name).service")
+        try await run("rm", "-f", file("timer"), file("service"))
+        try await run("systemctl", "daemon-reload")
+        return true
+    }
+
+    /// A copy of the plan, such as that of staging, must not end the backups of the original.
+    private func requireOwnUnits() throws(CommandFailure) {
+        guard TextFile.exists(file("service")) else { return }
+        let first: String = String(try TextFile.read(file("service")).prefix(while: { !$0.isNewline }))
+        let owner: String = String(first.dropFirst(Self.mark.count))
+        if first.hasPrefix(Self.mark), owner == paths.plan || !TextFile.exists(owner) { return }
+        throw CommandFailure(
+            .refused,
+            "\(file("service")) belongs to another plan; remove that schedule, or rename this application"
+        )
+    }
+
+    private func service(running words: [String]) -> String {
+        let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\"": "\\\"", "%": "%%", "$": "$$"]
+        let line: String = words.map { "\"\($0.escaping(escapes))\"" }.joined(separator: " ")
+        return """
+            \(Self.mark)\(paths.plan)
+            [Unit]
+            Description=Holdfast backups and drills
+            Wants=network-online.target
+            After=network-online.target postgresql.service mariadb.service mysql.service
+
+            [Service]
+            Type=oneshot
+            User=root
+            ExecStart=\(line)
+            KillMode=mixed
+            # Keeps systemd from logging each start.
+            SyslogLevel=notice
+            LogLevelMax=notice
+
+            """
+    }
+
+    private var timer: String {
+        """
+        [Unit]
+        Description=Holdfast backups and drills
+
+        [Timer]
+        OnCalendar=minutely
+        AccuracySec=1s
+
+        [Install]
+        WantedBy=timers.target
+
+        """
+    }
+
+    private func run(_ words: String...) async throws(CommandFailure) {
+        let answer: HostAnswer = await host.run(words, input: "")
+        guard !answer.hasSucceeded else { return }
+        throw CommandFailure(.failed, "\(words.joined(separator: " ")) failed: \(answer.lines.joined(separator: "; "))")
+    }
+
+    private func file(_ kind: String) -> String { "/etc/systemd/system/\(name).\(kind)" }
+
+    /// As in sd_booted(3).
+    private static var hasSystemd: Bool { TextFile.exists("/run/systemd/system") }
+    private static let mark: String = "# The schedule of "
+}

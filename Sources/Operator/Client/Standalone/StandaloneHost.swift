@@ -1,0 +1,54 @@
+import Domain
+import OperatorAPI
+import Ports
+
+/// The machine on which a standalone plan runs.
+package protocol StandaloneHost: Sendable {
+    /// The absolute path of `holdfast`.
+    var program: String { get }
+    var isRoot: Bool { get }
+
+    func run(_ arguments: [String], input: String) async -> HostAnswer
+
+    /// Validates the commands file, and writes the configuration that `holdfast agent` reads.
+    func writeAgentFile(of region: RegionID, _ plan: Plan, _ paths: StandalonePaths) throws(CommandFailure)
+
+    /// Takes the password out of a PostgreSQL connection string, so that the rest can be an argument.
+    func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?)
+
+    /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
+    func runSchedule(
+        of plan: Plan,
+        _ paths: StandalonePaths,
+        in environment: CommandEnvironment,
+        reading read: @escaping Agenda.Read
+    ) async throws(CommandFailure)
+
+    /// Stops a drill that the schedule runs, and blocks until it has released the journal. Returns whether there was one.
+    func interruptScheduledDrill(_ paths: StandalonePaths) -> Bool
+}
+
+/// What a plan and its journal ask of the schedule at one moment.
+package struct Agenda: Sendable {
+    package typealias Read = @Sendable () async throws(CommandFailure) -> Agenda
+
+    package let plan: Plan
+    /// The region with the production data; `nil` during a move.
+    package var active: RegionID?
+    package var isRecovering: Bool = false
+    /// The drills that may run unattended.
+    package var drills: [DrillView] = []
+    /// The arguments of `holdfast` that run the next of them, or abort one that was interrupted.
+    package var drillCommand: [String]?
+    /// Why no drill can run. Backups go on.
+    package var defect: String?
+
+    package init(of plan: Plan) { self.plan = plan }
+}
+
+extension CommandEnvironment {
+    package func requireHost() throws(CommandFailure) -> any StandaloneHost {
+        guard let host else { throw CommandFailure(.usage, "this works only on the command line") }
+        return host
+    }
+}

@@ -1,0 +1,51 @@
+import Client
+import Domain
+import Ports
+
+/// What ``HostScript/findDatabase`` reports about the database to back up.
+struct FoundDatabase {
+    enum Engine: String { case postgres, hosted, mysql }
+
+    private let lines: [String]
+
+    /// `nil` if no server is running.
+    var engine: Engine? { self["engine"].first.flatMap { Engine(rawValue: $0) } }
+
+    /// Those with the application's data.
+    var databases: [String] {
+        let all: [String] = self["database"]
+        return all.count > 1 ? all.filter { $0 != "postgres" } : all
+    }
+
+    subscript(key: String) -> [String] {
+        let prefix: String = "fact \(key) "
+        return lines.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+    }
+
+    /// Calls a function of the script. Its arguments go through standard input, so they may be secret.
+    static func call(_ words: [String], on host: any StandaloneHost) async throws(CommandFailure) -> FoundDatabase {
+        let line: String = words.map(ShellText.word).joined(separator: " ")
+        let answer: HostAnswer = await host.run(["sh"], input: "\(HostScript.findDatabase.text)\(line)\n")
+        guard answer.hasSucceeded else {
+            throw CommandFailure(.failed, answer.lines.filter { !$0.hasPrefix("fact ") }.joined(separator: "\n"))
+        }
+        return FoundDatabase(lines: answer.lines)
+    }
+
+    static func find(for command: InitCommand, on host: any StandaloneHost) async throws(CommandFailure) -> FoundDatabase {
+        let options: BackupInitOptions = command.backups
+        if let server = command.answers.settings.postgres {
+            let isCluster: Bool = server.wholeMatch(of: #/[0-9]+(/[^/]+)?/#) != nil
+            let cluster: String = server.contains("/") ? server : "\(server)/main"
+            return try await call(["postgres", isCluster ? cluster : server.asAbsolutePath], on: host)
+        }
+        if let file = options.dsnFile {
+            let text: String = try TextFile.read(file).trimming(while: \.isWhitespace)
+            let login: (connection: String, password: String?) = try host.splitPassword(from: text)
+            return try await call(["hosted", login.connection, login.password ?? ""], on: host)
+        }
+        guard options.namesMySQL else { return try await call(["any_server"], on: host) }
+        let socket: String = options.mysqlSocket?.asAbsolutePath ?? ""
+        return try await call(["mysql_server", socket, options.mysqlDefaultsFile?.asAbsolutePath ?? ""], on: host)
+    }
+}

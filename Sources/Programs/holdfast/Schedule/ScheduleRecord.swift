@@ -1,0 +1,34 @@
+import Domain
+
+/// What the schedule remembers between its runs.
+struct ScheduleRecord: Equatable, Codable, Sendable {
+    struct Backup: Equatable, Codable, Sendable {
+        var dueAt: Timestamp
+        /// How long the last one took.
+        var seconds: Int64 = 0
+
+        func isLate(at now: Timestamp, every: Duration) -> Bool {
+            let tolerance: Duration = max(every / 2, Duration.seconds(120))
+            return now - dueAt > tolerance + Duration.seconds(seconds * 2)
+        }
+    }
+
+    struct Delivery: Equatable, Codable, Sendable {
+        let channel: ChannelID
+        let notification: Domain.Notification
+    }
+
+    var backups: [BackupName: Backup] = [:]
+    /// The subjects of unresolved pages.
+    var problems: Set<String> = []
+    /// The oldest first.
+    var undelivered: [Delivery] = []
+
+    /// A page replaces what still waits about the same subject, which bounds the queue.
+    mutating func queue(_ notification: Domain.Notification, for channels: [Domain.Channel]) {
+        if notification.severity == .page {
+            undelivered.removeAll { $0.notification.deduplicationKey == notification.deduplicationKey }
+        }
+        undelivered += channels.map { Delivery(channel: $0.id, notification: notification) }
+    }
+}

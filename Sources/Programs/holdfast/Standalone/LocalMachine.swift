@@ -1,0 +1,66 @@
+import Client
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+
+/// The machine that this process runs on.
+struct LocalMachine: StandaloneHost {
+    let program: String =
+        (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? CommandLine.arguments[0]
+
+    var isRoot: Bool { geteuid() == 0 }
+
+    func run(_ arguments: [String], input: String) async -> HostAnswer {
+        await Command(arguments, input: input).answer(within: CommandLimits.day, grace: .seconds(5))
+    }
+
+    func writeAgentFile(of region: RegionID, _ plan: Plan, _ paths: StandalonePaths) throws(CommandFailure) {
+        do throws(PortError) { _ = try CommandsFile(paths, of: plan).capabilities(in: region) } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+    }
+
+    func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?) {
+        do throws(PostgresFailure) {
+            let login: ConnectionString = try ConnectionString(text)
+            return (login.withoutPassword, login.password)
+        } catch { throw CommandFailure(.usage, error.message) }
+    }
+
+    func runSchedule(
+        of plan: Plan,
+        _ paths: StandalonePaths,
+        in environment: CommandEnvironment,
+        reading read: @escaping Agenda.Read
+    ) async throws(CommandFailure) {
+        let lock: FileLock?
+        do throws(PortError) {
+            try DurableFile.createDirectory(paths.schedule)
+            lock = try FileLock.take("\(paths.schedule)/lock", .exclusive)
+        } catch { throw CommandFailure(.failed, error.message) }
+        guard let lock else { return }
+        defer { lock.release() }
+        try await StandaloneScheduler(of: plan, paths, program: program, in: environment).run(reading: read)
+    }
+
+    func interruptScheduledDrill(_ paths: StandalonePaths) -> Bool { DrillProcess(paths: paths).interrupt() }
+}
+
+extension Command {
+    /// Runs it, and stops it if the task is cancelled.
+    func answer(within limit: Duration, grace: Duration = .zero) async -> HostAnswer {
+        let limits: CommandLimits = CommandLimits(timeout: limit, grace: grace, starting: CommandLimits.slowStartTimeout)
+        let process: CommandRun = CommandRun(self, limits: limits)
+        let tail: OutputTail = OutputTail(size: 4 * HostAnswer.maxScriptSize)
+        let end: CommandEnd = await withTaskCancellationHandler(
+            operation: { await process.run(output: { tail.append($0) }) },
+            onCancel: process.stop
+        )
+        let lines: [String] = tail.written.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
+        let output: ArraySlice<String> = lines.last == "" ? lines.dropLast() : lines[...]
+        return HostAnswer(hasSucceeded: end == .exited(0), lines: output.isEmpty ? [end.summary] : Array(output))
+    }
+}

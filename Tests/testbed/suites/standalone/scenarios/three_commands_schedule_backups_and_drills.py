@@ -1,0 +1,96 @@
+"""From a running PostgreSQL to scheduled backups: the pages of the schedule, and a recovery during its drill."""
+
+import json
+import subprocess
+
+from testbed.services.pager import Pager
+from testbed.services.postgres import DebianServer
+from testbed.support import programs
+from testbed.support.answer import DONE, FAILED, REFUSED, USAGE, expect
+from testbed.support.claims import wait_for
+
+SECONDS = 90
+TICK = "holdfast schedule run shop.yaml"
+UNIT = "/etc/systemd/system/holdfast-schedule-shop"
+
+
+def run(laptop):
+    for place in "/etc/postgresql", "/var/lib/postgresql", "/var/log/postgresql", "/var/backups", "/run":
+        programs.run("mount", "-t", "tmpfs", "tmpfs", place)
+    laptop.user = "root"
+    server = DebianServer(laptop)
+    server.create("--no-sync")
+    laptop.do("pg_ctlcluster 15 main start")
+    server.sql("CREATE DATABASE shop")
+    server.sql("CREATE TABLE orders AS SELECT generate_series(1, 1000) AS id", "shop")
+    pager = Pager("127.0.0.1", 9099)
+    pager.listen()
+    set_up(laptop)
+    install(laptop)
+    pages_once(laptop, pager)
+    recovery_stops_the_drill(laptop, server)
+
+
+def edit(laptop, path, old, new):
+    expect(old in laptop.read(path), f"{path} has {old}")
+    laptop.write(path, laptop.read(path).replace(old, new, 1))
+
+
+def set_up(laptop):
+    laptop.do("mkdir uploads && echo a > uploads/a && touch /var/backups/file")
+    init = "holdfast init --files uploads --alerts http://127.0.0.1:9099/ --repository"
+    laptop.type(f"{init} /var/backups/shop").must_be(USAGE, "--allow-local")
+    laptop.type(f"{init} /var/backups/shop --web 80/").must_be(USAGE, "--web is for a cluster")
+    laptop.type(f"{init} /var/backups/file/shop --allow-local").must_be(FAILED, "again")
+    password = laptop.read("shop.password")
+    laptop.type(f"{init} /var/backups/shop --allow-local").must_be(DONE, "shop.password", "every 10m")
+    laptop.type(f"{init} /var/backups/other --allow-local").must_be(REFUSED, "other contents")
+    expect(laptop.read("shop.password") == password, "the password is kept")
+    expect(laptop.file("shop.password").stat().st_mode & 0o077 == 0, "the password is private")
+    laptop.type(TICK).must_be(DONE, "shop-1 passed")
+    idle = laptop.type(TICK).must_be(DONE)
+    expect(idle.text + idle.error == "", "it is silent when nothing is due")
+
+
+def install(laptop):
+    refusal = laptop.type("holdfast schedule install shop.yaml").must_be(FAILED, "does not run systemd")
+    laptop.do(refusal.error.split("* * * * * ")[1])
+    laptop.write(f"{laptop.directory}/bin/systemctl", f'#!/bin/sh\necho "$@" >> {laptop.home}/calls\n', 0o755)
+    laptop.do("mkdir -p /run/systemd/system && holdfast schedule install shop.yaml")
+    expect("enable --now holdfast-schedule-shop.timer" in laptop.lines("calls"), "the timer is enabled")
+    laptop.do(f"systemd-analyze verify {UNIT}.service {UNIT}.timer && cp shop.yaml staging.yaml")
+    laptop.type("holdfast schedule remove staging.yaml").must_be(REFUSED, "another plan")
+    laptop.do(f"holdfast schedule remove shop.yaml && test ! -e {UNIT}.timer && rm -r /run/systemd")
+
+
+def pages_once(laptop, pager):
+    edit(laptop, "shop.commands.yaml", "every: 10m", f"every: 10s, before: [test, -e, {laptop.home}/works]")
+    pager.errors = 1
+    for _ in range(3):
+        wait_for("a failed backup", lambda: "backup main failed" in laptop.type(TICK).error, pause=1)
+    expect([page.title for page in pager.pages] == ["shop: backup main failed"], "one page arrives, at the second attempt")
+    laptop.do("touch works")
+    wait_for("the end of the page", lambda: laptop.type(TICK).code == DONE and not pager.unresolved, pause=1)
+
+
+def recovery_stops_the_drill(laptop, server):
+    edit(laptop, "shop.yaml", "drills:\n", """\
+  slow:
+    runbook: [{id: test, uses: backup.test, with: {region: home, backup: main, queries: ["SELECT true FROM pg_sleep(600)"]}}]
+drills:
+  slow: {scenario: slow, every: 7d}
+""")
+    with subprocess.Popen(laptop.shell(f"exec {TICK} > log 2>&1")) as tick:
+        try:
+            wait_for("the drill", lambda: laptop.file(".holdfast/shop/pending").exists())
+            taken = laptop.read("log").count("took main")
+            wait_for("a backup during the drill", lambda: laptop.read("log").count("took main") > taken)
+            edit(laptop, "shop.commands.yaml", "every: 10s", "every: 10m")
+            server.sql("UPDATE orders SET id = 0", "shop")
+            laptop.type("holdfast run shop.yaml restore").must_be(DONE, "a scheduled drill was running")
+            expect(server.sql("SELECT max(id) FROM orders", "shop") == "1000", "the data is restored")
+            tick.wait(programs.DEADLINE)
+        finally:
+            tick.terminate()
+    drills = json.loads(laptop.do("holdfast drill list --plan shop.yaml --output json"))
+    expect([drill["last"]["outcome"] for drill in drills if drill["drill"] == "slow"] == ["aborted"], "the drill was aborted")
