@@ -57,8 +57,9 @@ package struct BackupAuthor: Hashable, Sendable {
 
 /// A backup that Holdfast has taken, or what an interrupted attempt has left.
 package struct TakenBackup: Hashable, Sendable {
-    /// As in the driver's listing.
     package var name: String
+    /// Whether the driver's listing has that name, once it is complete.
+    package var isListed: Bool = true
     package var start: Timestamp
     /// `nil` if it is incomplete.
     package var author: BackupAuthor?

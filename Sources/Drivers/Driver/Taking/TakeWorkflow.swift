@@ -190,8 +190,8 @@ package struct TakeWorkflow: Sendable {
         let listed: Set<String> = Set(catalog.entries.map(\.facts.name))
         var backups: [TakenBackup] = try await taker.inventory().sorted { ($0.start, $0.name) < ($1.start, $1.name) }
         // The listing may have missed the very backup that a month should keep.
-        for index in backups.indices where backups[index].author != nil && !listed.contains(backups[index].name) {
-            backups[index].isCopied = false
+        for index in backups.indices where backups[index].author != nil && backups[index].isListed {
+            if !listed.contains(backups[index].name) { backups[index].isCopied = false }
         }
         let restoring: Set<String> = Set(try ledger.records().filter { $0.phase == .restoring }.map(\.point.backup))
         let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(backups, usable: catalog.points, restoring: restoring)

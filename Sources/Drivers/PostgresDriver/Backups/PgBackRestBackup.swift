@@ -8,6 +8,7 @@ struct PgBackRestBackup: Sendable {
         case owner = "holdfast-set"
         case author = "holdfast-author"
         case epoch = "holdfast-epoch"
+        case takeovers = "holdfast-takeovers"
         case verified = "holdfast-verified"
 
         /// An empty value removes it.
@@ -27,7 +28,7 @@ struct PgBackRestBackup: Sendable {
 
     var author: BackupAuthor? {
         guard let id = self[.author], let epoch = UInt64(self[.epoch] ?? "") else { return nil }
-        return BackupAuthor(id: id, epoch: epoch)
+        return BackupAuthor(id: id, epoch: epoch, takeovers: UInt32(self[.takeovers] ?? "") ?? 0)
     }
 
     static func isUnconfirmed(_ annotations: [String: String]) -> Bool {

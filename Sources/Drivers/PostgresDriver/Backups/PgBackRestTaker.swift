@@ -112,7 +112,7 @@ struct PgBackRestTaker: BackupTaker {
     private func sign(_ label: String, in repository: PgBackRestRepository, as author: BackupAuthor)
         async throws(PortError)
     {
-        let signature: [String] = [Annotation.author.option(author.id), Annotation.epoch.option("\(author.epoch)")]
+        let signature: [String] = [Annotation.author.option(author.id), Annotation.epoch.option("\(author.epoch)"), Annotation.takeovers.option("\(author.takeovers)")]
         try await repository.run("annotate", ["--set=\(label)"] + signature)
     }
 
@@ -183,6 +183,7 @@ struct PgBackRestTaker: BackupTaker {
             var needed: [String] = Array(backup.chain.dropLast())
             if backup.label == ours.last?.label { needed += pinned }
             entry.dependencies = needed.map { name(of: $0, in: repository) }
+            entry.isListed = repository.number == own.number
             entry.isVerified = backup[.verified] != nil
             return entry
         }
