@@ -31,7 +31,13 @@ package struct MySQLBackups: BackupDriver {
             dumps = taken
         } else {
             guard let directory = definition.directory?.path else { return nil }
-            dumps = MySQLDumpFiles(name: name, mysql: mysql, directory: directory, names: definition.names, decrypt: definition.decrypt?.words)
+            dumps = MySQLDumpFiles(
+                name: name,
+                mysql: mysql,
+                directory: directory,
+                names: definition.names,
+                decrypt: definition.decrypt?.words
+            )
         }
         self.name = name
         self.taker = taker
@@ -54,7 +60,9 @@ package struct MySQLBackups: BackupDriver {
         let servers: MySQLServers = await production()
         do throws(PortError) { try await servers.ask("require_programs") } catch { return error.message }
         let defect: String? = await DedicatedThread.run { () -> String? in
-            guard let owner = Account(name: mysql.owner) else { return "there is no user \(mysql.owner); set mysql.user" }
+            guard let owner = Account(name: mysql.owner) else {
+                return "there is no user \(mysql.owner); set mysql.user"
+            }
             guard geteuid() == 0 || geteuid() == owner.id else { return "run Holdfast as root or as \(mysql.owner)" }
             return dumps.defect(in: environment) ?? servers.places.production.siblingDefect
         }
@@ -70,7 +78,8 @@ package struct MySQLBackups: BackupDriver {
         }
         do throws(PortError) {
             if try await servers.state() == .up, try await servers.isReplica() {
-                return "the server at \(mysql.socketPath) is a replica; restore on the primary, or run RESET REPLICA ALL"
+                return
+                    "the server at \(mysql.socketPath) is a replica; restore on the primary, or run RESET REPLICA ALL"
             }
             if dumps is TakenMySQLDumps { try await exchange(servers, [:]).preflight() }
             return nil
@@ -197,9 +206,9 @@ package struct MySQLBackups: BackupDriver {
             if backup.details["creates"] == nil { call.append("--database=\(database)") }
         }
         try await servers.run(["create_copy"] + (mysql.serverOptions ?? []))
-            try await space.bound { [call] () async throws(PortError) -> Void in
-                _ = try await servers.run(call, environment: variables)
-            }
+        try await space.bound { [call] () async throws(PortError) -> Void in
+            _ = try await servers.run(call, environment: variables)
+        }
     }
 
     /// Resolving the data directory may block on a disk.

@@ -14,7 +14,9 @@ extension AgentDirectories {
     package func activeEpoch(of application: ApplicationID) -> Epoch? {
         let now: Instant = SystemTime().instant
         // The agent reuses the replaced file for its next write, so a slow reader may find it half written.
-        guard let record = (try? LeaseRecord.read(leaseFile(application))) ?? (try? LeaseRecord.read(leaseFile(application))),
+        guard
+            let record = (try? LeaseRecord.read(leaseFile(application)))
+                ?? (try? LeaseRecord.read(leaseFile(application))),
             record.end > now, let activated = try? SealedFile.read(Epoch.self, from: activationFile(application))
         else { return nil }
         return record.lease?.epoch == activated ? activated : nil

@@ -86,6 +86,8 @@ private struct PathSettings: Decodable {
     }
 
     /// Two sets may restore one directory, and commands may name the application's own files, such as compose.yaml.
-    private static let exempt: Set<String> = ["path", "root", "names", "ignore", "member", "prefix", "stop", "start", "before"]
+    private static let exempt: Set<String> = [
+        "path", "root", "names", "ignore", "member", "prefix", "stop", "start", "before",
+    ]
     private static let credentials: Set<String> = ["dsn_file", "credentials_file", "kubeconfig", "revocation_list"]
 }

@@ -171,7 +171,9 @@ extension AgentConfiguration {
                 try require([BackupAction.test.hook(for: name)], at: key)
                 try backup.validate(at: key)
                 if let take = backup.take {
-                    let owner: ApplicationID? = backup.restore?.replaces.flatMap { resources.databases?[$0]?.server?.application }
+                    let owner: ApplicationID? = backup.restore?.replaces.flatMap {
+                        resources.databases?[$0]?.server?.application
+                    }
                     backups[name]?.take?.application = try fence(for: take, owner: owner, at: "\(key).take.application")
                 }
                 try requireReplaceable(by: backup, at: "\(key).restore")
@@ -191,18 +193,28 @@ extension AgentConfiguration {
             throw PortError(.rejected, "\(key).replaces: name an entry with a server, or with only a connection string")
         }
         guard backup.pgbackrest == nil, backup.log == nil else {
-            throw PortError(.rejected, "\(key).replaces: a switch must stop and start \(name); add databases.\(name).server")
+            throw PortError(
+                .rejected,
+                "\(key).replaces: a switch must stop and start \(name); add databases.\(name).server"
+            )
         }
         guard backup.restore?.database != nil else {
-            throw PortError(.rejected, "\(key).database is missing: name the database to replace, or add databases.\(name).server")
+            throw PortError(
+                .rejected,
+                "\(key).database is missing: name the database to replace, or add databases.\(name).server"
+            )
         }
     }
 
     /// The application whose lease shows that this host has the production data; `nil` on a host without fences.
-    private func fence(for take: TakeDefinition, owner: ApplicationID?, at key: String) throws(PortError) -> ApplicationID? {
+    private func fence(for take: TakeDefinition, owner: ApplicationID?, at key: String) throws(PortError)
+        -> ApplicationID?
+    {
         let fenced: [ApplicationID] = Array((fencing.fences ?? [:]).keys)
         if fenced.isEmpty, take.application == nil { return nil }
-        if let chosen = take.application ?? owner ?? (fenced.count == 1 ? fenced.first : nil), fenced.contains(chosen) { return chosen }
+        if let chosen = take.application ?? owner ?? (fenced.count == 1 ? fenced.first : nil), fenced.contains(chosen) {
+            return chosen
+        }
         throw PortError(.rejected, "\(key): name the entry under fences whose data this is; without fences, remove it")
     }
 

@@ -27,7 +27,9 @@ struct RetentionPolicyTests {
         restoring: Set<String> = [],
         change: (inout TakenBackup) -> Void = { _ in }
     ) throws -> [Int] {
-        var backups = hours.map { TakenBackup(name: "\($0)", start: time($0), author: BackupAuthor(id: "shop", epoch: 1)) }
+        var backups = hours.map {
+            TakenBackup(name: "\($0)", start: time($0), author: BackupAuthor(id: "shop", epoch: 1))
+        }
         for index in backups.indices { change(&backups[index]) }
         let usable = hours.filter { !unusable.contains($0) }.map { hour in
             var point = RecoveryPoint(backup: "\(hour)", time: time(hour))

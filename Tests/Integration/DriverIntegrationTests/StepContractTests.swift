@@ -61,7 +61,9 @@ struct StepContractTests {
         let script = #"[ $1 = backup ] || exec echo "[]"; echo '{"message_type":"summary"}'"#
         _ = try scratch.script("restic", "echo $1 >> \(scratch.file("calls")); \(script)")
         let restic = "{repository: /none, password_file: none, environment: {PATH: '\(scratch.path):/usr/bin:/bin'}}"
-        let driver = try read(BackupDefinition.self, "{files: {path: ., restic: \(restic)}, take: {}}").makeDriver(named: "main")
+        let driver = try read(BackupDefinition.self, "{files: {path: ., restic: \(restic)}, take: {}}").makeDriver(
+            named: "main"
+        )
         try await StepContract.verify("backup.take", state: { scratch.text("calls") }) {
             try await TakeWorkflow(of: driver, context: $0).run()
         }

@@ -26,7 +26,10 @@ import Testing
         _ = try site.query("UPDATE posts SET title = 'damaged'", at: login)
         let copy = try await site.restore(backups, query: "SELECT count(*) FROM posts")
 
-        let reader = try PostgresConnection("\(site.server.place(user: "reader")) dbname=blog", until: .now + .seconds(600))
+        let reader = try PostgresConnection(
+            "\(site.server.place(user: "reader")) dbname=blog",
+            until: .now + .seconds(600)
+        )
         await site.expectRefusal("cannot end the sessions of reader") { try await site.drill(backups) }
         await site.expectRefusal("other users") { try await backups.switchOver(to: copy, site.context()) }
         #expect(try site.query("TABLE posts", at: login) == "damaged")

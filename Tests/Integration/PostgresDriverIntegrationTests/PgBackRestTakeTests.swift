@@ -28,11 +28,16 @@ import Testing
                 printf "$repo-%s\n" "path=$PWD/$repo" bundle=y retention-full=1 retention-diff=1 >>all.conf
             done
             """#
-        try site.shell(script, try String(contentsOfFile: "\(root)/deploy/guide/restore/point-in-time.md", encoding: .utf8))
+        try site.shell(
+            script,
+            try String(contentsOfFile: "\(root)/deploy/guide/restore/point-in-time.md", encoding: .utf8)
+        )
     }
 
     @Test func periodStaysRestorableFromBothRepositoriesAcrossFailoverAndFailback() async throws {
-        let (east, west) = (try region(1, within: .seconds(2 * 86_400 - 600)), try region(2, within: .seconds(2 * 86_400 - 600)))
+        let (east, west) = (
+            try region(1, within: .seconds(2 * 86_400 - 600)), try region(2, within: .seconds(2 * 86_400 - 600))
+        )
         var times: [Timestamp] = []
         for (day, active) in [east, east, east, west, west, east].enumerated() {
             try restart(daysAgo: 6 - day, promoting: day == 3 || day == 5)
@@ -41,7 +46,9 @@ import Testing
             let now: String = try site.server.execute("SELECT ceil(extract(epoch FROM now()) * 1000)::bigint")
             times.append(Timestamp(milliseconds: try #require(Int64(now))))
             try await site.archive(after: .zero)
-            if day == 0, let first = try await site.points(of: west).first { try await west.taker?.markVerified(first.backup) }
+            if day == 0, let first = try await site.points(of: west).first {
+                try await west.taker?.markVerified(first.backup)
+            }
         }
         try restart(daysAgo: 0, promoting: false)
         // The verified backup outlives its WAL.
@@ -60,7 +67,9 @@ import Testing
     @Test func lostRepositoryCatchesUpAndOtherJobsKeepTheirChain() async throws {
         let backups = try region(1, within: nil, fullEvery: .zero)
         try await take(backups, isFirst: true)
-        try site.shell("TZ=UTC pgbackrest --config=$PWD/all.conf --stanza=main --pg1-port=$PGPORT --no-expire-auto backup")
+        try site.shell(
+            "TZ=UTC pgbackrest --config=$PWD/all.conf --stanza=main --pg1-port=$PGPORT --no-expire-auto backup"
+        )
         try site.shell("mv repo2 lost")
         await site.expectRefusal("the copy to repo2 failed") { try await take(backups) }
         #expect(try await types(in: backups) == "FIF")
@@ -90,7 +99,9 @@ import Testing
     }
 
     /// Without `within`, only the newest backup is kept.
-    private func region(_ number: Int, within: Duration?, fullEvery: Duration = .seconds(2 * 86_400)) throws -> PostgresBackups {
+    private func region(_ number: Int, within: Duration?, fullEvery: Duration = .seconds(2 * 86_400)) throws
+        -> PostgresBackups
+    {
         let repository = PgBackRestDefinition(
             stanza: "main",
             config: ConfiguredPath("\(site.path("backups"))/all.conf"),
@@ -99,8 +110,12 @@ import Testing
             fullEvery: ConfiguredDuration(fullEvery)
         )
         let retention = TakeDefinition.Retention(within: within.map { ConfiguredDuration($0) }, daily: 1)
-        return BackupDefinition(pgbackrest: repository, restore: site.restoreDefinition(), take: TakeDefinition(retention: retention))
-            .postgres(replacing: try site.database(), at: site.server.place())
+        return BackupDefinition(
+            pgbackrest: repository,
+            restore: site.restoreDefinition(),
+            take: TakeDefinition(retention: retention)
+        )
+        .postgres(replacing: try site.database(), at: site.server.place())
     }
 
     private func take(_ backups: PostgresBackups, isFirst: Bool = false) async throws {

@@ -74,7 +74,10 @@ struct TakeTests {
         #expect(try await judge().points.map(\.backup) == [verified, newest])
         #expect(try await judge().problems.joined().hasPrefix("every repository is on this host"))
         #expect(try await host.sh("\(restic("east")) dump --tag mine latest $PWD/data/value") == "1")
-        #expect(try await host.sh("\(restic("west")) dump --tag holdfast-data,backup=\(newest) latest $PWD/data/value") == "3")
+        #expect(
+            try await host.sh("\(restic("west")) dump --tag holdfast-data,backup=\(newest) latest $PWD/data/value")
+                == "3"
+        )
         try configure("", in: "west")
         #expect(try await judge().points.map(\.backup) == [verified, newest])
     }
@@ -102,7 +105,10 @@ struct TakeTests {
         try configure("retention: {daily: 1}")
         _ = try await take("--init")
         for (write, value) in [("holdfast-data", "1"), ("holdfast-manifest", "2"), ("forget", "2")] {
-            _ = try host.scratch.script("bin/restic", #"/usr/bin/restic "$@" || exit; case "$*" in *\#(write)*) kill -KILL $AGENT;; esac"#)
+            _ = try host.scratch.script(
+                "bin/restic",
+                #"/usr/bin/restic "$@" || exit; case "$*" in *\#(write)*) kill -KILL $AGENT;; esac"#
+            )
             try await host.sh("echo 2 >data/value")
             #expect(await host.attempt("take").end == .signalled(9))
             try await host.sh("rm bin/restic")
@@ -118,7 +124,10 @@ struct TakeTests {
         let bin = try await host.sh("ls -d /usr/lib/postgresql/*/bin | tail -1")
         let owner = "setpriv --reuid postgres --regid postgres --clear-groups"
         let options = "-c listen_addresses= -k \(home) -c fsync=off"
-        let start = try host.scratch.script("start", "\(owner) \(bin)/pg_ctl -D \(home)/pg -l \(home)/log -o '\(options)' start")
+        let start = try host.scratch.script(
+            "start",
+            "\(owner) \(bin)/pg_ctl -D \(home)/pg -l \(home)/log -o '\(options)' start"
+        )
         let stop = try host.scratch.script("stop", "\(owner) \(bin)/pg_ctl -D \(home)/pg stop")
         defer { _ = try? Program(stop) }
         let (create, psql) = ("\(owner) \(bin)/initdb -N pg; \(start)", "psql -XAt -h $PWD -U postgres")

@@ -74,12 +74,20 @@ package struct BackupJudgement: Hashable, Sendable {
     }
 
     /// Adds what applies only to backups that Holdfast takes. `failure` is that of this host's last attempt.
-    mutating func review(_ take: TakeDefinition, of name: BackupName, failure: String?, isOffSite: Bool?, at now: Timestamp) {
+    mutating func review(
+        _ take: TakeDefinition,
+        of name: BackupName,
+        failure: String?,
+        isOffSite: Bool?,
+        at now: Timestamp
+    ) {
         if let failure { problems.insert(failure, at: 0) }
         guard let every = take.every?.value else { return }
         // Archived WAL meets the RPO even if no backup is taken any more.
         if problems.isEmpty, let newest = points.last, let due = take.due(after: newest.time) {
-            let (took, grace): (Duration, Duration) = ((newest.ended ?? newest.time) - newest.time, max(every / 2, .seconds(120)))
+            let (took, grace): (Duration, Duration) = (
+                (newest.ended ?? newest.time) - newest.time, max(every / 2, .seconds(120))
+            )
             let limit: Duration = grace + took * 2
             if now - due > limit { problems.append("the backup that was due at \(due.text) is missing") }
         }

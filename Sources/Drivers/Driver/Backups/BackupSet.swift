@@ -46,7 +46,13 @@ package struct BackupSet: Sendable {
         }
         var judgement = BackupJudgement(of: catalog, named: driver.name, by: limits)
         if let taker = driver.taker {
-            judgement.review(taker.definition, of: driver.name, failure: await takeFailure, isOffSite: await taker.isOffSite(), at: clock.wall)
+            judgement.review(
+                taker.definition,
+                of: driver.name,
+                failure: await takeFailure,
+                isOffSite: await taker.isOffSite(),
+                at: clock.wall
+            )
         }
         let unsaved: String? = await record {
             $0.minSizePercent = limits.size

@@ -50,10 +50,16 @@ package struct Restic: Sendable, CustomStringConvertible {
         // Since 0.17, exit code 10 means that there is no repository.
         let tool = BackupTool(command(["snapshots", "--json"] + filters), within: limit, errorCodes: [10: .damaged])
         // Warnings may surround the one line of JSON.
-        let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(separator: UInt8(ascii: "\n"))
-        let isWhole: Bool = !lines.contains { $0.starts(with: "Ignoring".utf8) || $0.starts(with: "could not load".utf8) }
+        let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(
+            separator: UInt8(ascii: "\n")
+        )
+        let isWhole: Bool = !lines.contains {
+            $0.starts(with: "Ignoring".utf8) || $0.starts(with: "could not load".utf8)
+        }
         for line in lines {
-            if let snapshots = try? JSONDecoder().decode([Snapshot].self, from: Data(line)) { return (snapshots, isWhole) }
+            if let snapshots = try? JSONDecoder().decode([Snapshot].self, from: Data(line)) {
+                return (snapshots, isWhole)
+            }
         }
         throw PortError(.rejected, "restic: the list of snapshots is invalid or too long; narrow it with host or tag")
     }
@@ -69,7 +75,9 @@ package struct Restic: Sendable, CustomStringConvertible {
 
     /// A killed restic leaves its lock. `restic unlock` removes those of dead processes, and those unrenewed for 30 min.
     /// A live lock is waited for as long as `patience`.
-    func clearingStaleLocks<Value>(patience: Duration = .zero, _ work: () async throws(PortError) -> Value) async throws(PortError) -> Value {
+    func clearingStaleLocks<Value>(patience: Duration = .zero, _ work: () async throws(PortError) -> Value)
+        async throws(PortError) -> Value
+    {
         var deadline: Instant?
         while true {
             do throws(PortError) { return try await work() } catch {
@@ -77,7 +85,11 @@ package struct Restic: Sendable, CustomStringConvertible {
                 if Task.isCancelled { await unlock() }
                 guard error.isResticLock, deadline.map({ SystemTime().instant < $0 }) ?? true else { throw error }
             }
-            if deadline == nil { deadline = SystemTime().instant + patience } else { try? await Task.sleep(for: .seconds(2)) }
+            if deadline == nil {
+                deadline = SystemTime().instant + patience
+            } else {
+                try? await Task.sleep(for: .seconds(2))
+            }
             await unlock()
         }
     }

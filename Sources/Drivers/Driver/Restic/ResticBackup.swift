@@ -36,13 +36,18 @@ package struct ResticBackup: Sendable {
 
     /// A fact of its manifest.
     package subscript(key: String) -> String? {
-        snapshots.first { $0.role == .manifest }?.value(of: key)?.replacing("%2C", with: ",").replacing("%20", with: " ")
-            .replacing("%25", with: "%")
+        snapshots.first { $0.role == .manifest }?.value(of: key)?.replacing("%2C", with: ",").replacing(
+            "%20",
+            with: " "
+        )
+        .replacing("%25", with: "%")
     }
 
     /// `nil` unless the repository has its manifest and all its parts, and it is not stale.
     package var point: RecoveryPoint? {
-        guard !isStale, self["parts"] == "\(Set(parts.map(\.paths)).count)", let end = self["end"].flatMap({ Timestamp($0) }) else {
+        guard !isStale, self["parts"] == "\(Set(parts.map(\.paths)).count)",
+            let end = self["end"].flatMap({ Timestamp($0) })
+        else {
             return nil
         }
         var point = RecoveryPoint(backup: name, time: start, bytes: self["bytes"].flatMap { UInt64($0) })
@@ -52,7 +57,11 @@ package struct ResticBackup: Sendable {
 
     var author: BackupAuthor? {
         guard point != nil else { return nil }
-        return BackupAuthor(id: self["author"] ?? "", epoch: self["epoch"].flatMap { UInt64($0) } ?? 0, takeovers: self["takeovers"].flatMap { UInt32($0) } ?? 0)
+        return BackupAuthor(
+            id: self["author"] ?? "",
+            epoch: self["epoch"].flatMap { UInt64($0) } ?? 0,
+            takeovers: self["takeovers"].flatMap { UInt32($0) } ?? 0
+        )
     }
 
     var isVerified: Bool { snapshots.contains { $0.role == .verified } }
@@ -65,12 +74,15 @@ package struct ResticBackup: Sendable {
     /// The options that make a new snapshot one of this backup.
     func tags(for role: Role, of set: BackupName, facts: [String: String] = [:]) -> [String] {
         let own: [String] = facts.sorted(by: <).map { "\($0)=\($1.escaping(["%": "%25", ",": "%2C", " ": "%20"]))" }
-        return [Self.filter(for: set)] + ([role.rawValue, "backup=\(name)", "start=\(start)"] + own).map { "--tag=\($0)" }
+        return [Self.filter(for: set)]
+            + ([role.rawValue, "backup=\(name)", "start=\(start)"] + own).map { "--tag=\($0)" }
     }
 
     /// For a reader of plain snapshots: whether one with given tags is a part whose manifest is not among `all`.
     package static func orphanTest(among all: [[String]]) -> ([String]) -> Bool {
-        let complete: Set<String> = Set(all.filter { $0.contains(Role.manifest.rawValue) }.joined().filter { $0.hasPrefix("backup=") })
+        let complete: Set<String> = Set(
+            all.filter { $0.contains(Role.manifest.rawValue) }.joined().filter { $0.hasPrefix("backup=") }
+        )
         return { $0.contains(Role.part.rawValue) && complete.isDisjoint(with: $0) }
     }
 
@@ -83,11 +95,18 @@ extension Restic {
         try await listing(of: set, within: limit).backups
     }
 
-    func listing(of set: BackupName, within limit: Duration) async throws(PortError) -> (backups: [ResticBackup], isWhole: Bool) {
-        let (all, isWhole): ([ResticBackup.Snapshot], Bool) = try await snapshots([ResticBackup.filter(for: set)], within: limit)
+    func listing(of set: BackupName, within limit: Duration) async throws(PortError) -> (
+        backups: [ResticBackup], isWhole: Bool
+    ) {
+        let (all, isWhole): ([ResticBackup.Snapshot], Bool) = try await snapshots(
+            [ResticBackup.filter(for: set)],
+            within: limit
+        )
         let groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all) { $0.value(of: "backup") }
         var backups: [ResticBackup] = groups.compactMap { name, snapshots -> ResticBackup? in
-            guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else { return nil }
+            guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else {
+                return nil
+            }
             return ResticBackup(name: name, start: start, snapshots: snapshots)
         }.sorted { ($0.start, $0.name) < ($1.start, $1.name) }
         var highest: (UInt32, UInt64) = (0, 0)

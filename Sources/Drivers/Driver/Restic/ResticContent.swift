@@ -46,14 +46,19 @@ extension Restic {
             } catch {
                 let report: SaveReport = shared.withLock { $0 }
                 // A file that is deleted during the backup is not missing from it.
-                guard case .directory = part, error.code == .rejected, report.errors > 0, report.errors == report.vanished
+                guard case .directory = part, error.code == .rejected, report.errors > 0,
+                    report.errors == report.vanished
                 else { throw error }
             }
             let report: SaveReport = shared.withLock { $0 }
-            guard let bytes = report.bytes else { throw PortError(.unavailable, "restic has not confirmed the snapshot") }
+            guard let bytes = report.bytes else {
+                throw PortError(.unavailable, "restic has not confirmed the snapshot")
+            }
             guard case .directory(let path) = part else { return bytes }
             // restic takes that for files that were deleted.
-            guard part.identity == identity else { throw PortError(.rejected, "\(path) was moved or unmounted during the backup") }
+            guard part.identity == identity else {
+                throw PortError(.rejected, "\(path) was moved or unmounted during the backup")
+            }
             return Self.size(files: report.files, bytes: bytes)
         }
     }
@@ -73,7 +78,9 @@ extension Restic {
                 guard let account = Account(name: user) else { throw PortError(.rejected, "there is no user \(user)") }
                 if account.id != geteuid() { source += account.setpriv }
             }
-            let stages: [[String]] = [source + program.arguments, command.arguments + ["--stdin", "--stdin-filename=/\(file)"]]
+            let stages: [[String]] = [
+                source + program.arguments, command.arguments + ["--stdin", "--stdin-filename=/\(file)"],
+            ]
             let pipeline: String = stages.map { $0.map(ShellText.word).joined(separator: " ") }.joined(separator: " | ")
             command.arguments = ["bash", "-o", "pipefail", "-c", pipeline]
             command.environment.merge(program.environment) { own, _ in own }
@@ -120,7 +127,9 @@ private struct SaveReport {
     /// Older versions print no reason, and all of them replace the bytes of a name that are not UTF-8.
     private static func isGone(_ path: String) -> Bool {
         var status: stat = stat()
-        guard path.hasPrefix("/"), !path.unicodeScalars.contains("\u{FFFD}"), lstat(path, &status) != 0 else { return false }
+        guard path.hasPrefix("/"), !path.unicodeScalars.contains("\u{FFFD}"), lstat(path, &status) != 0 else {
+            return false
+        }
         return errno == ENOENT
     }
 }

@@ -40,7 +40,10 @@ package struct ResticTaker: BackupTaker {
     package func inventory() async throws(PortError) -> [TakenBackup] {
         var (all, isWhole): ([ResticBackup], Bool) = try await listing(of: own)
         for copy in copies {
-            let found: (backups: [ResticBackup], isWhole: Bool)? = try? await listing(of: copy, within: Self.copyListingLimit)
+            let found: (backups: [ResticBackup], isWhole: Bool)? = try? await listing(
+                of: copy,
+                within: Self.copyListingLimit
+            )
             all += found?.backups ?? []
             isWhole = isWhole && found?.isWhole == true
         }
@@ -53,7 +56,8 @@ package struct ResticTaker: BackupTaker {
         }
     }
 
-    package func take(as author: BackupAuthor, _: StepContext, confirm: Confirmation) async throws(PortError) -> String {
+    package func take(as author: BackupAuthor, _: StepContext, confirm: Confirmation) async throws(PortError) -> String
+    {
         let start: Timestamp = SystemTime().wall
         let label: String = "\(name)-\(start.description.filter { $0 != "-" && $0 != ":" })"
         let backup = ResticBackup(name: label, start: start, snapshots: [])
@@ -85,7 +89,9 @@ package struct ResticTaker: BackupTaker {
     }
 
     package func markVerified(_ backup: String) async throws(PortError) {
-        guard let found = try await backups(in: own).first(where: { $0.name == backup }), !found.isVerified else { return }
+        guard let found = try await backups(in: own).first(where: { $0.name == backup }), !found.isVerified else {
+            return
+        }
         try await mark(found, as: .verified)
     }
 
@@ -100,8 +106,12 @@ package struct ResticTaker: BackupTaker {
                 let ids: [String] = try await backups(in: repository).filter { names.contains($0.name) }
                     .flatMap(\.snapshots).map(\.id)
                 for batch in Self.batches(of: ids) { try await repository.run(["forget", "--quiet"] + batch) }
-                if !ids.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) }) {
-                    throw PortError(.rejected, "\(left.name) cannot be deleted from \(repository); check the permissions")
+                if !ids.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) })
+                {
+                    throw PortError(
+                        .rejected,
+                        "\(left.name) cannot be deleted from \(repository); check the permissions"
+                    )
                 }
                 if withMaintenance { try await repository.run(["prune", "--quiet"]) }
             }
@@ -120,12 +130,18 @@ package struct ResticTaker: BackupTaker {
     }
 
     /// restic may skip a snapshot and still succeed, so the target is read back.
-    private func transfer(_ wanted: [ResticBackup], from source: Restic, to target: Restic, having present: [ResticBackup])
+    private func transfer(
+        _ wanted: [ResticBackup],
+        from source: Restic,
+        to target: Restic,
+        having present: [ResticBackup]
+    )
         async throws(PortError)
     {
         func missing(from present: [ResticBackup]) -> [String] {
             let known: [String: ResticBackup] = Dictionary(present.map { ($0.name, $0) }) { $1 }
-            return wanted.reversed().filter { $0.point != nil }.flatMap { $0.snapshots(missingFrom: known[$0.name]) }.map(\.id)
+            return wanted.reversed().filter { $0.point != nil }.flatMap { $0.snapshots(missingFrom: known[$0.name]) }
+                .map(\.id)
         }
         let ids: [String] = missing(from: present)
         guard !ids.isEmpty else { return }
@@ -138,7 +154,9 @@ package struct ResticTaker: BackupTaker {
         throw PortError(.unavailable, "snapshot \(id.prefix(8)) has not arrived in \(target)")
     }
 
-    private func backups(in repository: Restic) async throws(PortError) -> [ResticBackup] { try await listing(of: repository).backups }
+    private func backups(in repository: Restic) async throws(PortError) -> [ResticBackup] {
+        try await listing(of: repository).backups
+    }
 
     private func listing(of repository: Restic, within limit: Duration = .seconds(600)) async throws(PortError)
         -> (backups: [ResticBackup], isWhole: Bool)

@@ -62,7 +62,9 @@ package struct RestoreTest: Sendable {
 
     private func markVerified(_ backup: String) async throws(PortError) {
         guard let taker = driver.taker else { return }
-        let timeout = Precondition(every: .seconds(120)) { () throws(PortError) in throw PortError(.unavailable, "timed out") }
+        let timeout = Precondition(every: .seconds(120)) { () throws(PortError) in
+            throw PortError(.unavailable, "timed out")
+        }
         try await timeout.hold { () async throws(PortError) in try await taker.markVerified(backup) }
     }
 }

@@ -28,7 +28,9 @@ struct RetentionPolicy {
     /// Why each backup is kept; the others have expired. `usable` are the catalog's recovery points.
     func reasonsToKeep(_ backups: [TakenBackup], usable: [RecoveryPoint], restoring: Set<String>) -> [String: Reason] {
         var kept: [String: Reason] = [:]
-        func keep(_ names: [String], _ reason: Reason) { for name in names where kept[name] == nil { kept[name] = reason } }
+        func keep(_ names: [String], _ reason: Reason) {
+            for name in names where kept[name] == nil { kept[name] = reason }
+        }
 
         let newestFirst: [TakenBackup] = backups.sorted { ($0.start, $0.name) > ($1.start, $1.name) }
         let copied: Set<String> = Set(backups.filter { $0.author != nil && $0.isCopied }.map(\.name))
@@ -63,9 +65,13 @@ struct RetentionPolicy {
     }
 
     /// `period` numbers the day, week or month of a day since 1970. Periods without a backup do not count.
-    private static func newest(of newestFirst: [RecoveryPoint], inEachOf count: Int?, period: (Int64) -> Int64) -> [String] {
+    private static func newest(of newestFirst: [RecoveryPoint], inEachOf count: Int?, period: (Int64) -> Int64)
+        -> [String]
+    {
         var seen: Set<Int64> = []
-        return newestFirst.filter { seen.insert(period($0.time.milliseconds / CommandLimits.day.wholeMilliseconds)).inserted }
-            .prefix(count ?? 0).map(\.backup)
+        return newestFirst.filter {
+            seen.insert(period($0.time.milliseconds / CommandLimits.day.wholeMilliseconds)).inserted
+        }
+        .prefix(count ?? 0).map(\.backup)
     }
 }

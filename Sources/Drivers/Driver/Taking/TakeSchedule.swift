@@ -78,7 +78,10 @@ package struct TakeSchedule: Sendable {
         let copy: String? = copies.filter(\.phase.displacesOriginal).lastSwitched?.name
         guard let application = definition.application else { return DataGeneration(epoch: 0, copy: copy) }
         guard let epoch = directories.activeEpoch(of: application) else {
-            throw PortError(.rejected, "\(application) is not active on this host; take the backup in the active region")
+            throw PortError(
+                .rejected,
+                "\(application) is not active on this host; take the backup in the active region"
+            )
         }
         return DataGeneration(epoch: epoch.rawValue, copy: copy)
     }

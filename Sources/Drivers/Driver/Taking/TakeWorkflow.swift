@@ -62,7 +62,9 @@ package struct TakeWorkflow: Sendable {
             throw error
         }
         try records.store(record)
-        if !options.isScheduled { throw PortError(.rejected, "this server is a standby; take the backup on the primary") }
+        if !options.isScheduled {
+            throw PortError(.rejected, "this server is a standby; take the backup on the primary")
+        }
     }
 
     /// `backup expire`: applies retention now, or only prints what it would do.
@@ -118,7 +120,12 @@ package struct TakeWorkflow: Sendable {
     }
 
     /// Copies and retention.
-    private func keepUp(as author: BackupAuthor, _ generation: DataGeneration, isScheduled: Bool, _ record: inout TakeRecord)
+    private func keepUp(
+        as author: BackupAuthor,
+        _ generation: DataGeneration,
+        isScheduled: Bool,
+        _ record: inout TakeRecord
+    )
         async throws(PortError)
     {
         try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
@@ -126,7 +133,10 @@ package struct TakeWorkflow: Sendable {
         }
         let now: Timestamp = clock.wall
         record.maintainedAt = min(record.maintainedAt ?? now, now)
-        let interval: Duration = min(CommandLimits.day * 0.9, (taker.definition.retention?.within?.value).map { $0 / 2 } ?? CommandLimits.day)
+        let interval: Duration = min(
+            CommandLimits.day * 0.9,
+            (taker.definition.retention?.within?.value).map { $0 / 2 } ?? CommandLimits.day
+        )
         let isMaintenanceDue: Bool = now - (record.maintainedAt ?? now) >= interval
         // Deleting locks the other region's repository too, and that lock would outlive this region.
         guard isMaintenanceDue || !isScheduled else { return }
@@ -142,10 +152,14 @@ package struct TakeWorkflow: Sendable {
     }
 
     /// A deposed primary, or a replaced server that comes back, would make its stale data the newest recovery point.
-    private func author(_ record: TakeRecord, in generation: DataGeneration, takingOver: Bool) async throws(PortError) -> BackupAuthor {
+    private func author(_ record: TakeRecord, in generation: DataGeneration, takingOver: Bool) async throws(PortError)
+        -> BackupAuthor
+    {
         var author = BackupAuthor(id: taker.definition.application?.rawValue ?? record.id, epoch: generation.epoch)
-        let complete: [(name: String, author: BackupAuthor)] = try await taker.inventory().sorted { $0.start > $1.start }
-            .compactMap { backup in backup.author.map { (backup.name, $0) } }
+        let complete: [(name: String, author: BackupAuthor)] = try await taker.inventory().sorted {
+            $0.start > $1.start
+        }
+        .compactMap { backup in backup.author.map { (backup.name, $0) } }
         guard let (name, last) = complete.max(by: { $0.author.rank < $1.author.rank }) else { return author }
         let isOwn: Bool = last.id == record.id || last.id == author.id
         author.takeovers = last.takeovers &+ (takingOver ? 1 : 0)
@@ -185,7 +199,9 @@ package struct TakeWorkflow: Sendable {
     }
 
     /// The oldest first.
-    private func judge(by policy: RetentionPolicy) async throws(PortError) -> [(name: String, kept: RetentionPolicy.Reason?)] {
+    private func judge(by policy: RetentionPolicy) async throws(PortError) -> [(
+        name: String, kept: RetentionPolicy.Reason?
+    )] {
         let catalog: BackupCatalog = try await BackupSet(driver, in: context.directories).catalog()
         let listed: Set<String> = Set(catalog.entries.map(\.facts.name))
         var backups: [TakenBackup] = try await taker.inventory().sorted { ($0.start, $0.name) < ($1.start, $1.name) }
@@ -194,7 +210,11 @@ package struct TakeWorkflow: Sendable {
             if !listed.contains(backups[index].name) { backups[index].isCopied = false }
         }
         let restoring: Set<String> = Set(try ledger.records().filter { $0.phase == .restoring }.map(\.point.backup))
-        let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(backups, usable: catalog.points, restoring: restoring)
+        let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(
+            backups,
+            usable: catalog.points,
+            restoring: restoring
+        )
         return backups.map { ($0.name, kept[$0.name]) }
     }
 

@@ -48,7 +48,9 @@ struct ResticRepository: FileArchive {
     /// When each snapshot's file was written, if the repository is a directory.
     private func fileTimes(until deadline: Instant) async -> [String: Timestamp] {
         let rest: Duration = max(deadline - SystemTime().instant, .zero)
-        guard let directory = restic.directory, let found = try? await StoredFile.list(in: "\(directory)/snapshots", within: rest) else {
+        guard let directory = restic.directory,
+            let found = try? await StoredFile.list(in: "\(directory)/snapshots", within: rest)
+        else {
             return [:]
         }
         return found.reduce(into: [:]) { $0[$1.path] = $1.modified }

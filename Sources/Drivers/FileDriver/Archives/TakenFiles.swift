@@ -46,7 +46,9 @@ struct TakenFiles: FileArchive, ResticSource {
 
     func content() throws(PortError) -> ResticContent {
         let directory = Directory(resolving: files.path.path)
-        guard directory.exists else { throw PortError(.rejected, "backups.\(name).files.path: \(directory) is missing") }
+        guard directory.exists else {
+            throw PortError(.rejected, "backups.\(name).files.path: \(directory) is missing")
+        }
         return ResticContent([.directory(directory.path)])
     }
 

@@ -100,7 +100,9 @@ struct PgBackRestTaker: BackupTaker {
         ]
         try await repository.run("backup", options + target.options, environment: target.environment)
         let known: Set<String> = Set(present.map(\.label))
-        let added: [PgBackRestBackup] = try await repository.backups().filter { isOurs($0) && !known.contains($0.label) }
+        let added: [PgBackRestBackup] = try await repository.backups().filter {
+            isOurs($0) && !known.contains($0.label)
+        }
         guard added.count == 1 else {
             let problem: String = "repo\(repository.number) has \(added.count) new backups instead of one"
             throw PortError(.unavailable, "\(problem): make sure that no other host writes to it")
@@ -112,7 +114,10 @@ struct PgBackRestTaker: BackupTaker {
     private func sign(_ label: String, in repository: PgBackRestRepository, as author: BackupAuthor)
         async throws(PortError)
     {
-        let signature: [String] = [Annotation.author.option(author.id), Annotation.epoch.option("\(author.epoch)"), Annotation.takeovers.option("\(author.takeovers)")]
+        let signature: [String] = [
+            Annotation.author.option(author.id), Annotation.epoch.option("\(author.epoch)"),
+            Annotation.takeovers.option("\(author.takeovers)"),
+        ]
         try await repository.run("annotate", ["--set=\(label)"] + signature)
     }
 
@@ -128,7 +133,8 @@ struct PgBackRestTaker: BackupTaker {
         let session: SuperuserSession = try await production.session()
         let path: String = try await PgBackRestSettings.read(for: own).dataDirectory ?? ""
         guard await session.owner.end(of: ["test", path, "-ef", production.files.data]).0 == .exited(0) else {
-            let remedy: String = "set its pg1-path to \(production.files.data), without pg1-host, in a file that \(own.user) can read"
+            let remedy: String =
+                "set its pg1-path to \(production.files.data), without pg1-host, in a file that \(own.user) can read"
             throw PortError(.rejected, "\(own.description) is not of \(production.key): \(remedy)")
         }
         let answer: [String] = try await session.run("SELECT (extract(epoch FROM now()) * 1000)::bigint")
@@ -136,7 +142,9 @@ struct PgBackRestTaker: BackupTaker {
             throw PortError(.unavailable, "\(production.key) has not reported its time")
         }
         return Target(
-            options: ["--pg1-path=\(path)", "--pg1-port=\(session.port)", "--reset-pg1-host", "--reset-pg1-socket-path"],
+            options: [
+                "--pg1-path=\(path)", "--pg1-port=\(session.port)", "--reset-pg1-host", "--reset-pg1-socket-path",
+            ],
             environment: ["PGHOST": session.host],
             now: Timestamp(milliseconds: now)
         )
@@ -155,7 +163,9 @@ struct PgBackRestTaker: BackupTaker {
                 // Only the earlier one reaches every time that this backup does.
                 let earlier: TakenBackup? = there.last { $0.author != nil && $0.start <= start }
                 let later: TakenBackup? = there.first { $0.author != nil && $0.start > start }
-                for case let other? in [earlier, later] { here[index].dependencies += [other.name] + other.dependencies }
+                for case let other? in [earlier, later] {
+                    here[index].dependencies += [other.name] + other.dependencies
+                }
                 if later == nil { here[index].isCopied = false }
             }
             elsewhere += there
@@ -179,7 +189,11 @@ struct PgBackRestTaker: BackupTaker {
         // Retention does not see other jobs' backups, so the newest of ours, which it always keeps, stands in for them.
         let pinned: [String] = all.filter { !isOurs($0) }.flatMap(\.chain)
         return ours.map { (backup: PgBackRestBackup) -> TakenBackup in
-            var entry = TakenBackup(name: name(of: backup.label, in: repository), start: backup.start, author: backup.author)
+            var entry = TakenBackup(
+                name: name(of: backup.label, in: repository),
+                start: backup.start,
+                author: backup.author
+            )
             var needed: [String] = Array(backup.chain.dropLast())
             if backup.label == ours.last?.label { needed += pinned }
             entry.dependencies = needed.map { name(of: $0, in: repository) }
@@ -193,10 +207,15 @@ struct PgBackRestTaker: BackupTaker {
         async throws(PortError)
     {
         var remaining: [PgBackRestBackup] = try await repository.backups()
-        let expired: [PgBackRestBackup] = remaining.filter { isOurs($0) && names.contains(name(of: $0.label, in: repository)) }
+        let expired: [PgBackRestBackup] = remaining.filter {
+            isOurs($0) && names.contains(name(of: $0.label, in: repository))
+        }
         for backup in expired.reversed() {
             if let dependent = remaining.first(where: { $0.chain.dropLast().contains(backup.label) }) {
-                throw PortError(.unavailable, "\(name(of: dependent.label, in: repository)) still depends on \(backup.label)")
+                throw PortError(
+                    .unavailable,
+                    "\(name(of: dependent.label, in: repository)) still depends on \(backup.label)"
+                )
             }
             let choice: [String] = ["--set=\(backup.label)"]
             // pgBackRest deletes the manifest before it stops listing the backup.

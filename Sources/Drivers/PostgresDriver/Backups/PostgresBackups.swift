@@ -183,7 +183,9 @@ package struct PostgresBackups: BackupDriver {
     private var stored: StoredBackups? { source as? StoredBackups }
 
     /// The least disk space that its restore needs. Fetched files are there twice.
-    func space(for backup: Backup) -> Int64 { stored?.store.isLocal == false || configured is TakenDumps ? backup.bytes * 2 : backup.bytes }
+    func space(for backup: Backup) -> Int64 {
+        stored?.store.isLocal == false || configured is TakenDumps ? backup.bytes * 2 : backup.bytes
+    }
 
     /// The disk of production may be what has failed.
     private static let maxControlTime: Duration = .seconds(15)

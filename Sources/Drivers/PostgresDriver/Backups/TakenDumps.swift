@@ -40,7 +40,9 @@ struct TakenDumps: BackupSource {
                 throw error.blamingBackup(inDrill: copy.isTest)
             }
         }
-        return ("\(copy.path)/expanded/\(Self.dumpFile)", backup.hasRoles ? "\(copy.path)/expanded/\(Self.rolesFile)" : nil)
+        return (
+            "\(copy.path)/expanded/\(Self.dumpFile)", backup.hasRoles ? "\(copy.path)/expanded/\(Self.rolesFile)" : nil
+        )
     }
 
     private static func dump(in taken: ResticBackup) -> Backup? {
@@ -74,12 +76,17 @@ struct DumpSource: ResticSource {
     func content() async throws(PortError) -> ResticContent {
         let definition: RestoreDefinition = try backups.requireDefinition()
         // Uncompressed, so that restic stores only what has changed.
-        let dump: Command = try await client("pg_dump", ["--format=custom", "--compress=0", "--lock-wait-timeout=5min"])
+        let dump: Command = try await client(
+            "pg_dump",
+            ["--format=custom", "--compress=0", "--lock-wait-timeout=5min"]
+        )
         var parts: [ResticContent.Part] = [.output(of: dump, named: TakenDumps.dumpFile)]
         if try backups.production() != nil {
-            let script: String = "SELECT \(RoleScript.beginning(overPlaceholders: true).sqlLiteral); \(RoleScript.rolesAndLogins)"
+            let script: String =
+                "SELECT \(RoleScript.beginning(overPlaceholders: true).sqlLiteral); \(RoleScript.rolesAndLogins)"
             var roles: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
-            roles.arguments = ["bash", "-c", #""$@" <<<"$0""#, "SET search_path = pg_catalog, pg_temp; \(script)"] + roles.arguments
+            roles.arguments =
+                ["bash", "-c", #""$@" <<<"$0""#, "SET search_path = pg_catalog, pg_temp; \(script)"] + roles.arguments
             parts.append(.output(of: roles, named: TakenDumps.rolesFile))
         }
         var facts: [String: String] = ["database": definition.queried]
@@ -91,7 +98,10 @@ struct DumpSource: ResticSource {
     private func client(_ program: String, _ arguments: [String]) async throws(PortError) -> Command {
         let definition: RestoreDefinition = try backups.requireDefinition()
         guard let replaced = backups.replaced, let database = definition.database else {
-            throw PortError(.rejected, "backups.\(backups.name).restore: set replaces and database to the source of the dumps")
+            throw PortError(
+                .rejected,
+                "backups.\(backups.name).restore: set replaces and database to the source of the dumps"
+            )
         }
         let words: [String] = ["\(definition.programsPath)/\(program)", "--no-password"] + arguments
         if let session = try await backups.production()?.session() {

@@ -103,7 +103,9 @@ struct DatabaseLoad: Sendable {
         let restore: [String] = ["-w", "--exit-on-error", jobs, destination, directory]
         if target.isHosted {
             try await copy.owner.shell(Self.listing, copy.program("pg_restore"), directory)
-            for list in ["first", "rest"] { try await call("pg_restore", ["--use-list=\(directory)/\(list)"] + restore) }
+            for list in ["first", "rest"] {
+                try await call("pg_restore", ["--use-list=\(directory)/\(list)"] + restore)
+            }
         } else {
             try await call("pg_restore", restore)
         }
@@ -186,19 +188,20 @@ struct DatabaseLoad: Sendable {
         let (limit, revocation): (Int, String) =
             target.isHosted ? (-1, "REVOKE ALL ON DATABASE %1$I FROM PUBLIC;") : (0, "")
         return """
-        SELECT format('CREATE DATABASE %I TEMPLATE template0 CONNECTION LIMIT \(limit) OWNER %s ENCODING %s LC_COLLATE %L LC_CTYPE %L %s %s %s;\(revocation)',
-            \(database.restored.sqlLiteral), CASE WHEN \(target.isHosted && isNew) AND datdba < 16384 THEN 'DEFAULT' ELSE datdba::regrole::text END,
-            encoding, datcollate, datctype,
-            'LOCALE_PROVIDER ' || CASE datlocprovider WHEN 'i' THEN 'icu ICU_LOCALE ' WHEN 'b' THEN 'builtin BUILTIN_LOCALE ' ELSE 'libc' END
-                || coalesce(quote_literal(coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')), ''),
-            'ICU_RULES ' || quote_literal(to_jsonb(d) ->> 'daticurules'), 'TABLESPACE ' || quote_ident(\(tablespace?.sqlLiteral ?? "NULL")))
-        FROM pg_database d WHERE datname = \(database.live.sqlLiteral)
-        """
+            SELECT format('CREATE DATABASE %I TEMPLATE template0 CONNECTION LIMIT \(limit) OWNER %s ENCODING %s LC_COLLATE %L LC_CTYPE %L %s %s %s;\(revocation)',
+                \(database.restored.sqlLiteral), CASE WHEN \(target.isHosted && isNew) AND datdba < 16384 THEN 'DEFAULT' ELSE datdba::regrole::text END,
+                encoding, datcollate, datctype,
+                'LOCALE_PROVIDER ' || CASE datlocprovider WHEN 'i' THEN 'icu ICU_LOCALE ' WHEN 'b' THEN 'builtin BUILTIN_LOCALE ' ELSE 'libc' END
+                    || coalesce(quote_literal(coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')), ''),
+                'ICU_RULES ' || quote_literal(to_jsonb(d) ->> 'daticurules'), 'TABLESPACE ' || quote_ident(\(tablespace?.sqlLiteral ?? "NULL")))
+            FROM pg_database d WHERE datname = \(database.live.sqlLiteral)
+            """
     }
 
     private func closing(of database: Names) -> String {
         let grant: String = target.isHosted ? "GRANT CONNECT, TEMPORARY ON DATABASE %1$I TO PUBLIC;" : ""
-        return "SELECT format('ALTER DATABASE %I ALLOW_CONNECTIONS false CONNECTION LIMIT -1;\(grant)', \(database.restored.sqlLiteral));"
+        return
+            "SELECT format('ALTER DATABASE %I ALLOW_CONNECTIONS false CONNECTION LIMIT -1;\(grant)', \(database.restored.sqlLiteral));"
     }
 
     /// For a database of the same name in another server.

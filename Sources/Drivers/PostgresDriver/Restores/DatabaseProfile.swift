@@ -81,7 +81,8 @@ struct DatabaseProfile: Sendable {
         let isInTime: String = isProduction ? "now() < to_timestamp(\(deadline.milliseconds / 1000))" : "true"
         // Only a superuser may silence the log. Any other role must not count just the rows that a policy shows it.
         let settings: String =
-            session.isHosted ? "SET row_security = off;" : "SET log_min_error_statement = panic; SET log_statement = none;"
+            session.isHosted
+            ? "SET row_security = off;" : "SET log_min_error_statement = panic; SET log_statement = none;"
         // On a hosted server, an ordinary role may have the name of the copy's superuser.
         let roles: String =
             "SELECT oid FROM pg_roles WHERE oid >= 16384 AND NOT rolsuper AND rolname <> \(session.superuser.sqlLiteral)"

@@ -73,7 +73,10 @@ struct HostedServer: SwitchDestination {
         let start: Instant = SystemTime().instant
         do throws(PortError) { return try await live.texts(query) } catch {
             let isLate: Bool = SystemTime().instant - start >= limit
-            throw PortError(isLate ? .unavailable : error.code, "\(definition.owner) cannot query \(key): \(error.message)")
+            throw PortError(
+                isLate ? .unavailable : error.code,
+                "\(definition.owner) cannot query \(key): \(error.message)"
+            )
         }
     }
 

@@ -312,7 +312,9 @@ extension PostgresBackups: Restorer {
         guard replaced?.definition.server != nil else {
             if definition?.scratch == nil { try await requireScratch() }
             let unused: CopyDirectory = try directory(beside: nil, context)
-            if let change = try hostedSwitch(to: copy, context), try change.hasBegun { return try await change.discard() }
+            if let change = try hostedSwitch(to: copy, context), try change.hasBegun {
+                return try await change.discard()
+            }
             if copy == nil, try ServerFiles.pathExists(unused.switchMark) { return }
             try context.beginDeletion()
             return try await unused.remove()
@@ -361,7 +363,9 @@ extension PostgresBackups: Restorer {
 
     /// `nil` unless it is the copy of a dump, for a hosted server.
     private func hostedSwitch(to restored: RestoredCopy?, _ context: StepContext) throws(PortError) -> DatabaseSwitch? {
-        guard let remote = hosted(within: CommandLimits.day), let token = restored?.details[Detail.token] else { return nil }
+        guard let remote = hosted(within: CommandLimits.day), let token = restored?.details[Detail.token] else {
+            return nil
+        }
         return DatabaseSwitch(copy: try directory(beside: nil, context), server: remote, token: token, context: context)
     }
 
@@ -375,7 +379,9 @@ extension PostgresBackups: Restorer {
         let copy = try directory(beside: server, context)
         return (
             DirectorySwitch(copy: copy, server: server, identity: restored?.details[Detail.identity]),
-            restored?.details[Detail.token].map { DatabaseSwitch(copy: copy, server: server, token: $0, context: context) }
+            restored?.details[Detail.token].map {
+                DatabaseSwitch(copy: copy, server: server, token: $0, context: context)
+            }
         )
     }
 }

@@ -194,7 +194,10 @@ struct RestoredAccess: Sendable {
 }
 
 extension RestoredAccess.State.Kind {
-    init(_ backup: Backup) { self = backup.dump.map { $0.format == .cluster || backup.hasRoles ? .clusterDump : .databaseDump } ?? .baseBackup }
+    init(_ backup: Backup) {
+        self =
+            backup.dump.map { $0.format == .cluster || backup.hasRoles ? .clusterDump : .databaseDump } ?? .baseBackup
+    }
 }
 
 extension SuperuserSession {

@@ -79,7 +79,8 @@ struct OwnerPrograms: Sendable {
     func command(_ arguments: [String], environment: [String: String] = [:], input: String = "") -> Command {
         Command(
             Command.withoutSecrets + Command.endingWithThis + arguments,
-            environment: environment.merging(variables) { own, _ in own }.merging(Command.plainLocale) { own, _ in own },
+            environment: environment.merging(variables) { own, _ in own }.merging(Command.plainLocale) { own, _ in own
+            },
             user: user,
             input: input
         )

@@ -10,7 +10,11 @@ extension Agenda {
     private static let reason: String = "started by the schedule"
 
     /// Like `holdfast status`, it works on a copy of the journal. It runs no checks.
-    static func read(_ paths: StandalonePaths, opening open: @escaping StandaloneEngine.Open, in environment: CommandEnvironment)
+    static func read(
+        _ paths: StandalonePaths,
+        opening open: @escaping StandaloneEngine.Open,
+        in environment: CommandEnvironment
+    )
         async throws(CommandFailure) -> Agenda
     {
         let status: StatusCommand
@@ -67,7 +71,8 @@ extension Agenda {
 extension Plan {
     /// Whether the drill needs no operator, and is known to leave production as it is (safety contract, 3.8).
     func runsUnattended(_ drill: Drill) -> Bool {
-        guard drill.approval != true, drill.rehearses == nil, let drilled = scenario(drill.scenario), !drilled.movesRegion
+        guard drill.approval != true, drill.rehearses == nil, let drilled = scenario(drill.scenario),
+            !drilled.movesRegion
         else { return false }
         let actions: [Action] = drilled.runbook.map(\.action) + drilled.runbook.compactMap(\.compensation)
         return actions.allSatisfy { $0.sparesProduction && $0.uses.kind != .approval }

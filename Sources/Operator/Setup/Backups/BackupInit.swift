@@ -27,7 +27,10 @@ struct BackupInit {
         let found: FoundDatabase = try await FoundDatabase.find(for: command, on: host)
         let outline: BackupOutline = try BackupOutline(command, found)
         guard !TextFile.exists(outline.paths.moved) else {
-            throw CommandFailure(.refused, "a cluster has taken over \(outline.application); set up backups in its agent.yaml")
+            throw CommandFailure(
+                .refused,
+                "a cluster has taken over \(outline.application); set up backups in its agent.yaml"
+            )
         }
         let files: [BackupOutline.File] = try outline.files(for: repository, variables: environment.variables)
         for file in files where TextFile.exists(file.path) && (try? TextFile.read(file.path)) != file.text {
@@ -57,10 +60,13 @@ struct BackupInit {
     }
 
     private func create(_ path: String, _ text: String) throws(CommandFailure) {
-        try CommandFailure.wrapping { () throws(CryptographyError) in try PEMFile.create(path, text, access: .ownerOnly) }
+        try CommandFailure.wrapping { () throws(CryptographyError) in try PEMFile.create(path, text, access: .ownerOnly)
+        }
     }
 
-    private func prepare(_ outline: BackupOutline, _ found: FoundDatabase, on host: any StandaloneHost) async throws(CommandFailure) {
+    private func prepare(_ outline: BackupOutline, _ found: FoundDatabase, on host: any StandaloneHost)
+        async throws(CommandFailure)
+    {
         guard let plan = PlanFile().parse(text: outline.planText, fileName: outline.paths.plan).plan else {
             throw CommandFailure(.failed, "these options give an invalid plan; check --application and --alerts")
         }
@@ -70,7 +76,8 @@ struct BackupInit {
         for role in change["role"] { progress("created the PostgreSQL role \(role), a member of pg_monitor") }
     }
 
-    private func take(_ set: String, _ outline: BackupOutline, on host: any StandaloneHost) async throws(CommandFailure) {
+    private func take(_ set: String, _ outline: BackupOutline, on host: any StandaloneHost) async throws(CommandFailure)
+    {
         progress("taking the backup \(set)")
         // The timer will not have this shell's variables either.
         var words: [String] = ["env", "-i"]
@@ -82,16 +89,19 @@ struct BackupInit {
         let answer: HostAnswer = await host.run(words, input: "")
         guard !answer.hasSucceeded else { return }
         let reason: String = answer.lines.suffix(5).joined(separator: "\n")
-        let remedy: String = "correct that, and run this command again; it uses the password in \(outline.path("password"))"
+        let remedy: String =
+            "correct that, and run this command again; it uses the password in \(outline.path("password"))"
         throw CommandFailure(.failed, "the backup \(set) failed:\n\(reason)\n\(remedy)")
     }
 
     private func progress(_ text: String) { if command.output.output == .text { environment.print(StyledText(text)) } }
 
-    private func report(_ outline: BackupOutline, _ found: FoundDatabase, keeping kept: [String]) throws(CommandFailure) {
+    private func report(_ outline: BackupOutline, _ found: FoundDatabase, keeping kept: [String]) throws(CommandFailure)
+    {
         let plan: String = command.dir == nil ? outline.paths.planName : ShellText.word(outline.paths.plan)
         let next: [String] = ["holdfast drill run \(plan) \(BackupOutline.drill)", "holdfast schedule install \(plan)"]
-        var warnings: [String] = found.engine == nil ? ["no running database was found, so only files are backed up"] : []
+        var warnings: [String] =
+            found.engine == nil ? ["no running database was found, so only files are backed up"] : []
         let others: [String] = found.databases.filter { $0 != outline.database }
         if outline.database != nil, !others.isEmpty {
             warnings.append("these databases are not backed up: \(others.joined(separator: ", "))")
@@ -107,7 +117,13 @@ struct BackupInit {
         lines += kept.map { StyledText("  \($0)") }
         lines.append(StyledText("Next, test a restore, then schedule a backup every \(outline.every.text):"))
         lines += next.map { StyledText("  \($0)", .strong) }
-        let view: Report = Report(plan: outline.paths.plan, backups: outline.sets, keep: kept, next: next, warnings: warnings)
+        let view: Report = Report(
+            plan: outline.paths.plan,
+            backups: outline.sets,
+            keep: kept,
+            next: next,
+            warnings: warnings
+        )
         try command.output.show(view, in: environment, as: lines)
         if command.output.output == .text { warnings.forEach(environment.warn) }
     }

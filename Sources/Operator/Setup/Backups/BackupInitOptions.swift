@@ -5,13 +5,28 @@ import FoundationEssentials
 
 /// The options of `holdfast init --repository`. It shares others with the setup of a cluster.
 struct BackupInitOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("Set up backups of this server into a restic repository, without a cluster.", valueName: "location"))
+    @Option(
+        help: ArgumentHelp(
+            "Set up backups of this server into a restic repository, without a cluster.",
+            valueName: "location"
+        )
+    )
     var repository: String?
 
-    @Option(help: ArgumentHelp("With --repository: how much data you can afford to lose; by default 15m.", valueName: "duration"))
+    @Option(
+        help: ArgumentHelp(
+            "With --repository: how much data you can afford to lose; by default 15m.",
+            valueName: "duration"
+        )
+    )
     var rpo: DurationArgument?
 
-    @Option(help: ArgumentHelp("With --repository: the connection string of a hosted PostgreSQL database.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp(
+            "With --repository: the connection string of a hosted PostgreSQL database.",
+            valueName: "file"
+        )
+    )
     var dsnFile: String?
 
     @Flag(name: [.long, .customLong("mariadb")], help: "With --repository: back up this host's MariaDB or MySQL.")

@@ -68,14 +68,20 @@ struct BackupOutline {
         return found.databases.first
     }
 
-    private static func directories(_ given: [String], outside own: String) throws(CommandFailure) -> [(name: String, path: String)] {
+    private static func directories(_ given: [String], outside own: String) throws(CommandFailure) -> [(
+        name: String, path: String
+    )] {
         var result: [(name: String, path: String)] = []
         for path in given.map(\.asAbsolutePath) {
             guard TextFile.exists("\(path)/.") else { throw CommandFailure(.usage, "--files: \(path) is no directory") }
             guard !"\(own)/".hasPrefix("\(path)/") else {
-                throw CommandFailure(.usage, "--files: a restore of \(path) would replace the plan; choose another --dir")
+                throw CommandFailure(
+                    .usage,
+                    "--files: a restore of \(path) would replace the plan; choose another --dir"
+                )
             }
-            guard !result.contains(where: { "\(path)/".hasPrefix("\($0.path)/") || $0.path.hasPrefix("\(path)/") }) else {
+            guard !result.contains(where: { "\(path)/".hasPrefix("\($0.path)/") || $0.path.hasPrefix("\(path)/") })
+            else {
                 throw CommandFailure(.usage, "--files: \(path) overlaps another directory; name only the outer one")
             }
             result.append((name: result.isEmpty ? "files" : "files-\(result.count + 1)", path: path))
@@ -110,7 +116,9 @@ extension BackupOutline {
         if options.dsnFile == nil, let login = found["login"].first {
             files.append(File(path: path("dsn"), text: "\(login)\n"))
         }
-        var restic: [String] = ["restic:", "  repository: \(quoted(repository))", "  password_file: \(application).password"]
+        var restic: [String] = [
+            "restic:", "  repository: \(quoted(repository))", "  password_file: \(application).password",
+        ]
         if !environment.isEmpty { restic.append("  environment: \(mapping(environment))") }
         files.append(File(path: paths.commands, text: commands(restic).joined(separator: "\n") + "\n"))
         return files + [File(path: paths.plan, text: planText)]
@@ -119,12 +127,15 @@ extension BackupOutline {
     var planText: String {
         var lines: [String] = [
             "version: 1", "application: \(quoted(application.rawValue))",
-            "objectives: {rto: 1h, rpo: \(options.objective.text)}", "regions:", "  \(Self.region): {role: active}", "checks:",
+            "objectives: {rto: 1h, rpo: \(options.objective.text)}", "regions:", "  \(Self.region): {role: active}",
+            "checks:",
         ]
         lines += sets.map { "  backup-\($0): {uses: backup, with: {backup: \($0)}}" }
         lines += ["scenarios:", "  restore-test:", "    runbook:"]
         lines += sets.map { step("test", of: $0) }
-        lines += ["  restore:", "    inputs:", #"      to: {description: "a time, a backup or latest", default: latest}"#]
+        lines += [
+            "  restore:", "    inputs:", #"      to: {description: "a time, a backup or latest", default: latest}"#,
+        ]
         if sets.count > 1, options.objective > .seconds(3600) { lines.append("    skew: \(options.objective.text)") }
         lines.append("    runbook:")
         lines += sets.map { step("restore", of: $0, with: #", to: "{{inputs.to}}""#) }

@@ -32,7 +32,9 @@ struct FoundDatabase {
         return FoundDatabase(lines: answer.lines)
     }
 
-    static func find(for command: InitCommand, on host: any StandaloneHost) async throws(CommandFailure) -> FoundDatabase {
+    static func find(for command: InitCommand, on host: any StandaloneHost) async throws(CommandFailure)
+        -> FoundDatabase
+    {
         let options: BackupInitOptions = command.backups
         if let server = command.answers.settings.postgres {
             let isCluster: Bool = server.wholeMatch(of: #/[0-9]+(/[^/]+)?/#) != nil

@@ -28,7 +28,12 @@ struct KubernetesOptions: ParsableArguments {
     )
     var cnpg: [String] = []
 
-    @Option(help: ArgumentHelp("With --cnpg: the application's database; by default app. With --repository: the one to back up.", valueName: "name"))
+    @Option(
+        help: ArgumentHelp(
+            "With --cnpg: the application's database; by default app. With --repository: the one to back up.",
+            valueName: "name"
+        )
+    )
     var database: String?
 
     @Flag(help: "With --kubernetes: the application stores nothing, so it may run in two regions at once.")

@@ -11,7 +11,10 @@ struct DrillProcess: Sendable {
     func run(_ arguments: [String]) async -> HostAnswer? {
         guard let lock = try? FileLock.take(runningFile, .exclusive, within: .milliseconds(100)) else { return nil }
         defer { lock.release() }
-        let command: Command = Command(["setpriv", "--pdeathsig", "TERM", "--"] + arguments, environment: [Self.mark: "1"])
+        let command: Command = Command(
+            ["setpriv", "--pdeathsig", "TERM", "--"] + arguments,
+            environment: [Self.mark: "1"]
+        )
         return await withTaskGroup(of: HostAnswer?.self, returning: HostAnswer?.self) { group in
             group.addTask { await command.answer(within: CommandLimits.day, grace: Self.grace) }
             group.addTask {

@@ -191,7 +191,12 @@ actor StandaloneScheduler {
         if record.problems.remove(subject) != nil { queue(.resolved, subject, predicate, "") }
     }
 
-    private func queue(_ severity: Domain.Notification.Severity, _ subject: String, _ predicate: String, _ reason: String) {
+    private func queue(
+        _ severity: Domain.Notification.Severity,
+        _ subject: String,
+        _ predicate: String,
+        _ reason: String
+    ) {
         let notification: Domain.Notification = Domain.Notification(
             deduplicationKey: "\(plan.application)/\(subject.escaping([" ": "/"]))",
             severity: severity,
@@ -214,7 +219,10 @@ actor StandaloneScheduler {
             guard record.undelivered.first(where: { $0.channel == delivery.channel }) == delivery else { continue }
             do throws(PortError) {
                 if let channel = plan.communications.staffChannels.first(where: { $0.id == delivery.channel }) {
-                    let notifiers: ChannelNotifierFactory = ChannelNotifierFactory(time: environment.time, logger: Logger(label: "holdfast"))
+                    let notifiers: ChannelNotifierFactory = ChannelNotifierFactory(
+                        time: environment.time,
+                        logger: Logger(label: "holdfast")
+                    )
                     try await notifiers.notifier(for: channel).deliver(delivery.notification)
                 }
                 record.undelivered.removeAll { $0 == delivery }

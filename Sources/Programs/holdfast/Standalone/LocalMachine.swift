@@ -52,14 +52,20 @@ struct LocalMachine: StandaloneHost {
 extension Command {
     /// Runs it, and stops it if the task is cancelled.
     func answer(within limit: Duration, grace: Duration = .zero) async -> HostAnswer {
-        let limits: CommandLimits = CommandLimits(timeout: limit, grace: grace, starting: CommandLimits.slowStartTimeout)
+        let limits: CommandLimits = CommandLimits(
+            timeout: limit,
+            grace: grace,
+            starting: CommandLimits.slowStartTimeout
+        )
         let process: CommandRun = CommandRun(self, limits: limits)
         let tail: OutputTail = OutputTail(size: 4 * HostAnswer.maxScriptSize)
         let end: CommandEnd = await withTaskCancellationHandler(
             operation: { await process.run(output: { tail.append($0) }) },
             onCancel: process.stop
         )
-        let lines: [String] = tail.written.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
+        let lines: [String] = tail.written.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(
+            String.init
+        )
         let output: ArraySlice<String> = lines.last == "" ? lines.dropLast() : lines[...]
         return HostAnswer(hasSucceeded: end == .exited(0), lines: output.isEmpty ? [end.summary] : Array(output))
     }

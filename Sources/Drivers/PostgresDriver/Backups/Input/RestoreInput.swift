@@ -43,7 +43,14 @@ struct RestoreInput: Sendable {
         }
         if let dump = backup.dump, let taken = source as? TakenDumps {
             let (file, roles): (String, String?) = try await taken.fetch(backup, into: copy)
-            return DumpLoad(backup: backup, dump: dump, file: file, copy: copy, skipsBrokenViews: isChosenByName, roles: roles)
+            return DumpLoad(
+                backup: backup,
+                dump: dump,
+                file: file,
+                copy: copy,
+                skipsBrokenViews: isChosenByName,
+                roles: roles
+            )
         }
         guard var dump = backup.dump, let stored = source as? StoredBackups else {
             throw PortError(.rejected, "\(backup.name) is neither a base backup nor a dump")

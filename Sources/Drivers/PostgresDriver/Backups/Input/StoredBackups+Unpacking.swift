@@ -163,10 +163,20 @@ extension CopyDirectory {
     /// Only the source, which the agent's user runs, gets the variables.
     func pipe(from source: String, environment: [String: String] = [:], into sink: String) async throws(PortError) {
         let command: Command = try enclosed.command(Self.bash + [sink])
-        try await Self.runAsAgent(#"\#(source) | "$@""#, Restic.hiding(environment) + command.arguments, named: "reading the backup", environment)
+        try await Self.runAsAgent(
+            #"\#(source) | "$@""#,
+            Restic.hiding(environment) + command.arguments,
+            named: "reading the backup",
+            environment
+        )
     }
 
-    fileprivate static func runAsAgent(_ script: String, _ arguments: [String], named name: String, _ environment: [String: String] = [:])
+    fileprivate static func runAsAgent(
+        _ script: String,
+        _ arguments: [String],
+        named name: String,
+        _ environment: [String: String] = [:]
+    )
         async throws(PortError)
     {
         let command = Command(
