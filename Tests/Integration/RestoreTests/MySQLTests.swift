@@ -39,6 +39,10 @@ struct MySQLTests {
 
             try await host.succeed("restore --copy a")
             try await sql("UPDATE kept SET value = 'bad'; DROP EVENT expire; INSERT blog.posts VALUES (1)", on: host)
+            try await sql(
+                "CREATE TABLE gone (id int); CREATE VIEW broken AS SELECT id FROM gone; DROP TABLE gone",
+                on: host
+            )
             while try await host.crash("switch --copy a") {}
             #expect(try await sql(Self.summary, on: host) == "good 7 1 1 1 1")
             try await sql("INSERT blog.posts VALUES (2)", on: host)

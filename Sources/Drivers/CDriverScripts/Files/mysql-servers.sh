@@ -164,7 +164,8 @@ create_copy() {
 }
 
 # The client would print a failed statement, with its data.
-load() { bash -o pipefail -c "$1" | session copy "${@:2}" 2>&1 >/dev/null | sed -n '/^ERROR/p'; }
+errors_of() { "$@" 2>&1 >/dev/null | sed -n '/^ERROR/p'; }
+load() { bash -o pipefail -c "$1" | errors_of session copy "${@:2}"; }
 
 # load_server READER VERSION
 load_server() {
@@ -278,17 +279,18 @@ dump_tables() {
     [ -z "$list" ] || dump "$1" --skip-triggers --skip-add-locks -- "$database" "${tables[@]}"
 }
 
-# A view whose table is gone has an error as its comment, and can be neither dumped nor created.
+# A view whose table is gone has no columns, and can be neither dumped nor created.
 dump_objects() {
     dump "$1" --no-data --no-create-info --skip-triggers --routines -- "$database"
-    dump_tables "$1" "table_type = 'VIEW' AND table_comment = 'VIEW'"
+    dump_tables "$1" "table_type = 'VIEW' AND CAST(table_name AS BINARY) IN
+        (SELECT table_name FROM information_schema.columns WHERE table_schema = $own)"
     dump "$1" --no-data --no-create-info --triggers --events -- "$database"
 }
 
 # Dropping a routine revokes its grants, and loading one may change the database's collation.
 dump_settings() {
     echo "ALTER DATABASE $name COLLATE $(collation "$target"); USE mysql;"
-    dump "$target" --no-create-info --skip-triggers --skip-add-locks --replace --where="db = $own" mysql procs_priv
+    dump "$target" --no-create-info --skip-triggers --skip-add-locks --insert-ignore --where="db = $own" mysql procs_priv
     echo 'FLUSH PRIVILEGES;'
 }
 
@@ -325,6 +327,12 @@ require_independence() {
     [ -z "$other" ] || fail "$other has a foreign key into $database; drop it, or restore a dump of the whole server"
 }
 
+# sequences SERVER PARTS CONDITION: prints a statement for each.
+sequences() {
+    sql "$1" "SELECT CONCAT($2) FROM (SELECT CONCAT($(quoted table_schema), '.', $(quoted table_name)) AS path
+        FROM information_schema.tables WHERE table_schema = $own AND table_type = 'SEQUENCE' AND $3) s" --raw
+}
+
 # Loads the copy's tables beside the original.
 stage() {
     open_switch "$@"
@@ -339,7 +347,10 @@ stage() {
     sql "$target" "CREATE DATABASE IF NOT EXISTS ${prefix}_original"
     change <<<"CREATE TABLE IF NOT EXISTS $marker (id int PRIMARY KEY); DROP DATABASE IF EXISTS ${prefix}_copy;
         CREATE DATABASE ${prefix}_copy COLLATE $(collation copy); CREATE DATABASE IF NOT EXISTS $name COLLATE $(collation copy)"
-    { echo "USE ${prefix}_copy;"; dump_tables copy "table_type <> 'VIEW'"; echo 'FLUSH LOCAL ENGINE LOGS;'; } | change
+    # A column's default names its sequence with the database, and production may have lost that sequence.
+    sequences copy "'CREATE SEQUENCE IF NOT EXISTS ', path, ' COMMENT ''$prefix'';'" true | change
+    { echo "USE ${prefix}_copy;"; dump_tables copy "table_type <> 'VIEW'"; echo 'FLUSH LOCAL ENGINE LOGS;'; } | errors_of change
+    sequences "$target" "'DROP SEQUENCE ', path, ';'" "table_comment = '$prefix'" | change
     save staged true
 }
 
