@@ -15,12 +15,12 @@ import Testing
     private let site: RestoreSite
 
     init() throws {
-        site = try RestoreSite(settings: ["archive_command": #"'sh "$PWD.backups/archive-wal" %p'"#])
+        site = try RestoreSite(settings: ["archive_command": #"'sh "$PWD.backups/pgbackrest-push" %p'"#])
         let source: String = #filePath
         let root: String = source.components(separatedBy: "/Tests/Integration/")[0]
         let script: String = #"""
             printf '%s\n' "$1" | sed -n '/^#!/,/^exit/p' |
-                sed "s|/etc/pgbackrest/conf.d|$PWD|; s|/var/spool/pgbackrest|$PWD/spool|g" >archive-wal
+                sed "s|/etc/pgbackrest/conf.d|$PWD|; s|/var/spool/pgbackrest|$PWD/spool|g" >pgbackrest-push
             common='[global] log-level-file=off compress-type=lz4'
             printf '%s\n' '[main]' "pg1-path=$PGDATA" $common start-fast=y "lock-path=$PWD/lock" >all.conf
             for repo in repo1 repo2; do
