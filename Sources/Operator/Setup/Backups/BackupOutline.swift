@@ -159,7 +159,8 @@ extension BackupOutline {
 
     private func hook(_ verb: String, needs: [String]) -> [String] {
         guard !units.isEmpty else { return [] }
-        return ["      - {id: \(verb), uses: hook, with: {hook: \(verb)}, needs: [\(needs.joined(separator: ", "))]}"]
+        let order: String = "needs: [\(needs.joined(separator: ", "))]"
+        return ["      - {id: \(verb), uses: hook, with: {hook: \(verb)}, timeout: 10m, \(order)}"]
     }
 
     private func commands(_ restic: [String]) -> [String] {

@@ -47,6 +47,8 @@ def set_up(laptop):
     laptop.type(f"{init} /var/backups/other --allow-local").must_be(REFUSED, "other contents")
     expect(laptop.read("shop.password") == password, "the password is kept")
     expect(laptop.file("shop.password").stat().st_mode & 0o077 == 0, "the password is private")
+    # The default is in /var/tmp, which other tests share.
+    edit(laptop, "shop.commands.yaml", "restore: {", "restore: {scratch: /var/lib/postgresql, ")
     laptop.type(TICK).must_be(DONE, "shop-1 passed")
     idle = laptop.type(TICK).must_be(DONE)
     expect(idle.text + idle.error == "", "it is silent when nothing is due")
@@ -86,8 +88,9 @@ drills:
             taken = laptop.read("log").count("took main")
             wait_for("a backup during the drill", lambda: laptop.read("log").count("took main") > taken)
             edit(laptop, "shop.commands.yaml", "every: 10s", "every: 10m")
+            before = laptop.do("date -u +%FT%TZ").strip()
             server.sql("UPDATE orders SET id = 0", "shop")
-            laptop.type("holdfast run shop.yaml restore").must_be(DONE, "a scheduled drill was running")
+            laptop.type(f"holdfast run shop.yaml restore --input to={before}").must_be(DONE, "a scheduled drill was running")
             expect(server.sql("SELECT max(id) FROM orders", "shop") == "1000", "the data is restored")
             tick.wait(programs.DEADLINE)
         finally:
