@@ -46,7 +46,11 @@ package struct YAMLSyntaxError: Error, Hashable {
         let keys = places.map(\.key).joined(separator: ", ")
         // A second item of a list repeats the keys of the first.
         if places.count > 1, let next = places.map({ $0.value[1] }).min() {
-            self.init(.repeatedKey, at: next, "\(keys) are here more than once; write a - where the next item begins")
+            self.init(
+                .repeatedKey,
+                at: next,
+                "\(keys) are here more than once; merge them, or in a list, start the next item with -"
+            )
         } else {
             let others = places[0].value.dropFirst().map { "\($0.line)" }.joined(separator: ", ")
             let message = "\(keys) is here more than once, also in line \(others); keep one"

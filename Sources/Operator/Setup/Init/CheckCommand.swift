@@ -35,7 +35,7 @@ struct CheckCommand: RunnableCommand {
         guard setUp.isRemoved != true else {
             throw CommandFailure(
                 .usage,
-                "the first application, \(setUp.application), was removed: run holdfast ready instead"
+                "check covers only the first set-up of \(setUp.application), which was removed: run holdfast ready instead"
             )
         }
         let survey = try await Survey(of: setUp, in: directory, environment)
