@@ -25,6 +25,13 @@ struct HostedServer: SwitchDestination {
     func session() async throws(PortError) -> SuperuserSession {
         let text: String = try configured.place()
         let login: ConnectionString = try await rejecting(key) { try ConnectionString(text) }
+        let accepted: [ConnectionString] = ([database] + Self.maintenanceDatabases).map { login.using(database: $0) }
+        guard accepted.contains(login) || !login.withoutSecrets.contains("dbname=") else {
+            throw PortError(
+                .rejected,
+                "\(key) connects to another database than \(database): correct it, or restore.database"
+            )
+        }
         var refusals: [String] = []
         for other in Self.maintenanceDatabases where other != database {
             let place: String = login.using(database: other).text

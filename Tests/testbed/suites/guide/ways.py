@@ -148,6 +148,8 @@ NOT_RUN = {
     "holdfast console shop.yaml": STANDALONE,
     "holdfast drill run shop.yaml": STANDALONE,
     "holdfast executions abort shop-3 --plan": STANDALONE,
+    "holdfast init --repository": STANDALONE,
+    "holdfast schedule": STANDALONE,
     "holdfast ready shop.yaml": STANDALONE,
     "holdfast recovery-points shop.yaml": STANDALONE,
     "holdfast run shop.yaml": STANDALONE,
