@@ -117,7 +117,7 @@ import Testing
         ("a: {b: \u{201C}{c}\u{201D}}\n", "1:8: error: not YAML: \u{201C} is a typographic quotation mark"),
         ("a:\n  b: 1\n \u{A0}c: 2\n", "3:2: error: not YAML: there is a no-break space"),
         ("a:\n  - b: 1\n  -c: 2\n", "3:3: error: not YAML: write a space after the -"),
-        ("a:\n- b: 1\n  c: 2\n  b: 3\n  c: 4\n", "4:3: error: b, c are here more than once; write a - where"),
+        ("a:\n- b: 1\n  c: 2\n  b: 3\n  c: 4\n", "4:3: error: b, c are here more than once; merge them, or"),
         ("a: 'it's'\n", "1:8: error: not YAML: the value ends before this"),
         ("a: 1\nb:\n  a: 2\n# a\na: 3\n", "1:1: error: a is here more than once, also in line 5; keep one"),
         ("a: 1\nb: é\u{7}\n", "2:5: error: not YAML: control characters are not allowed"),
