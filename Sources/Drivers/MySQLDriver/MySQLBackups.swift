@@ -77,7 +77,7 @@ package struct MySQLBackups: BackupDriver {
             return "the server on \(data) has no socket at \(mysql.socketPath); set \(servers.setting).socket"
         }
         do throws(PortError) {
-            if try await servers.state() == .up, try await servers.isReplica() {
+            if try await servers.state() != .down, try await servers.isReplica() {
                 return
                     "the server at \(mysql.socketPath) is a replica; restore on the primary, or run RESET REPLICA ALL"
             }
@@ -190,7 +190,7 @@ package struct MySQLBackups: BackupDriver {
         }
         var staged: DatabaseExchange?
         if places.kept.exists, !context.isTest { staged = exchange(servers, details) as? DatabaseExchange }
-        if staged != nil { try await servers.requireProduction() }
+        try await staged?.requireSettled()
         try context.beginDeletion()
         try await staged?.dropKeptTables()
         for directory in all { try await directory.remove() }

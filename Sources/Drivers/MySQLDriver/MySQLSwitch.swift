@@ -39,10 +39,9 @@ struct ServerExchange: MySQLSwitch {
             guard let defect = Command(words).defect(in: environment) else { continue }
             throw PortError(.rejected, "\(defect); set stop and start in \(setting)")
         }
-        guard try await servers.state() == .up else { return }
+        if try await servers.state() == .refusesLogin { try await servers.requireProduction() }
         guard let obstacle = try await servers.ask("directory_obstacles").first?.first else { return }
-        let problem: String = "with \(obstacle), the server has state outside \(data)"
-        throw PortError(.rejected, "\(problem); change that, or restore a dump of one database")
+        throw PortError(.rejected, "\(obstacle); change that, or restore a dump of one database")
     }
 
     func doubts(_ request: RestoreRequest) async throws(PortError) -> [String] {
@@ -69,8 +68,12 @@ struct ServerExchange: MySQLSwitch {
             try await servers.run(["stop_copy", "TERM"])
         }
         try await context.mutate { () async throws(PortError) in
+            let wasRunning: Bool = data.hasRunningServer == true
             if isPending { try await stop() }
-            try await places.switchOver(to: identity)
+            do throws(PortError) { try await places.switchOver(to: identity) } catch {
+                if wasRunning { await restartAfterFailure(context) }
+                throw error
+            }
         }
         try await start(context)
         return places.kept.path
@@ -78,9 +81,13 @@ struct ServerExchange: MySQLSwitch {
 
     func undo(_ context: StepContext) async throws(PortError) -> String {
         let kept: Directory? = try await context.mutate { () async throws(PortError) -> Directory? in
+            let wasRunning: Bool = data.hasRunningServer == true
             // Without the original, the undo is refused, and the server keeps running.
             if data.identity == identity, servers.places.kept.identity != nil { try await stop() }
-            return try await servers.places.undoSwitch(to: identity)
+            do throws(PortError) { return try await servers.places.undoSwitch(to: identity) } catch {
+                if wasRunning { await restartAfterFailure(context) }
+                throw error
+            }
         }
         // A new region had no server.
         if data.hasContent { try await start(context) }
@@ -103,6 +110,14 @@ struct ServerExchange: MySQLSwitch {
         try? await run(servers.definition.startCommand, as: "start")
         let remedy: String = "it must stop that server, and wait until it has ended"
         throw PortError(.rejected, "a server still uses \(data) after \(servers.setting).stop; \(remedy)")
+    }
+
+    /// An exchange is atomic, so the data directory is complete even if it has failed.
+    private func restartAfterFailure(_ context: StepContext) async {
+        guard data.hasRunningServer == false else { return }
+        do throws(PortError) { try await run(servers.definition.startCommand, as: "start") } catch {
+            context.print("warning: the server is still stopped: \(error.message)")
+        }
     }
 
     private func start(_ context: StepContext) async throws(PortError) {
@@ -128,8 +143,12 @@ struct DatabaseExchange: MySQLSwitch {
     let identity: String
 
     func preflight() async throws(PortError) {
+        if let database = servers.database, database != servers.definition.database {
+            let remedy: String = "to replace it, name it in \(servers.setting).database"
+            throw PortError(.rejected, "the dump is of the database \(database); \(remedy)")
+        }
         try await servers.requireProduction()
-        try await servers.ask("require_independence", "production")
+        try await servers.ask("require_switchable")
     }
 
     func doubts(_ request: RestoreRequest) async throws(PortError) -> [String] {
@@ -159,6 +178,12 @@ struct DatabaseExchange: MySQLSwitch {
         try await activate("original", context)
         let places: DirectorySwitch = servers.places
         return places.kept.exists ? "database \(prefix)_copy and \(places.kept)" : places.restored.path
+    }
+
+    /// Fails while the kept directory has views or stored programs that production may lack.
+    func requireSettled() async throws(PortError) {
+        try await servers.requireProduction()
+        try await servers.run(call("require_settled", on: .production))
     }
 
     func dropKeptTables() async throws(PortError) { try await servers.run(call("drop_kept", on: .production)) }

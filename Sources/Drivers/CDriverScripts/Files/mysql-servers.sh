@@ -49,7 +49,7 @@ session() {
 sql() { session "$1" "${@:3}" <<<"$2"; }
 
 dump() {
-    local options=(--hex-blob --quick --skip-lock-tables --skip-force) versioned
+    local options=(--hex-blob --quick --skip-lock-tables --skip-add-locks --skip-force) versioned
     versioned=$(sql "$1" "SELECT 1 FROM information_schema.tables WHERE table_type = 'SYSTEM VERSIONED' LIMIT 1")
     if [[ -n $versioned && $("$dumper" --no-defaults --help) == *--dump-history* ]]; then options+=(--dump-history); fi
     [ $server = mariadbd ] || options+=(--set-gtid-purged=OFF)
@@ -57,7 +57,7 @@ dump() {
 }
 
 require_programs() {
-    for program in $server $client $dumper; do
+    for program in $server $client $dumper my_print_defaults; do
         command -v "$program" >/dev/null || fail "there is no program $program; install the MariaDB or MySQL server"
     done
 }
@@ -92,24 +92,69 @@ replication_sources() {
 
 version() { sql production "SELECT '=', SUBSTRING_INDEX(@@version, '.', 2)"; }
 
+# configured ARGUMENT...: prints the name and last value of each option that my_print_defaults finds.
+configured() {
+    my_print_defaults "$@" | awk -F = '
+        sub(/^--(loose[-_])?/, "") { key = $1; gsub(/-/, "_", key); values[key] = NF > 1 ? substr($0, length($1) + 2) : "ON" }
+        END { for (key in values) print key "\t" values[key] }'
+}
+
+# Prints production's settings. If it cannot be asked, they come from the host's option files, if those are for DATA.
+variables() {
+    local groups=(--mysqld) found directory
+    if [ "$(state 2>&1)" = $'=\tup' ]; then
+        sql production 'SHOW GLOBAL VARIABLES'
+        return
+    fi
+    [ $server = mariadbd ] || groups=(mysqld server)
+    found=$(configured "${groups[@]}")
+    directory=$(sed -n 's/^datadir\t//p' <<<"$found")
+    [ "$(realpath -m "${directory:-/var/lib/mysql}")" != "$data" ] || echo "$found"
+}
+
+# The command line cannot cancel options such as ignore-table.
+require_complete_dumps() {
+    [ -n "$defaults" ] || return 0
+    configured "--defaults-file=$defaults" mysqldump mariadb-dump | while read -r option _; do
+        case $option in
+            user | password | host | port | socket | protocol | ssl* | quick | quote_names | max_allowed_packet | default_character_set) ;;
+            *) fail "$defaults sets $option for $dumper, which may change its dumps; give $setting.defaults_file a file with only the login" ;;
+        esac
+    done
+}
+
 # Only InnoDB has snapshots. Other engines need a lock, which blocks all writes.
 take() {
     local consistency
     require_production
+    require_complete_dumps
     consistency=$(sql production "SELECT IF(count(*), '--lock-all-tables', '--single-transaction')
         FROM information_schema.tables WHERE engine <> 'InnoDB' AND table_schema NOT RLIKE $internal")
     dump production --all-databases --routines --events --triggers "$consistency"
 }
 
-# What would stay behind if the data directory were exchanged.
+# resolved PATH [OPTION]: the server's paths are relative to its data directory.
+resolved() { if [[ $1 == /* ]]; then realpath -m "$@"; else realpath -m "$data/$1" "${@:2}"; fi; }
+is_below_data() { [[ $(resolved "$1") == "$data"/* || $(resolved "$1" --no-symlinks) == "$data"/* ]]; }
+
+# State that would stay behind if the data directory were exchanged, and files that the server would then miss.
 directory_obstacles() {
-    sql production "SHOW GLOBAL VARIABLES WHERE variable_name IN ('innodb_data_home_dir', 'innodb_log_group_home_dir',
-        'innodb_undo_directory', 'aria_log_dir_path', 'innodb_data_file_path', 'wsrep_on')" | while read -r variable value; do
+    variables | while read -r variable value; do
+        problem="needs a path in $data that the copy lacks"
         case $variable in
-            wsrep_on) [ "$value" = OFF ] ;;
-            innodb_data_file_path) [[ $value != */* ]] ;;
-            *) (cd "$data" && [ "${value:-.}" -ef . ]) ;;
-        esac || printf '=\t%s\n' "$variable = $value"
+            wsrep_on) problem='is a Galera node'; [[ ${value^^} =~ ^(OFF|FALSE|0)$ ]] ;;
+            innodb_data_file_path) problem="has state outside $data"; [[ $value != */* ]] ;;
+            innodb_data_home_dir | innodb_log_group_home_dir | innodb_undo_directory | aria_log_dir_path)
+                problem="has state outside $data"; [ "$(resolved "$value")" = "$data" ] ;;
+            # MySQL generates these three in each data directory.
+            ssl_ca | ssl_cert | ssl_key) [[ $server == mysqld && $value =~ ^(ca|server-cert|server-key)\.pem$ ]] || ! is_below_data "$value" ;;
+            ssl_capath | ssl_crl | ssl_crlpath | file_key_management_filename | keyring_file_data | init_file | tmpdir)
+                ! is_below_data "$value" ;;
+            file_key_management_filekey) [[ $value != FILE:* ]] || ! is_below_data "${value#FILE:}" ;;
+            # The server creates these files, but not their directories.
+            log_bin | log_bin_basename | log_bin_index | relay_log | relay_log_index | log_error | pid_file | socket)
+                ! is_below_data "$(dirname -- "$value")" ;;
+        esac || printf '=\t%s\n' "with $variable = $value, the server $problem"
     done
 }
 
@@ -118,7 +163,8 @@ directory_obstacles() {
 # After a reboot, the process ID may belong to another program.
 copy_is_running() { [ -s "$work/pid" ] && grep -qszxF -- "--datadir=$copy" "/proc/$(cat "$work/pid")/cmdline"; }
 
-# In its own session, so that it outlives the step. It must not inherit the agent's protection from the OOM killer.
+# In its own session, so that it outlives the step. It must not inherit the agent's protection from the OOM killer,
+# or the repository's credentials.
 start_copy() {
     local options
     if ! copy_is_running; then
@@ -127,7 +173,8 @@ start_copy() {
         (
             echo $BASHPID >"$work/pid"
             echo 500 >/proc/self/oom_score_adj || true
-            exec setsid $server --no-defaults "${options[@]}" --socket="$work/run/socket" --pid-file="$work/run/pid" \
+            exec env -i "PATH=$PATH" ${TZ:+"TZ=$TZ"} ${LD_LIBRARY_PATH:+"LD_LIBRARY_PATH=$LD_LIBRARY_PATH"} \
+                setsid $server --no-defaults "${options[@]}" --socket="$work/run/socket" --pid-file="$work/run/pid" \
                 --skip-networking --skip-slave-start --skip-log-bin --event-scheduler=OFF --skip-symbolic-links \
                 --loose-mysqlx=OFF --secure-file-priv="$work/run" --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=0
         ) </dev/null >"$work/log" 2>&1 &
@@ -151,11 +198,8 @@ create_copy() {
     install -d -m 711 "$work"
     install -d -m 700 -o "$user" -g "$(id -g "$user")" "$copy" "$work/run"
     {
-        if [ "$(state 2>&1)" = $'=\tup' ]; then
-            sql production "SHOW GLOBAL VARIABLES WHERE variable_name IN ('lower_case_table_names', 'innodb_page_size',
-                'innodb_data_file_path', 'innodb_strict_mode', 'innodb_file_per_table', 'character_set_server',
-                'collation_server') AND value NOT LIKE '%/%'" | sed 's/^/--/; s/\t/=/'
-        fi
+        variables | sed -En '/\//d
+            s/^(lower_case_table_names|innodb_(page_size|data_file_path|strict_mode|file_per_table)|(character_set|collation)_server)\t/--\1=/p' | sort
         printf '%s\n' "$@" "--user=$user" "--datadir=$copy" "--tmpdir=$work/run"
     } >"$work/options"
     mapfile -t options <"$work/options"
@@ -165,7 +209,9 @@ create_copy() {
 
 # The client would print a failed statement, with its data.
 errors_of() { "$@" 2>&1 >/dev/null | sed -n '/^ERROR/p'; }
-load() { bash -o pipefail -c "$1" | errors_of session copy "${@:2}"; }
+# MariaDB cannot load a locked table whose default uses a sequence (error 1100). Stored programs stay as they are.
+without_locks() { sed '/^DELIMITER ;;/,/^DELIMITER ;$/!s/^LOCK TABLES `.*` WRITE;$//'; }
+load() { bash -o pipefail -c "$1" | without_locks | errors_of session copy "${@:2}"; }
 
 # load_server READER VERSION
 load_server() {
@@ -204,6 +250,9 @@ load_database() {
         account="\`${definer%@*}\`@\`${definer##*@}\`"
         sql copy "CREATE USER IF NOT EXISTS $account ACCOUNT LOCK; GRANT SELECT, EXECUTE ON *.* TO $account"
     done
+    # For require_switchable, which also runs while the copy is stopped. The rehearsal reports a dump that fails.
+    unloggable_function copy >"$work/unloggable"
+    dump_tables copy "table_type <> 'VIEW'" | tr -c '\n' x | wc -L >"$work/longest-row" || true
     sql copy 'FLUSH TABLES; FLUSH ENGINE LOGS'
 }
 
@@ -253,7 +302,7 @@ databases() {
 # RENAME TABLE exchanges them, and moves a marker table to the side that is now in production. Views, triggers, routines
 # and events cannot be renamed: KEPT/SIDE.sql has them, and exists unless all of them are in production.
 #
-# stage, activate and drop_kept take the arguments SERVER PREFIX KEPT. A drill passes the copy as the server.
+# The functions that call open_switch take the arguments SERVER PREFIX KEPT. A drill passes the copy as the server.
 
 open_switch() {
     target=$1 prefix=$2 kept=$3 marker=$2_in_production
@@ -276,7 +325,7 @@ dump_tables() {
     local list tables
     list=$(sql "$1" "SELECT table_name FROM information_schema.tables WHERE table_schema = $own AND $2" --raw)
     mapfile -t tables <<<"$list"
-    [ -z "$list" ] || dump "$1" --skip-triggers --skip-add-locks -- "$database" "${tables[@]}"
+    [ -z "$list" ] || dump "$1" --skip-triggers -- "$database" "${tables[@]}"
 }
 
 # A view whose table is gone has no columns, and can be neither dumped nor created.
@@ -290,7 +339,7 @@ dump_objects() {
 # Dropping a routine revokes its grants, and loading one may change the database's collation.
 dump_settings() {
     echo "ALTER DATABASE $name COLLATE $(collation "$target"); USE mysql;"
-    dump "$target" --no-create-info --skip-triggers --skip-add-locks --insert-ignore --where="db = $own" mysql procs_priv
+    dump "$target" --no-create-info --skip-triggers --insert-ignore --where="db = $own" mysql procs_priv
     echo 'FLUSH PRIVILEGES;'
 }
 
@@ -303,21 +352,29 @@ drop_objects() {
         SELECT CONCAT('DROP VIEW ', $(quoted table_name), ';') FROM information_schema.views WHERE table_schema = $own;
         SELECT CONCAT('DROP TRIGGER ', $(quoted trigger_name), ';') FROM information_schema.triggers WHERE trigger_schema = $own;
         SELECT CONCAT(IF(routine_type LIKE 'PACKAGE%', 'SET sql_mode = ORACLE; ', ''), 'DROP ', routine_type, ' IF EXISTS ',
-            $(quoted routine_name), ';') FROM information_schema.routines WHERE routine_schema = $own")
+            $(quoted routine_name), ';') FROM information_schema.routines WHERE routine_schema = $own") || return
     change <<<"USE $name; $drops"
+}
+
+load_objects() { { echo "USE $name;"; cat "$kept/$1.sql" "$kept/settings.sql"; } | change "${@:2}"; }
+
+# clear_objects SIDE: if a lock prevents a drop, this recreates the objects that are already gone.
+clear_objects() {
+    if drop_objects; then return; fi
+    load_objects "$1" --force --init-command="SET sql_mode = '', autocommit = 1, lock_wait_timeout = 1" &>/dev/null || true
+    fail "the views and stored programs of $database could not be replaced, and some may be missing; stop its clients, then switch again or undo"
 }
 
 install_objects() {
     [ -e "$kept/$1.sql" ] || return 0
-    drop_objects
-    { echo "USE $name;"; cat "$kept/$1.sql" "$kept/settings.sql"; } | change
+    clear_objects "$1"
+    load_objects "$1"
     rm "$kept/$1.sql"
     sync "$kept"
 }
 
-active_side() {
-    change <<<"SELECT SUBSTRING_INDEX(table_schema, '_', -1) FROM information_schema.tables WHERE table_name = '$marker'"
-}
+side_query() { echo "SELECT SUBSTRING_INDEX(table_schema, '_', -1) FROM information_schema.tables WHERE table_name = '$marker'"; }
+active_side() { side_query | change; }
 
 # A foreign key would follow the table that it refers to.
 require_independence() {
@@ -325,6 +382,42 @@ require_independence() {
     other=$(sql "$1" "SELECT CONCAT(constraint_schema, '.', table_name) FROM information_schema.referential_constraints
         WHERE unique_constraint_schema = $own AND constraint_schema <> $own AND constraint_schema NOT RLIKE $internal LIMIT 1")
     [ -z "$other" ] || fail "$other has a foreign key into $database; drop it, or restore a dump of the whole server"
+}
+
+require_privileges() {
+    local grants privileges=(SELECT INSERT CREATE DROP ALTER RELOAD SUPER EVENT TRIGGER {CREATE,SHOW}' VIEW' {CREATE,ALTER}' ROUTINE')
+    [ $server != mariadbd ] || privileges+=('SET USER')
+    grants=$(sql "$1" 'SHOW GRANTS' | sed -n 's/^GRANT \(.*\) ON \*\.\* TO .*/, \1,/p')
+    for privilege in "${privileges[@]}"; do
+        [[ $grants == *', ALL PRIVILEGES,'* || $grants == *", $privilege,"* ]] ||
+            fail "the login lacks the privilege $privilege; grant it ALL ON *.*, or change $setting.defaults_file"
+    done
+}
+
+# A server with a binary log refuses to create such a function (error 1418).
+unloggable_function() {
+    sql "$1" "SELECT routine_name FROM information_schema.routines WHERE routine_schema = $own AND routine_type = 'FUNCTION'
+        AND is_deterministic = 'NO' AND sql_data_access IN ('CONTAINS SQL', 'MODIFIES SQL DATA') LIMIT 1"
+}
+
+# What a rehearsal on the copy's server cannot show.
+require_switchable() {
+    local limits is_strict packet routine needed=0
+    require_privileges production
+    require_complete_dumps
+    require_independence production
+    limits=$(sql production 'SELECT @@log_bin AND NOT @@log_bin_trust_function_creators, @@global.max_allowed_packet')
+    read -r is_strict packet <<<"$limits"
+    if [ "$is_strict" = 1 ]; then
+        # An undo recreates production's own functions.
+        routine=$(unloggable_function production)
+        [ ! -s "$work/unloggable" ] || routine=$(<"$work/unloggable")
+        [ -z "$routine" ] ||
+            fail "with a binary log, production refuses to create the function $database.$routine; set log_bin_trust_function_creators = 1"
+    fi
+    # The margin is for the rest of the INSERT statement.
+    [ ! -s "$work/longest-row" ] || needed=$((($(<"$work/longest-row") / 1024 + 64) * 1024))
+    [ "$needed" -le "$packet" ] || fail "a row of $database is too large for production; raise max_allowed_packet from $packet to $needed"
 }
 
 # sequences SERVER PARTS CONDITION: prints a statement for each.
@@ -370,6 +463,7 @@ activate() {
     fi
     active=$(active_side) || active=
     [ -n "$active" ] || fail "the server at $socket has no table $marker, so it is not the one on which this switch began"
+    require_privileges "$target"
     if [ "$active" != "$4" ]; then
         require_independence "$target"
         change <<<"CREATE DATABASE IF NOT EXISTS $name"
@@ -379,7 +473,7 @@ activate() {
             save "$active.sql" dump_objects "$target"
         fi
         renames=$(moves "$own" "'${prefix}_$active'"; moves "'${prefix}_$4'" "$own")
-        drop_objects
+        clear_objects "$active"
         change <<<"RENAME TABLE $renames ${prefix}_$active.$marker TO ${prefix}_$4.$marker" || true
         active=$(active_side)
     fi
@@ -387,8 +481,16 @@ activate() {
     [ "$active" = "$4" ] || fail "the tables of $database could not be exchanged; stop its clients, and try again"
 }
 
-drop_kept() {
+require_settled() {
+    local active
     open_switch "$@"
+    active=$(side_query | session "$target")
+    [ ! -e "$kept/$active.sql" ] ||
+        fail "$database may lack views or stored programs that only $kept/$active.sql has; switch again or undo first"
+}
+
+drop_kept() {
+    require_settled "$@"
     sql "$target" "DROP DATABASE IF EXISTS ${prefix}_copy; DROP DATABASE IF EXISTS ${prefix}_original"
 }
 
