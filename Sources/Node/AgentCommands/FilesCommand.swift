@@ -43,7 +43,7 @@ struct FilesPromoteCommand: AsyncParsableCommand {
         commandName: "promote",
         abstract: "Makes this host's copy of a directory the replication source, as a failover does.",
         discussion:
-            "Unlike the runbook step, it does not first fetch the latest changes from the old source, so they may be lost. If this region is still a standby, the agent turns the directory back into a replica."
+            "It does not first fetch the latest changes from the old source, so they may be lost. If this region is still a standby, the agent turns the directory back into a replica."
     )
 
     @OptionGroup var options: DirectoryOptions

@@ -30,9 +30,9 @@ struct InstallFenceCommand: AsyncParsableCommand {
         abstract: "Puts the fence into the database, adds it to tables that lack it, or brings it up to date.",
         discussion: """
             This installs the triggers with which Holdfast blocks writes. Run it on the primary before you configure \
-            agents to use them, and after each Holdfast upgrade. The triggers block nothing until an agent takes \
-            control of them. If the host also blocks writes with nftables, --database defaults to the databases that \
-            have Unix socket clients.
+            agents to use them, and after each Holdfast upgrade. Installing them blocks no writes. With an \
+            nftables fence, only Unix socket clients need the triggers, because they bypass the firewall. In that \
+            case, --database defaults to the databases that have such clients.
             """
     )
 

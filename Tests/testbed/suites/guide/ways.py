@@ -69,7 +69,7 @@ WAYS = {
     "holdfast backup verify": "[ -e holdfast.backup ] || holdfast backup holdfast.backup; {}; rm holdfast.backup",
     "holdfast console": "timeout --preserve-status 3 {}",
     "holdfast drill due": "{} || [ $? = 1 ]",
-    "holdfast drill run": "free; {}",
+    "holdfast drill run": "free; wait_for {}",
     "holdfast executions abort": "stuck; {}",
     "holdfast executions follow": "{} || [ $? = 1 ]",
     "holdfast executions retry": "stuck; {}",
