@@ -115,7 +115,8 @@ private struct SaveReport {
         let message: Message? = try? JSONDecoder().decode(Message.self, from: Data(line.utf8))
         if message?.type == "summary" { (bytes, files) = (message?.bytes ?? 0, message?.files ?? 0) }
         guard message?.type == "error" || line.contains(#""message_type":"error""#) else {
-            return message?.type == "summary" || message?.type == "status"
+            // The dump program has said why it printed nothing.
+            return message?.type == "summary" || message?.type == "status" || line.hasSuffix("snapshot is empty")
         }
         errors += 1
         let isDeleted: Bool = line.contains(#"no such file or directory"}"#) || line.contains(#""Err":2}"#)
