@@ -135,7 +135,9 @@ import Testing
             pg_ctl -s stop
             find . -path '*/archive/main/*' -type f -mmin -600 -exec touch -d "$(($1 + 1)) days ago 1 minute" {} +
             if $2; then touch "$PGDATA/standby.signal"; fi
-            LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME=-$1d NO_FAKE_STAT=1 \
+            # Foundation waits for a descriptor that the server would inherit.
+            bash -c 'for fd in $(ls /proc/$$/fd); do [ $fd -le 2 ] || exec {fd}>&-; done; exec env "$@"' bash \
+                LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME=-$1d NO_FAKE_STAT=1 \
                 FAKETIME_DONT_FAKE_MONOTONIC=1 pg_ctl -s -l "$PGDATA.moved.log" start
             if $2; then pg_ctl -s promote; fi
             """#
