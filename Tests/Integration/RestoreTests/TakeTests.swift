@@ -101,6 +101,19 @@ struct TakeTests {
         #expect(try await judge().points.map(\.backup) == [first, second, third])
     }
 
+    @Test func damagedRepositoryStopsRetentionAndKeepsFailing() async throws {
+        try configure("")
+        let sound = try await take("--init")
+        try await host.sh("head -c 100000 /dev/urandom >data/large")
+        _ = try await take()
+        try await host.sh("rm $(ls -S east/data/*/* | head -n 1)")
+        try configure("retention: {daily: 1}")
+        await host.fail("take", with: "restic check")
+        try configure("")
+        await host.fail("take", with: "restic check")
+        try await host.succeed("restore --to \(sound)")
+    }
+
     @Test func killAfterAnyWriteLeavesARestorableBackup() async throws {
         try configure("retention: {daily: 1}")
         _ = try await take("--init")

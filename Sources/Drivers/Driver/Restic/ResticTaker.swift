@@ -99,7 +99,7 @@ package struct ResticTaker: BackupTaker {
         let names: Set<String> = Set(expired)
         do throws(PortError) {
             // If the newer backups are damaged, the older ones are needed.
-            for repository in [own] + copies where withMaintenance && repository.definition.check != false {
+            for repository in [own] + copies where repository.definition.check != false {
                 try await repository.run(["check", "--quiet"])
             }
             for repository in copies + [own] where definition.retention != nil {

@@ -30,7 +30,7 @@ package protocol BackupTaker: Sendable {
     /// Records in the repository that this backup has passed a drill. Other regions' retention must know.
     func markVerified(_ backup: String) async throws(PortError)
 
-    /// Deletes these backups from all repositories. Maintenance also checks each repository, and reclaims space.
+    /// Deletes these backups from all repositories. Maintenance also reclaims space.
     ///
     /// - Returns: `false` if that must wait, because another program has locked a repository.
     func expire(_ backups: [String], withMaintenance: Bool, _ context: StepContext) async throws(PortError) -> Bool

@@ -82,9 +82,16 @@ package struct TakeWorkflow: Sendable {
         defer { lock.release() }
         let generation: DataGeneration = try schedule.generation()
         _ = try await author(records.take, in: generation, takingOver: false)
-        guard try await applyRetention(to: generation, withMaintenance: true) else {
-            throw PortError(.unavailable, Self.postponement)
+        do throws(PortError) { if try await applyRetention(to: generation, withMaintenance: true) { return } } catch {
+            // Later backups may share the damage that this has found, so each must check again.
+            var record: TakeRecord = records.take
+            (record.maintainedAt, record.failure) = (
+                Timestamp(milliseconds: 0), error.message.shortened(to: Self.maxFailureLength)
+            )
+            if context.interruption == nil { try? records.store(record) }
+            throw error
         }
+        throw PortError(.unavailable, Self.postponement)
     }
 
     private func attempt(_ options: Options, of generation: DataGeneration, _ record: inout TakeRecord)
@@ -140,8 +147,11 @@ package struct TakeWorkflow: Sendable {
         let isMaintenanceDue: Bool = now - (record.maintainedAt ?? now) >= interval
         // Deleting locks the other region's repository too, and that lock would outlive this region.
         guard isMaintenanceDue || !isScheduled else { return }
+        // After a failure, maintenance stays due until it has succeeded.
+        let maintained: Timestamp? = isMaintenanceDue ? now : record.maintainedAt
+        record.maintainedAt = Timestamp(milliseconds: 0)
         if try await applyRetention(to: generation, withMaintenance: isMaintenanceDue) {
-            (record.maintainedAt, record.postponedAt) = (isMaintenanceDue ? now : record.maintainedAt, nil)
+            (record.maintainedAt, record.postponedAt) = (maintained, nil)
             return
         }
         context.print(Self.postponement)
