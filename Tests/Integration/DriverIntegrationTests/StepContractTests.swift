@@ -58,7 +58,7 @@ struct StepContractTests {
     }
 
     @Test func noBackupIsWrittenAfterTheEpoch() async throws {
-        let script = #"[ $1 = backup ] || exec echo "[]"; echo '{"message_type":"summary"}'"#
+        let script = #"[ $1 = backup ] || exec echo "[]"; cat; echo '{"message_type":"summary"}'"#
         _ = try scratch.script("restic", "echo $1 >> \(scratch.file("calls")); \(script)")
         let restic = "{repository: /none, password_file: none, environment: {PATH: '\(scratch.path):/usr/bin:/bin'}}"
         let driver = try read(BackupDefinition.self, "{files: {path: ., restic: \(restic)}, take: {}}").makeDriver(
