@@ -62,7 +62,7 @@ struct BackupListCommand: AsyncParsableCommand {
 struct BackupTestCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "test",
-        abstract: "Restores the newest backup into a temporary copy, runs the queries there, and removes it."
+        abstract: "Restores the newest backup into a temporary copy, verifies the copy, and removes it."
     )
 
     @OptionGroup var options: BackupOptions
@@ -89,7 +89,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
     @Option(help: "A time such as 2026-11-23T08:15:00Z, the name of a backup, or latest (the default).")
     var to: String?
 
-    @Option(help: "Restore a backup although it, or its copy, is suspect.")
+    @Option(help: "Continue even if the backup or the restored copy looks damaged or incomplete.")
     var override: Override?
 
     enum Override: String, CaseIterable, ExpressibleByArgument {
@@ -148,7 +148,7 @@ struct BackupDiscardCommand: AsyncParsableCommand {
 
 /// The options that all backup commands share.
 struct BackupOptions: ParsableArguments {
-    @Argument(help: "The name of the backups in the configuration file.")
+    @Argument(help: "The name of an entry under backups in the configuration file.")
     var backup: BackupName
 
     @Option(help: "The configuration file.")
@@ -181,7 +181,10 @@ struct BackupOptions: ParsableArguments {
 struct CopyOptions: ParsableArguments {
     @OptionGroup var options: BackupOptions
 
-    @Option(help: "The name of the copy; default: a new name for a restore, otherwise the only copy that fits.")
+    @Option(
+        help:
+            "The name of the restored copy. By default, restore generates one, undo takes the last one switched to, and the others take the only candidate."
+    )
     var copy: String?
 
     @OptionGroup var question: InspectOption

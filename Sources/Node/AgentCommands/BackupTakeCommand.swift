@@ -13,7 +13,7 @@ struct BackupTakeCommand: AsyncParsableCommand {
     @Flag(name: .customLong("init"), help: "First create the repositories that do not exist.")
     var createsRepositories: Bool = false
 
-    @Flag(help: "Do only what take.every makes due.")
+    @Flag(help: "Take a backup only if one is due according to take.every.")
     var ifDue: Bool = false
 
     @Flag(help: "Continue the backups of another host or cluster, because this host now has the production data.")

@@ -27,10 +27,13 @@ struct PromoteCommand: AsyncParsableCommand {
 
     @OptionGroup var options: DatabaseOptions
 
-    @Option(help: "First wait until it has its source's WAL up to this position, such as 16/B374D848.")
+    @Option(help: "First wait until the standby has the WAL up to this position, such as 16/B374D848.")
     var atLeast: String?
 
-    @Option(help: "CloudNativePG: the token that fencing its source has printed. Without it, this is a failover.")
+    @Option(
+        help:
+            "CloudNativePG: the token that database fence printed for the old primary. Without it, this is a failover."
+    )
     var promotionToken: String?
 
     func run() async throws {
@@ -51,12 +54,12 @@ struct FenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: DatabaseAction.fence.rawValue,
         abstract:
-            "Stops all writes to a server, also after a restart, until it is unfenced. On RDS and Aurora it only checks."
+            "Stops all writes to a server, even across restarts. On RDS and Aurora, it only checks that writes are blocked."
     )
 
     @OptionGroup var options: DatabaseOptions
 
-    @Flag(help: "Leave the server stopped.")
+    @Flag(help: "Leave a self-hosted server stopped.")
     var stop = false
 
     func run() async throws {
@@ -68,12 +71,15 @@ struct FenceCommand: AsyncParsableCommand {
 struct UnfenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: DatabaseAction.unfence.rawValue,
-        abstract: "Reverses database fence: the server accepts writes again while its region is allowed to write."
+        abstract: "Reverses database fence on a self-hosted server, which accepts writes again if its region may."
     )
 
     @OptionGroup var options: DatabaseOptions
 
-    @Flag(help: "Proceed without the lease, and ignore unreachable servers. Be certain that none accepts writes.")
+    @Flag(
+        help:
+            "Proceed without the controllers' permission, and ignore unreachable servers. Be certain that none accepts writes."
+    )
     var alone = false
 
     func run() async throws {
@@ -86,14 +92,18 @@ struct RejoinCommand: AsyncParsableCommand {
         commandName: DatabaseAction.rejoin.rawValue,
         abstract: "Makes an old primary a standby of the server that has replaced it.",
         discussion: """
-            If this server has transactions that the new primary lacks, the command changes nothing and exits with 3. \
-            It prints a command that saves those transactions and then rejoins.
+            If a self-hosted server has transactions that the new primary lacks, or that cannot be ruled out, the \
+            command replaces no data and exits with 3. It then prints a command with --keep, which saves the old data \
+            and rejoins.
             """
     )
 
     @OptionGroup var options: DatabaseOptions
 
-    @Option(help: "Go on, and keep aside what exists only here: the number of transactions that a refusal names.")
+    @Option(
+        help:
+            "Save the old data and rejoin. Pass the value that the refusal printed: a number of transactions, or unknown."
+    )
     var keep: String?
 
     func run() async throws {

@@ -9,7 +9,7 @@ import Ports
 struct ParameterCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "parameter",
-        abstract: "Sets parameters of applications on this host, as steps of a runbook do.",
+        abstract: "Changes an application's settings (parameters), as steps of a runbook do.",
         subcommands: [ParameterSetCommand.self]
     )
 }

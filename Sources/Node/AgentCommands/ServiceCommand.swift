@@ -38,7 +38,7 @@ struct RollbackCommand: AsyncParsableCommand {
 
     @OptionGroup var service: ServiceWorkOptions
 
-    @Option(help: "Another version, such as 41.")
+    @Option(help: "Roll back to this version instead, such as 41.")
     var version: String?
 
     func run() async throws { try await service.run(.rollback, version.map { ["version": $0] } ?? [:]) }
@@ -52,10 +52,10 @@ struct InvalidateCommand: AsyncParsableCommand {
 
     @OptionGroup var service: ServiceWorkOptions
 
-    @Option(help: "Such as '/img/*'; may be repeated. Default: everything.")
+    @Option(help: "A path to invalidate, such as '/img/*'; may be repeated. Default: everything.")
     var path: [String] = []
 
-    @Option(help: "Invalidate whichever distribution in the configuration file has this name now.")
+    @Option(help: "Invalidate whichever distribution in the configuration file now serves this domain name.")
     var alias: String?
 
     @Option(help: "Fail without invalidating unless this URL of the origin responds with 2xx.")
@@ -74,7 +74,8 @@ struct ScaleCommand: AsyncParsableCommand {
         commandName: ServiceAction.scale.verb,
         abstract:
             "Scales an ECS service, an Auto Scaling group or a Kubernetes workload, and waits until that capacity is healthy.",
-        discussion: "It also sets the autoscaler's minimum. Interrupting the wait does not undo the change."
+        discussion:
+            "If there is an autoscaler, the command also adjusts its minimum. Interrupting the wait does not undo the change."
     )
 
     @OptionGroup var service: ServiceWorkOptions
@@ -130,7 +131,7 @@ struct DeployStackCommand: AsyncParsableCommand {
 struct DeleteStackCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.delete.verb,
-        abstract: "Deletes an AWS CloudFormation stack that a rehearsal created, and refuses any other."
+        abstract: "Deletes an AWS CloudFormation stack that a drill created, and refuses any other."
     )
 
     @OptionGroup var service: ServiceWorkOptions
@@ -141,7 +142,7 @@ struct DeleteStackCommand: AsyncParsableCommand {
 struct CompareStackCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.compare.verb,
-        abstract: "Compares a stack of AWS CloudFormation with its template in git, and fails if they differ."
+        abstract: "Compares an AWS CloudFormation stack with its template in git, and fails if they differ."
     )
 
     @OptionGroup var service: ServiceWorkOptions
@@ -161,7 +162,7 @@ struct MoveAliasCommand: AsyncParsableCommand {
 
     @OptionGroup var service: ServiceWorkOptions
 
-    @Option(help: "The name that customers ask for, such as www.example.com.")
+    @Option(help: "The domain name to move, such as www.example.com.")
     var alias: String?
 
     func run() async throws { try await service.run(.moveAlias, alias.map { ["alias": $0] } ?? [:]) }
@@ -180,7 +181,7 @@ struct RestoreContentCommand: AsyncParsableCommand {
 
     @OptionGroup var service: ServiceWorkOptions
 
-    @Option(help: "When the objects were still right, such as 2h (ago), 2026-12-20T02:00:00Z or manifest. Default: 1h.")
+    @Option(help: "The time to restore to, such as 2h (ago), 2026-12-20T02:00:00Z or manifest. Default: 1h.")
     var since: String?
 
     @Option(help: "Only keys that begin with this.")

@@ -32,7 +32,7 @@ extension StepContext {
 
 /// An option of every step that an agent carries out by itself: whether it is done already.
 struct InspectOption: ParsableArguments {
-    @Flag(help: "Only report whether it is done: exit code 0 if it is, 1 if it is not, 3 if that is unknown.")
+    @Flag(help: "Only report whether the step is done: exit code 0 if it is, 1 if it is not, 3 if that is unknown.")
     var inspect = false
 
     /// Prints the answer, or why there is none, and ends the program with it.

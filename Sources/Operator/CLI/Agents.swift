@@ -26,18 +26,21 @@ private struct AgentsListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists agents with their checks, leases and hooks.",
         discussion: """
-            A host accepts writes only while its agent holds a lease, a short-lived permission from a majority of the \
-            controllers. The margin shown is how many more controller failures the host can tolerate: at 0, one more \
-            failure blocks writes.
+            By default, a protected host accepts writes only while its agent holds a lease, a short-lived permission \
+            from a majority of the controllers. In the LEASES column, "margin 0" warns that losing one more controller \
+            would block writes. "fails open" means that the host keeps accepting writes without the controllers, as \
+            during a pause.
 
             Below the table are health checks that fail, warn or cannot run, and hosts that would take too long to \
             block writes.
             """
     )
 
-    @Option(help: "Only those of this region.") var region: RegionID?
-    @Option(help: "Only those in this state.") var state: AgentFilter.State?
-    @Option(help: "A part of their names, or APPLICATION/CHECK of a check that they see down.") var find: String?
+    @Option(help: "Only agents in this region.") var region: RegionID?
+    @Option(help: "Only agents in this state.") var state: AgentFilter.State?
+    @Option(
+        help: "Only agents whose ID contains this text; or, given APPLICATION/CHECK, those on which that check fails."
+    ) var find: String?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
@@ -64,7 +67,9 @@ private struct AgentsCensusCommand: RunnableCommand {
         commandName: "census",
         abstract: "Counts the agents of each region by their state, and the checks that are down.",
         discussion: """
-            Use it when there are too many agents to list. Then: holdfast agents list --state not-well
+            Use it when there are too many agents to list. A silent agent has stopped reporting. A troubled one \
+            reports a problem with a health check or with blocking writes. To see which they are, run holdfast agents \
+            list --state not-well.
             """
     )
 
@@ -114,13 +119,14 @@ private struct AgentsUndrainCommand: MutatingCommand {
         discussion: """
             Holdfast expects the agent to report again, and lets its host accept writes while its region is active.
 
-            The command is refused if the host has a former primary that might still accept writes. Run holdfast-agent \
-            database rejoin on that host first, then repeat the command with --rejoined.
+            The command is refused if, while the agent was drained, you skipped the step that stops writes on an old \
+            primary in its region. If that primary is on this host, first run holdfast-agent database rejoin there. \
+            Then repeat this command with --rejoined.
             """
     )
 
     @Argument(help: "The agent's id, as in holdfast agents.") var agent: AgentID
-    @Flag(help: "The host's database, which was replaced without being fenced, has rejoined as a standby.")
+    @Flag(help: "Confirm that the former primary on this host has rejoined as a standby.")
     var rejoined = false
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
@@ -135,8 +141,8 @@ private struct AgentsConfirmStoppedCommand: MutatingCommand {
         commandName: "confirm-stopped",
         abstract: "Confirms that an unreachable host is down, so that a failover can proceed.",
         discussion: """
-            During a pause, or with fencing: confirmed, a host keeps accepting writes when it loses contact with \
-            Holdfast. Failovers and holdfast resume therefore wait for its agent. This command ends that wait.
+            During a pause, or if the plan has fencing: confirmed, a host keeps accepting writes when it loses contact \
+            with Holdfast. Failovers and holdfast resume therefore wait for its agent. This command ends that wait.
 
             Use it only for a host that is powered off or destroyed: one that is merely unreachable would keep \
             accepting writes after a failover. If its agent controlled writes to a managed database such as RDS, \

@@ -7,7 +7,7 @@ import Domain
 struct ConsoleCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "console",
-        abstract: "Shows the cluster in your browser, where you can also answer questions and run commands.",
+        abstract: "Shows the cluster in your browser, where you can also approve and start recoveries.",
         discussion: """
             The console listens only on 127.0.0.1, and connects to the controllers with your operator certificate. The \
             URL that it prints is a single-use sign-in link; Enter prints another. Ctrl-C ends it.
@@ -16,7 +16,8 @@ struct ConsoleCommand: StandaloneCommand {
             """
     )
 
-    @Argument(help: ArgumentHelp("A plan file; by default the cluster.", valueName: "file")) var subject: ApplicationID?
+    @Argument(help: ArgumentHelp("A plan file to show instead of the cluster.", valueName: "file")) var subject:
+        ApplicationID?
     @Option(help: "The port on 127.0.0.1; by default any free one.") var port: UInt16?
     @Flag(inversion: .prefixedNo, help: "Open the address in a browser, where this machine has a desktop.")
     var open: Bool = true

@@ -47,14 +47,14 @@ private struct ControllersAddCommand: MutatingCommand {
         discussion: """
             Start the new controllers first, and name them in agent.yaml of every agent. Applications are not \
             interrupted. The change is complete when the short-lived write permissions (leases) that the old members \
-            granted have expired; holdfast controllers shows how far it is.
+            granted have expired; holdfast controllers shows the progress.
 
             To undo: holdfast controllers cancel while the change is under way, holdfast controllers remove \
             afterwards.
             """
     )
 
-    @Argument(help: "The ids of running controllers that every agent knows.")
+    @Argument(help: "The ids of the controllers to add.")
     var controllers: [ControllerID]
 
     @OptionGroup var reason: ReasonOptions
@@ -115,8 +115,8 @@ private struct ControllersCancelCommand: MutatingCommand {
         commandName: "cancel",
         abstract: "Cancels the change of voting members that is under way.",
         discussion: """
-            Use it when the change cannot end, for example because a new controller does not start. The old members \
-            keep their votes. Applications are not interrupted.
+            Use it when adding, removing or replacing a controller cannot finish, for example because the new \
+            controller has failed. The old members keep their votes. Applications are not interrupted.
             """
     )
 

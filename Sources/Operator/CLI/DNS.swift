@@ -24,7 +24,8 @@ private struct DNSAdoptCommand: MutatingCommand {
         discussion: """
             Run it before the first failover or switchover, and whenever you add records to the group. It overwrites \
             each record with the plan's value for the active region, and marks it with a TXT record, _holdfast.NAME. \
-            From then on, Holdfast reverts anyone else's changes to these records.
+            From then on, Holdfast watches the records. If someone else changes one, Holdfast pages you, and reverts \
+            the change where it safely can.
 
             To undo: remove the group from the plan, then delete the TXT records.
             """
@@ -52,9 +53,9 @@ private struct DNSFallbackCommand: MutatingCommand {
         abstract: "Replaces steered Route 53 records with plain ones for the active region.",
         discussion: """
             With steered: true in the plan, Route 53 switches regions through health checks, without record changes. \
-            If that sends customers to the wrong region, this command replaces the records with plain ones \
-            immediately; Holdfast would wait a few minutes to do so. This command and every later failover need the \
-            Route 53 API to be available.
+            If that sends customers to the wrong region, this command replaces the records with plain ones that point \
+            to the active region. Holdfast also does so by itself, but only after a few minutes. Changing plain \
+            records needs the Route 53 API, both now and in later failovers.
 
             To undo: holdfast dns adopt.
             """
@@ -81,7 +82,7 @@ private struct DNSGroupOptions: ParsableArguments {
     @Argument(help: "The group of records, as under dns in the plan.") var group: DNSGroupID
     @Option(
         name: .customLong("override"),
-        help: "The fingerprint from a refusal; replaces exactly the records that it showed."
+        help: "If the command refused to replace some records, pass the fingerprint that it printed to replace them."
     )
     var fingerprint: String?
 }

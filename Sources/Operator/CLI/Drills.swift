@@ -24,7 +24,7 @@ private struct DrillListCommand: StandaloneCommand {
         commandName: "list",
         abstract: "Shows the result of each drill's last run, and when the next one is due.",
         discussion: """
-            The column NEXT shows what a due drill waits for, such as a region that is not healthy.
+            If a drill is due but cannot start, the NEXT column shows why, such as an unhealthy region.
             """
     )
 
@@ -83,14 +83,16 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
         commandName: "run",
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
         discussion: """
-            Use it after a change to what the drill tests. It is refused unless the application is healthy and nothing \
-            else is under way. A drill that does not move the application needs no downtime, and is cancelled as soon \
-            as a real recovery, a change of region or a freeze is requested. A drill fails if its verification fails, \
-            or if it misses the RTO or the RPO.
+            Run a drill after you change the procedure that it tests. The drill fails if its verification fails, or if \
+            it misses the RTO or the RPO. A cluster starts it only while the application is healthy and no other drill \
+            or recovery of it is running.
 
-            If the drill moves the application to another region and back, writes are interrupted both times. The \
-            command shows only the outbound move. The application returns automatically after the time set by the \
-            drill's stay key, or sooner with holdfast failback.
+            A drill that does not move the application is cancelled if a real recovery or a change of region starts, \
+            if you freeze or pause the application, or if the active region becomes unhealthy.
+
+            A drill that moves the application to another region and back needs a cluster, and interrupts writes both \
+            times. The command shows only the outbound move. The application returns automatically after the time set \
+            by the drill's stay key, or sooner with holdfast failback.
             """
     )
 
@@ -98,7 +100,7 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     @Argument(help: "The drill, as in holdfast drill list.") var drill: DrillID
     @Option(help: "The reason, for the journal.") var reason: String = StandaloneRun.noReason
 
-    @Flag(inversion: .prefixedNo, help: "Show the drill until it ends.")
+    @Flag(inversion: .prefixedNo, help: "Show the drill until it ends. --no-follow needs a cluster.")
     var follow = true
 
     @OptionGroup var detail: DetailOptions
@@ -109,7 +111,10 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     @OptionGroup(title: "Standalone") var inputs: InputOptions
     @Option(
         name: .customLong("override"),
-        help: ArgumentHelp("Standalone only: readiness, if a refusal names it.", valueName: "gates")
+        help: ArgumentHelp(
+            "Standalone only: a safety check to override. Only readiness affects a drill.",
+            valueName: "gates"
+        )
     )
     var overrides: [OverrideArgument] = []
 

@@ -10,7 +10,8 @@ struct ExecutionsCommand: ParsableCommand {
         commandName: "executions",
         abstract: "Lists executions; shows, follows, aborts, repairs or undoes one.",
         discussion: """
-            An execution is one run of a runbook. Without a subcommand it lists them.
+            An execution is one run of a runbook, the list of steps in a recovery or drill. Without a subcommand, the \
+            command lists the executions.
             """,
         subcommands: [
             ExecutionsListCommand.self, ExecutionsShowCommand.self, ExecutionsFollowCommand.self,
@@ -104,12 +105,12 @@ private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
         commandName: "abort",
         abstract: "Aborts an execution: stops running steps and starts no more.",
         discussion: """
-            Aborting does not reverse a failover or switchover. If only its preparatory steps have run, the \
-            application stays in its original region.
+            Aborting does not reverse a failover or switchover. The application stays in its original region only if \
+            you abort while a planned move is still running its preparatory steps (prepares: true).
 
-            If you abort a failover or switchover after its preparatory steps but before its activate step, no region \
-            is active, and the agents' /active endpoint returns 503 to load balancers. Finish it with holdfast \
-            failover and --to, or use the rollback command if one is printed.
+            If you abort later, but before the runbook's activate step, no region serves customers: the agents' \
+            /active endpoint returns 503 to load balancers. In a cluster, the command then prints how to finish the \
+            move and, if possible, how to roll it back.
 
             An aborted execution cannot be resumed.
             """
@@ -158,7 +159,7 @@ private struct ExecutionsRetryCommand: MutatingCommand {
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @Argument(help: "The step's id in the runbook.") var step: StepID
     @OptionGroup var reason: ReasonOptions
-    @Option(help: "The greatest loss that you accept for a promotion or an undo, for example 22m.")
+    @Option(help: "Accept that a promotion or an undo loses up to this much recent data, such as 22m.")
     var acceptLoss: DurationArgument?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
@@ -175,7 +176,8 @@ private struct ExecutionsSkipCommand: MutatingCommand {
         abstract: "Skips a step that has failed or is in doubt, and goes on.",
         discussion: """
             Use it after you have done the step's work by hand, or if it is not needed. The steps after it run as if \
-            it had succeeded. A skipped step cannot be run later. Skipping a wait step ends the wait early.
+            it had succeeded. A skipped step cannot be run later. You can also skip a running wait step, to end the \
+            wait early.
 
             To skip the step that stops writes on an old primary, you may first have to take that host out of service \
             with holdfast agents drain.
@@ -185,7 +187,7 @@ private struct ExecutionsSkipCommand: MutatingCommand {
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @Argument(help: "The step's id in the runbook.") var step: StepID
     @OptionGroup var reason: ReasonOptions
-    @Option(help: "The greatest loss that you accept for a promotion or an undo, for example 22m.")
+    @Option(help: "Accept that a promotion or an undo loses up to this much recent data, such as 22m.")
     var acceptLoss: DurationArgument?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions

@@ -10,8 +10,11 @@ struct FreezeCommand: MutatingCommand {
         abstract: "Suspends failovers and other actions, for one application or all.",
         discussion: """
             Use it during maintenance that Holdfast could mistake for a failure. During a freeze, no failover, runbook \
-            or drill starts, even if the active region fails. Anything already running continues, except drills. \
-            Health checks, paging and split-brain protection also continue, and customers are not affected.
+            or drill starts, even if the active region fails. Automatic restarts of a crashed database are suspended \
+            too. A recovery that is already running continues, as do health checks, paging and split-brain protection.
+
+            A running drill is cancelled. If a drill has already moved the application to another region, the \
+            application stays there until the freeze ends.
 
             To undo: holdfast unfreeze, or let --for expire.
             """

@@ -102,7 +102,7 @@ private struct IncidentsHandOverCommand: MutatingCommand {
         commandName: "hand-over",
         abstract: "Hands an incident over to another incident commander.",
         discussion: """
-            Until then, the commander is whoever acknowledged the incident first.
+            The commander leads the work on an incident. Initially, that is whoever acknowledged it first.
             """
     )
 
@@ -120,8 +120,8 @@ private struct IncidentsResolveCommand: MutatingCommand {
         commandName: "resolve",
         abstract: "Resolves an incident by hand.",
         discussion: """
-            Incidents are resolved automatically when the problem clears. Use this for one that stays open without \
-            a reason, such as a test.
+            Incidents are resolved automatically when the problem clears. Use this command for one that stays open \
+            although it needs no more attention.
             """
     )
 

@@ -10,8 +10,8 @@ struct JournalCommand: ParsableCommand {
         commandName: "journal",
         abstract: "Shows the latest records; checks, exports and imports a stopped controller's journal.",
         discussion: """
-            The journal has everything that was decided and done, and by whom. verify, export and import work on a \
-            stopped controller's host.
+            The journal is Holdfast's log of what was decided and done, and by whom. Run the subcommands verify, \
+            export and import on a controller's host, while that controller is stopped.
             """,
         subcommands: [
             JournalTailCommand.self, JournalVerifyCommand.self, JournalExportCommand.self, JournalImportCommand.self,
@@ -131,7 +131,12 @@ private struct JournalVerifyCommand: RunnableCommand {
     )
 
     @Option(help: "The controller's data directory.") var dataDir = "/var/lib/holdfast/controller"
-    @Option(help: ArgumentHelp("Also check that etcd's journal continues this one.", valueName: "controller.yaml"))
+    @Option(
+        help: ArgumentHelp(
+            "Also check that the journal in etcd, as configured in this file, continues the local one.",
+            valueName: "controller.yaml"
+        )
+    )
     var etcd: String?
     @OptionGroup var output: OutputOptions
 

@@ -44,9 +44,9 @@ struct FailoverCommand: MoveCommand {
             the plan has fencing: none. Writes resume when the runbook has brought up the new region. Data that the \
             new region does not have yet is lost.
 
-            If the new region fails before the old primary has become its standby, you can roll back with --override \
-            old-primary, which makes the old primary writable again. holdfast status shows the whole command, and its \
-            risk.
+            If the new region fails before the old primary has rejoined as a standby, you can roll back with \
+            --override old-primary, which makes the old primary writable again. holdfast status shows the whole \
+            command, and its risk.
 
             Run it with --dry-run first: it shows the steps, the possible data loss, and any safety checks that would \
             block the move. To undo: holdfast failback, when the old region is healthy.
@@ -107,20 +107,20 @@ struct MoveOptions: ParsableArguments {
 
     @Option(
         help:
-            "The target region. By default, home for a failback; otherwise the eligible standby that is most advanced, or first in the plan."
+            "The target region. By default, the home region for a failback; otherwise the eligible standby with the newest data."
     )
     var to: RegionID?
 
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var inputs: InputOptions
 
-    @Option(help: "The greatest loss of data that you accept, for example 22m.")
+    @Option(help: "Accept losing up to this much recent data, such as 22m, even if that exceeds the RPO.")
     var acceptLoss: DurationArgument?
 
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Gates to override, separated by commas: target-health, readiness, unknown-loss, old-primary, suspect-backup, skew.",
+            "Safety checks (gates) to override, separated by commas.",
             valueName: "gates"
         )
     )
@@ -128,13 +128,13 @@ struct MoveOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "With fail-open fences: states that the hosts and databases of this region are stopped. If they are not, two regions take writes.",
+            "Confirm that the old region's hosts and databases are stopped, when Holdfast cannot tell. If you are wrong, two regions accept writes.",
             valueName: "region"
         )
     )
     var sourceStopped: RegionID?
 
-    @Flag(help: "Show what would happen and what denies it, and change nothing.")
+    @Flag(help: "Show what would happen and what would block it, and change nothing.")
     var dryRun = false
 
     @Flag(inversion: .prefixedNo, help: "Show the progress until the move ends.")
@@ -228,7 +228,8 @@ struct ApproveCommand: MutatingCommand {
             status first. An approval cannot be taken back; what it started can be aborted with holdfast executions \
             abort.
 
-            Approving a manual runbook step confirms that you have done its work and checklist.
+            Approving a manual runbook step confirms that you have done its work and checklist. Scheduled drills and \
+            announcements to customers can also wait for approval.
             """
     )
 
@@ -254,9 +255,9 @@ struct RejectCommand: MutatingCommand {
         commandName: "reject",
         abstract: #"Answers "no" to an open question of a runbook or scenario."#,
         discussion: """
-            If the question was whether to start a recovery, it does not start. If it came from an approval step in a \
-            runbook, that step fails. The application stays where it is. You can still move it later with holdfast \
-            failover.
+            If the question was whether to start a recovery, the recovery does not start; you can still start it later \
+            with holdfast failover or holdfast run. If the question came from an approval or manual step in a runbook, \
+            that step fails. This does not reverse a failover that is already under way.
             """
     )
 
@@ -272,7 +273,7 @@ struct RejectCommand: MutatingCommand {
 struct DeclareCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "declare",
-        abstract: "Declares where an application is active, after a restore.",
+        abstract: "Declares where an application is active, after Holdfast's own data was restored.",
         discussion: """
             After its own state is restored, Holdfast cannot know which region is active. Find out which region took \
             the last writes and has the newest data, and name it here. The command moves no data. Once all earlier \

@@ -29,7 +29,8 @@ private struct NotifyTestCommand: MutatingCommand {
     )
 
     @Argument(help: "The channel, as under communications.channels in the plan.") var channel: ChannelID
-    @Option(help: "The application whose plan has it; needed where plans differ.") var application: ApplicationID?
+    @Option(help: "The application; needed if several plans define this channel differently.") var application:
+        ApplicationID?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 

@@ -8,15 +8,15 @@ import Reports
 struct ObjectivesCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "objectives",
-        abstract: "Shows how much data and time a failover would cost now, beside what the plans allow.",
+        abstract: "Compares the data loss and downtime of a failover now with the plan's RPO and RTO.",
         discussion: """
-            With --history, it shows the estimated data loss and recovery time over recent days, and how long real \
-            recoveries took.
+            With --history, it shows how much data a failover would have lost on each recent day, and how long past \
+            recoveries and drills took.
             """
     )
 
     @Argument(help: "The application, as in its plan; by default all.") var application: ApplicationID?
-    @Flag(help: "Show one application's last days.") var history = false
+    @Flag(help: "Show the history of the application that you name.") var history = false
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 

@@ -9,13 +9,15 @@ struct PauseCommand: MutatingCommand {
         commandName: "pause",
         abstract: "Suspends failovers, and keeps writes working while Holdfast is down.",
         discussion: """
-            Normally, hosts block writes when they lose contact with Holdfast's controllers. A pause suspends that. \
-            Once the agents have confirmed the pause, you may stop or upgrade any part of Holdfast without \
-            interrupting writes. No failover, runbook or drill starts, and the alerts that maintenance causes are \
-            muted. An outage still pages. A host that reboots during the pause blocks writes until its agent reaches \
-            the controllers.
+            Normally, hosts block writes when they lose contact with Holdfast's controllers. Once their agents have \
+            confirmed a pause, they keep accepting writes, so you can stop or upgrade any part of Holdfast. The \
+            exception is a host that reboots: it blocks writes until its agent reaches the controllers. No failover, \
+            runbook or drill starts during a pause.
 
-            The command waits until the agents confirm the pause. To undo: holdfast resume.
+            Alerts that maintenance causes are muted, but an outage of the application still pages you.
+
+            Stop nothing until the command has succeeded. It fails if the agents have not confirmed the pause within \
+            30 seconds. To undo: holdfast resume.
             """
     )
 
@@ -23,7 +25,7 @@ struct PauseCommand: MutatingCommand {
     @OptionGroup var reason: ReasonOptions
     @Option(
         name: .customLong("for"),
-        help: "How long you expect it to last; by default 4h. After that, alerts are unmuted and reminders begin."
+        help: "How long to mute alerts; by default 4h. The pause itself lasts until holdfast resume."
     )
     var duration: DurationArgument?
     @OptionGroup var connection: ConnectionOptions
@@ -42,10 +44,10 @@ struct PauseCommand: MutatingCommand {
 struct ResumeCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
-        abstract: "Ends a pause, and waits until every host has resumed.",
+        abstract: "Ends a pause, and waits up to 30 seconds for the agents to confirm it.",
         discussion: """
             If the active region has failed meanwhile, an automatic failover may start at once. Hosts go back to \
-            blocking writes when they lose contact with the controllers, unless the plan has fencing: confirmed.
+            blocking writes when they lose contact with the controllers, if the plan has fencing: lease (the default).
             """
     )
 

@@ -29,13 +29,14 @@ struct PlanCommand: ParsableCommand {
 private struct PlanKindsCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "kinds",
-        abstract: "Lists what a plan can use after uses:, and the parameters of each.",
+        abstract: "Lists the kinds of steps, checks, DNS providers and channels that a plan can use.",
         discussion: """
-            It needs no controller. Name a kind to see its parameters: holdfast plan kinds dns.failover
+            A kind is the value of a uses key in a plan, such as dns.failover. Name one to see its parameters. The \
+            command needs no controller.
             """
     )
 
-    @Argument(help: "Show the parameters of this one, such as postgres.promote.") var name: String?
+    @Argument(help: "Show the parameters of this kind, such as postgres.promote.") var name: String?
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
@@ -230,9 +231,12 @@ private struct PlanApplyCommand: RunnableCommand {
         commandName: "apply",
         abstract: "Applies a plan.",
         discussion: """
-            A plan with errors is refused, and so is any plan while the application is changing region or being \
-            repaired. Updating a plan neither moves the application nor interrupts its writes. Applying an \
-            application's first plan allows writes in the region that has role: active.
+            Applying an application's first plan allows writes in the region that has role: active. Updating a plan \
+            neither moves the application nor interrupts its writes.
+
+            The command is refused if the plan has errors, or while the application is changing region or being \
+            recovered. During an outage, it also refuses a plan that weakens the recovery, for example by dropping a \
+            standby region.
 
             To undo: apply the previous file again. holdfast plan show prints the plan that is applied now.
             """
@@ -241,7 +245,7 @@ private struct PlanApplyCommand: RunnableCommand {
     @Argument(help: "The plan's file (YAML).") var file: String
     @OptionGroup var reason: ReasonOptions
     @Flag(help: "Show what would happen, and change nothing.") var dryRun = false
-    @Option(name: .customLong("override"), help: "Apply it during an outage, though it makes the recovery worse.")
+    @Option(name: .customLong("override"), help: "Apply a plan that weakens the recovery during an outage.")
     var overrides: [PlanOverride] = []
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
@@ -303,7 +307,7 @@ private struct PlanShowCommand: RunnableCommand {
         commandName: "show",
         abstract: "Prints the applied plan as it was written.",
         discussion: """
-            With --normalised it also has all defaults and the steps that Holdfast adds.
+            For earlier versions, use holdfast plan history.
             """
     )
 
@@ -366,8 +370,7 @@ private struct PlanDiffCommand: RunnableCommand {
         commandName: "diff",
         abstract: "Compares a file with the applied plan; comments and formatting do not count.",
         discussion: """
-            Use it before holdfast plan apply. An omitted setting is compared by its default value. It changes \
-            nothing.
+            Use it to preview holdfast plan apply. Omitting a setting counts as the same as writing its default value.
             """
     )
 
@@ -394,8 +397,8 @@ private struct PlanRenderCommand: RunnableCommand {
         commandName: "render",
         abstract: "Prints a plan as a recovery document: each scenario with its commands and steps.",
         discussion: """
-            For on-call engineers, for auditors, and for printing. It needs no controller, except with --live. The document is \
-            Markdown, or with --html one page that needs no other file:
+            The document is meant for on-call engineers and auditors. The command needs no controller, except with \
+            --live. It prints Markdown, or with --html a self-contained web page:
 
             holdfast plan render shop.yaml --html > shop.html
             """

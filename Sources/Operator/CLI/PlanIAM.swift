@@ -14,8 +14,8 @@ struct PlanIAMCommand: RunnableCommand {
 
             holdfast plan iam shop.yaml --agent east.yaml --agent west.yaml
 
-            If the plan names something that an agent's file lacks, that agent gets no permissions for it, and a \
-            warning says so.
+            If the plan uses a resource, such as a database, that an agent's file does not define, that agent gets no \
+            permissions for it. The command warns you if a step or check could fail as a result.
             """
     )
 

@@ -10,12 +10,13 @@ struct PlanRBACCommand: RunnableCommand {
         commandName: "rbac",
         abstract: "Prints the Kubernetes Roles that one cluster's agents need for a plan, and no more.",
         discussion: """
-            Each namespace gets a Role and a RoleBinding. Run it for each cluster, before you apply a changed plan:
+            Each namespace gets a Role and a RoleBinding. Run the command for each Kubernetes cluster, before you \
+            apply a changed plan:
 
             holdfast plan rbac shop.yaml --agent west.yaml | kubectl --context west apply -f -
 
-            Treat these Roles as privileged: permission to create Jobs, or to patch a workload or a database Cluster, \
-            lets an agent run any code in that namespace.
+            Treat these Roles as privileged: permission to create Jobs, or to patch a workload or a CloudNativePG \
+            Cluster, lets an agent run any code in that namespace.
             """
     )
 

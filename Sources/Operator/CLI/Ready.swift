@@ -11,11 +11,14 @@ struct ReadyCommand: StandaloneCommand {
         discussion: """
             It evaluates the safety rules for a failover, and checks the agents, databases, DNS and controllers, \
             without changing anything. Most problems are shown with a command to run next. The exit code is 1 if an \
-            application is not ready, or if that is not known yet. While the application is healthy and failovers are \
-            not frozen, Holdfast also runs this check itself, and pages you if a problem lasts 5 minutes.
+            application is not ready, or if that is not known yet.
 
-            A table shows which failures the plan covers, and when each recovery was last rehearsed. Missing coverage does \
-            not change the exit code; a failed drill does.
+            A cluster also runs this check by itself, and pages you if a problem lasts 5 minutes. It skips \
+            applications that are unhealthy, frozen, paused or only monitored (watch_only).
+
+            When the output is about a single application, a table shows which failures its plan can recover from, and \
+            when each recovery was last tested. A failure that the plan does not cover leaves the exit code at 0, but \
+            a failed drill makes it 1.
             """
     )
 

@@ -10,7 +10,7 @@ struct ReportCommand: StandaloneCommand {
         commandName: "report",
         abstract: "Prints the report of a drill, a recovery or an incident.",
         discussion: """
-            It is Markdown, or with --html one page that needs no other file:
+            The report is Markdown, or with --html a self-contained web page:
 
             holdfast report shop-7 --html > shop-7.html
 
@@ -18,9 +18,10 @@ struct ReportCommand: StandaloneCommand {
             RPO against the objectives, what was verified and what was not, the steps, the trend over earlier drills, \
             and who started and approved it.
 
-            The report of an incident is for its review. It has the summary, the impact, the map, the timeline, each step of the recovery \
-            with the last lines that it printed, and what was slow or failed. The cause and the actions are yours to \
-            write. With --invitation it prints an iCalendar file that invites the plan's contacts to the review.
+            The report of an incident is a draft for the post-mortem. It has a summary, the impact, the dependency \
+            map, the timeline, each step of the recovery with the last lines that it printed, and what was slow or \
+            failed. You fill in the cause and the action items. With --invitation, the command instead prints an \
+            iCalendar file that invites the plan's contacts to the review.
             """
     )
 

@@ -18,7 +18,7 @@ struct RestoreCommand: RunnableCommand {
             application's active region with holdfast declare.
 
             The command refuses to overwrite existing controller data unless you pass --replace. The old data \
-            directory is then moved aside, not deleted.
+            directory is then moved aside, but the cluster's old data in etcd is deleted.
             """
     )
 
@@ -27,10 +27,14 @@ struct RestoreCommand: RunnableCommand {
     var config = "/etc/holdfast/controller.yaml"
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp("The voting members from now on; by default those of the backup.", valueName: "ids")
+        help: ArgumentHelp(
+            "With etcd: the voting controllers from now on; by default those in the backup.",
+            valueName: "ids"
+        )
     )
     var controllers: [ControllerID] = []
-    @Flag(help: "Replace an existing store; the old data directory is kept aside.") var replace = false
+    @Flag(help: "Replace existing data: move the data directory aside, and delete the cluster's data in etcd.")
+    var replace = false
     @Option(help: ArgumentHelp("Your name, for the journal; by default the user's name.", valueName: "name"))
     var by: OperatorName?
     @OptionGroup var reason: ReasonOptions
@@ -80,9 +84,19 @@ struct BreakGlassCommand: RunnableCommand {
             """
     )
 
-    @Option(help: ArgumentHelp("This controller's configuration, without the old etcd.", valueName: "controller.yaml"))
+    @Option(
+        help: ArgumentHelp(
+            "This controller's configuration. First remove its etcd section, or name a new, empty etcd there.",
+            valueName: "controller.yaml"
+        )
+    )
     var config = "/etc/holdfast/controller.yaml"
-    @Option(help: ArgumentHelp("An operator's certificate (PEM); give it twice, for two operators.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp(
+            "An admin's certificate (PEM); give it twice, for two different operators.",
+            valueName: "file"
+        )
+    )
     var cert: [String] = []
     @Option(help: ArgumentHelp("The key of each certificate (PEM), in the same order.", valueName: "file"))
     var key: [String] = []

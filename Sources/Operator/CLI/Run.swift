@@ -11,15 +11,18 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
         abstract: "Runs a scenario now, such as a rollback or a restore.",
         discussion: """
             A scenario is a recovery procedure in the plan. Start one manually when customers see a problem that no \
-            health check has detected. It starts without asking for approval. Run it with --dry-run first: that shows \
-            what it changes, and how that is undone. Afterwards, health checks cannot trigger the same scenario until \
-            the plan's cool_down period has passed.
+            health check has detected. It starts at once, even with mode: approval in the plan, but still waits at \
+            approval steps. Run it with --dry-run first, to see what it changes and how to undo that.
 
-            For a restore, choose from holdfast recovery-points. The dry run shows how much data would be lost. If \
-            that exceeds the plan's RPO, you must pass --accept-loss. To undo a restore: holdfast executions undo.
+            After a manual run, health checks cannot trigger the same scenario until the plan's cool_down period has \
+            passed. A run with --restore-only does not count.
 
-            If a Holdfast cluster manages the application, change its region with holdfast failover or holdfast \
-            switchover instead.
+            For a restore, choose a backup or a time from holdfast recovery-points, and pass it with --input. The dry \
+            run shows how much data would be lost. If that exceeds the scenario's RPO (by default the plan's), you \
+            must pass --accept-loss. To undo a restore: holdfast executions undo.
+
+            In a cluster, this command refuses a scenario that moves the application to another region. Use holdfast \
+            failover or holdfast switchover for that.
 
             With a plan file, it runs any scenario standalone, without a cluster: holdfast run shop.yaml restore. The \
             commands that its steps run are defined in shop.commands.yaml. After an interruption, the same command \
@@ -28,10 +31,18 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     )
 
     struct MoveTarget: ParsableArguments {
-        @Option(help: ArgumentHelp("The region to move to; by default the most advanced standby.", valueName: "region"))
+        @Option(
+            help: ArgumentHelp(
+                "Standalone only: the region to move to; by default the standby with the newest data.",
+                valueName: "region"
+            )
+        )
         var to: RegionID?
         @Option(
-            help: ArgumentHelp("For a move: confirm that this region, the old one, is stopped.", valueName: "region")
+            help: ArgumentHelp(
+                "Standalone only: confirm that this region, which the application is leaving, is stopped.",
+                valueName: "region"
+            )
         )
         var sourceStopped: RegionID?
     }
@@ -41,13 +52,13 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     @Option(help: "The reason, for the journal; required with a cluster.") var reason: String?
     @OptionGroup var inputs: InputOptions
 
-    @Option(help: "The greatest loss of data that you accept, for example 22m.")
+    @Option(help: "Accept losing up to this much recent data, such as 22m, even if that exceeds the RPO.")
     var acceptLoss: DurationArgument?
 
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Gates of a restore to override, separated by commas: readiness, unknown-loss, suspect-backup, skew.",
+            "Safety checks (gates) to override, separated by commas. target-health and old-primary apply only to a change of region.",
             valueName: "gates"
         )
     )
@@ -56,10 +67,10 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     @Flag(help: "Restore and verify a copy, print how to connect to it, and leave production as it is.")
     var restoreOnly: Bool = false
 
-    @Flag(help: "Show what would happen and what denies it, and change nothing.")
+    @Flag(help: "Show what would happen and what would block it, and change nothing.")
     var dryRun = false
 
-    @Flag(inversion: .prefixedNo, help: "Show the progress until it ends.")
+    @Flag(inversion: .prefixedNo, help: "Show the progress until it ends. --no-follow needs a cluster.")
     var follow = true
 
     @OptionGroup var detail: DetailOptions
@@ -122,25 +133,25 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
         abstract: "Undoes a restore: puts back the data that an execution has replaced.",
         discussion: """
             This reruns the restore's runbook, stopping and starting the application in the same way, but swaps the \
-            original data back in (backup.undo replaces backup.switch). Anything written since the restore disappears \
-            from production, and remains only in the restored copy. If that loss exceeds the plan's RPO, you must pass \
+            original data back in. Anything written since the restore disappears from production, and remains only in \
+            the restored copy. If that loss exceeds the scenario's RPO (by default the plan's), you must pass \
             --accept-loss.
 
-            You can undo only the latest restore, and only if the application has not changed region since. Run it \
-            with --dry-run first.
+            You can undo only the latest restore of the same data, and only if it used a backup.switch step and the \
+            application has not changed region during or since the restore. Run the command with --dry-run first.
             """
     )
 
     @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @OptionGroup var reason: ReasonOptions
 
-    @Option(help: "The greatest loss of data that you accept, for example 22m.")
+    @Option(help: "Accept losing up to this much recent data, such as 22m, even if that exceeds the RPO.")
     var acceptLoss: DurationArgument?
 
-    @Flag(help: "Show what would happen and what denies it, and change nothing.")
+    @Flag(help: "Show what would happen and what would block it, and change nothing.")
     var dryRun: Bool = false
 
-    @Flag(inversion: .prefixedNo, help: "Show the progress until it ends.")
+    @Flag(inversion: .prefixedNo, help: "Show the progress until it ends. --no-follow needs a cluster.")
     var follow: Bool = true
 
     @OptionGroup var detail: DetailOptions

@@ -12,8 +12,10 @@ struct StatusCommand: StandaloneCommand {
         discussion: """
             Start here. The output begins with whether customers can use the applications, and the last line is the \
             command to type next. In between are the leading controller, each region's health, a dependency map, and \
-            anything still in progress. An arrow in the VERDICT column marks a change of health that is not yet \
-            confirmed. The exit code is 4 if the controllers have no leader.
+            anything still in progress.
+
+            The VERDICT column shows each region's health; an arrow there marks a change that is not yet confirmed. \
+            The exit code is 4 if the controllers have no leader.
 
             If you pass a plan file, no cluster is needed: the command runs the plan's health checks itself and reads \
             the local history of runs, including one in progress. It changes nothing.
@@ -22,7 +24,7 @@ struct StatusCommand: StandaloneCommand {
 
     @Argument(help: "The application, or a plan file; by default all.") var application: ApplicationID?
 
-    @Flag(help: "Keep running and show every change, of all applications; q quits.")
+    @Flag(help: "Keep refreshing the status of all applications; q quits. Needs a terminal.")
     var watch = false
 
     @OptionGroup var connection: ConnectionOptions

@@ -11,7 +11,8 @@ struct TokenCommand: ParsableCommand {
         commandName: "token",
         abstract: "Adds, lists and removes the tokens with which programs use the API.",
         discussion: """
-            Give each program its own token: the journal records its name. Without a subcommand it lists them.
+            Give each program its own token: Holdfast records the token's name with each change that the program \
+            makes. Without a subcommand, the command lists the tokens.
             """,
         subcommands: [TokenListCommand.self, TokenAddCommand.self, TokenRemoveCommand.self],
         defaultSubcommand: TokenListCommand.self
@@ -59,13 +60,19 @@ private struct TokenAddCommand: RunnableCommand {
         commandName: "add",
         abstract: "Creates a token and prints it, once.",
         discussion: """
-            Only the token goes to standard output. The controllers keep its hash, so it cannot be shown again. To undo: holdfast \
-            token remove.
+            With text output, only the token goes to standard output. Save it: the controllers keep only its hash, so \
+            it cannot be shown again. To undo: holdfast token remove.
             """
     )
 
     @Argument(help: "Its name, for the journal.") var name: TokenName
-    @Option(name: RoleName.option, help: ArgumentHelp("What it allows.", valueName: "role"))
+    @Option(
+        name: RoleName.option,
+        help: ArgumentHelp(
+            "What the token allows. look, answer and act are aliases of viewer, responder and admin.",
+            valueName: "role"
+        )
+    )
     var role: RoleName
     @Option(name: .customLong("for"), help: "How long it is valid, for example 90d.") var duration: DurationArgument
     @Option(help: "The reason, for the journal.") var reason = "no reason given"

@@ -10,8 +10,8 @@ struct ExplainCommand: RunnableCommand {
         commandName: "explain",
         abstract: "Shows why a region is considered healthy or not, and what would change that.",
         discussion: """
-            A verdict is Holdfast's assessment of a region's health. Use this command when a region is not healthy, or \
-            when a failover that you expect does not start.
+            Use this command when a region is not healthy, or when a failover that you expect does not start. For each \
+            application, it shows Holdfast's assessment of the region and the evidence for it.
             """
     )
 

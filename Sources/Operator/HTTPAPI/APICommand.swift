@@ -9,15 +9,17 @@ package struct APICommand: RunnableCommand {
         commandName: "api",
         abstract: "Serves the cluster's HTTP API, for programs that have a token.",
         discussion: """
-            The server connects to the controllers with your operator certificate, so no API token can have more \
-            permissions than you do. It is stateless, so you can run one in each region. The API is described at \
-            /v1/openapi.json. Ctrl-C ends it.
+            The server connects to the controllers with your operator certificate, so a request can do only what both \
+            its token and your certificate allow. The server is stateless, so you can run one in each region. The API \
+            is described at /v1/openapi.json. Ctrl-C ends it.
             """
     )
 
-    @Option(help: ArgumentHelp("Where it listens. Other hosts can be served only with TLS.", valueName: "address:port"))
+    @Option(
+        help: ArgumentHelp("Where to listen. Any address but 127.0.0.1 or ::1 needs TLS.", valueName: "address:port")
+    )
     var listen = "127.0.0.1:7426"
-    @Option(help: ArgumentHelp("The certificate that callers are shown (PEM).", valueName: "file")) var tlsCert: String?
+    @Option(help: ArgumentHelp("The server's TLS certificate (PEM).", valueName: "file")) var tlsCert: String?
     @Option(help: ArgumentHelp("Its key (PEM).", valueName: "file")) var tlsKey: String?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup package var output: OutputOptions

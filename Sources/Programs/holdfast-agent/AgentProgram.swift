@@ -10,7 +10,7 @@ import Program
 struct AgentProgram: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "holdfast-agent",
-        abstract: "Runs checks, holds write leases and runs hooks on one host.",
+        abstract: "Monitors one host, controls whether it accepts writes, and runs recovery steps on it.",
         version: ProgramVersion.text,
         subcommands: [GuardCommand.self] + StepCommands.all + [TableFenceCommand.self],
         defaultSubcommand: GuardCommand.self
@@ -23,24 +23,24 @@ struct AgentProgram: AsyncParsableCommand {
 struct GuardCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "guard",
-        abstract: "Runs checks, holds write leases and runs hooks on this host."
+        abstract: "Runs the agent: performs health checks, controls writes and runs recovery steps."
     )
 
     @Option(help: "The configuration file.")
     var config = AgentConfiguration.defaultPath
 
-    @Flag(help: "Only test what the configuration file names, and report what is wrong. Nothing is started or changed.")
+    @Flag(help: "Test the configuration file and what it refers to, report any problems, and exit.")
     var check = false
 
-    @Flag(help: "Close the fences that a dead agent left open, each when its lease ends; for ExecStopPost.")
+    @Flag(help: "After the agent has exited, block writes when its leases expire; for systemd's ExecStopPost.")
     var fenceExpired = false
 
     @Flag(
-        help: "With --fence-expired: close at once, without waiting for the leases to end. Fail-open fences stay open."
+        help: "With --fence-expired: block writes at once, except where they need no lease, as during a pause."
     )
     var atOnce = false
 
-    @Flag(help: "Close the fences that have no lease; run at boot.")
+    @Flag(help: "Block writes with nftables, unless the host has a lease; run at boot.")
     var fenceAtBoot = false
 
     func run() async throws {

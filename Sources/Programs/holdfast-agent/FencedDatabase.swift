@@ -12,13 +12,13 @@ import PostgreSQL
 
 /// Which database, and by which role.
 struct FencedDatabase: ParsableArguments {
-    @Argument(help: "The application, as in fences: of the configuration file.")
+    @Argument(help: "The application, as named under fences in the configuration file.")
     var application: ApplicationID
 
     @Option(
         name: .customLong("database"),
         help: ArgumentHelp(
-            "Beside an nftables fence: a database of this host's server. May be repeated.",
+            "With an nftables fence: the database to work on. May be repeated.",
             valueName: "name"
         )
     )
@@ -26,15 +26,15 @@ struct FencedDatabase: ParsableArguments {
 
     @Option(
         help: """
-            A file with the connection string of a role that owns the tables. Default: that of agents, or beside an nftables fence the \
-            server's user by the Unix socket.
+            A file with the connection string of a role that owns the tables. By default, the command connects as the \
+            agent does or, with an nftables fence, as the server's owner (usually postgres).
             """
     )
     var ownerDsnFile: String?
 
     @Option(
         help: ArgumentHelp(
-            "Which of the application's servers in the configuration file, if it has several.",
+            "With an nftables fence: the entry under databases to use, if the application has several.",
             valueName: "name"
         )
     )

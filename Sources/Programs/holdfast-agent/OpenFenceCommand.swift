@@ -25,10 +25,10 @@ struct OpenFenceCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "The application, as in fences: of the configuration file.")
+    @Argument(help: "The application, as named under fences in the configuration file.")
     var application: ApplicationID
 
-    @Flag(help: "You have made sure that no other region takes writes, or will take over.")
+    @Flag(help: "Confirm that no other region accepts writes or will take over.")
     var acceptSplitBrainRisk: Bool = false
 
     @Option(help: "The configuration file.")

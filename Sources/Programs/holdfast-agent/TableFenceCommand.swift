@@ -10,12 +10,13 @@ struct TableFenceCommand: AsyncParsableCommand {
         commandName: "fence",
         abstract: "Opens a fence in an emergency; installs, shows and removes the fence in a database.",
         discussion: """
-            A fence blocks writes unless Holdfast currently permits the region to write. It consists of nftables \
-            rules, triggers on PostgreSQL tables, or both. Standbys receive the triggers through replication.
+            A fence blocks writes unless Holdfast currently permits the region to write. These commands mainly concern \
+            fences made of nftables rules, triggers on PostgreSQL tables, or both. Standbys receive the triggers \
+            through replication.
 
-            A fence of kind postgres uses only triggers. An nftables fence needs them for clients on the Unix socket, \
-            which bypass the firewall. To add them, run fence install as root on the primary's host, and leave \
-            agent.yaml unchanged.
+            A fence with kind: postgres in agent.yaml uses only the triggers. An nftables fence needs the triggers too \
+            if clients connect through the Unix socket, which bypasses the firewall. To add them to such a fence, run \
+            fence install as root on the primary's host, and leave agent.yaml unchanged.
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
@@ -27,12 +28,14 @@ struct TableFenceCommand: AsyncParsableCommand {
 struct InstallFenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "install",
-        abstract: "Puts the fence into the database, adds it to tables that lack it, or brings it up to date.",
+        abstract: "Installs or updates the write-blocking triggers on a database's tables.",
         discussion: """
-            This installs the triggers with which Holdfast blocks writes. Run it on the primary before you configure \
-            agents to use them, and after each Holdfast upgrade. Installing them blocks no writes. With an \
-            nftables fence, only Unix socket clients need the triggers, because they bypass the firewall. In that \
-            case, --database defaults to the databases that have such clients.
+            Run it on the primary before you configure agents to use the triggers, and after each Holdfast upgrade. \
+            Installing them blocks no writes.
+
+            If the host blocks writes with nftables, only Unix socket clients need the triggers, because they bypass \
+            the firewall. --database then defaults to the databases that have such clients or already have the \
+            triggers.
             """
     )
 
@@ -85,7 +88,8 @@ struct InstallFenceCommand: AsyncParsableCommand {
 struct FenceStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Says whether writes are permitted now, which tables lack the fence, and whether it is up to date."
+        abstract:
+            "Shows whether the triggers permit writes now, which tables lack them, and whether they are up to date."
     )
 
     @OptionGroup var database: FencedDatabase
@@ -139,7 +143,7 @@ struct ConfirmPrimaryStoppedCommand: AsyncParsableCommand {
 struct RemoveFenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove",
-        abstract: "Removes the fence from the database; nothing refuses writes there any more.",
+        abstract: "Removes the write-blocking triggers from a database. Any nftables rules stay.",
         discussion: """
             For a fence of kind postgres, first remove it from agent.yaml on all hosts, and restart their agents. Then \
             run this command with --owner-dsn-file, naming a file with the connection string of the role that owns the \

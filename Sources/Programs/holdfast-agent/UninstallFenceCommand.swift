@@ -17,18 +17,18 @@ import PostgresDriver
 struct UninstallFenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "uninstall",
-        abstract: "Permanently removes an application's nftables tables and fence inside PostgreSQL from this host.",
+        abstract: "Permanently removes an application's nftables rules and PostgreSQL triggers from this host.",
         discussion: """
             holdfast uninstall and holdfast remove-application run this for you. To do it yourself: pause the \
             application, copy agent.yaml, delete the fence from the original, restart the agent, and run this \
             command with --previous set to the copy.
 
-            A fence that is currently blocking writes is removed only if the server behind it is a standby, or nothing \
-            listens on its ports.
+            Without --accept-split-brain-risk, a fence that is currently blocking writes is removed only if the server \
+            behind it is a standby, or nothing listens on its ports.
             """
     )
 
-    @Argument(help: "The application, as in fences: of the configuration file.")
+    @Argument(help: "The application, as named under fences in the configuration file.")
     var application: ApplicationID
 
     @Option(help: ArgumentHelp("A copy of the configuration file that still has the fence.", valueName: "file"))

@@ -24,14 +24,14 @@ import TLS
 struct ControllerProgram: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "holdfast-controller",
-        abstract: "Monitors the regions, agrees on failures, runs the recovery.",
+        abstract: "Monitors the regions, decides with the other controllers when one has failed, and runs recoveries.",
         version: ProgramVersion.text
     )
 
     @Option(help: "The configuration file.")
     var config = ControllerFile.defaultPath
 
-    @Flag(help: "Only test what the configuration file names, and report what is wrong. Nothing is started or changed.")
+    @Flag(help: "Test the configuration file and what it refers to, report any problems, and exit.")
     var check = false
 
     static func main() async { await runToTheEnd() }

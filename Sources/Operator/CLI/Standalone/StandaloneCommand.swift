@@ -69,7 +69,10 @@ struct StandaloneOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Work standalone on this plan, without a cluster.", valueName: "file"))
     var plan: String?
     @Option(
-        help: ArgumentHelp("Where the journal is kept; by default .holdfast beside the plan.", valueName: "directory")
+        help: ArgumentHelp(
+            "Where standalone runs keep their history; by default .holdfast beside the plan.",
+            valueName: "directory"
+        )
     )
     var stateDir: String?
 }
@@ -82,17 +85,35 @@ struct RunOptions: ParsableArguments {
         init(argument: String) { names = argument.split(separator: ",").map { StepID($0) } }
     }
 
-    @Option(help: ArgumentHelp("Confirm these approvals and manual steps, separated by commas.", valueName: "steps"))
+    @Option(
+        help: ArgumentHelp(
+            "Standalone only: confirm these approvals and manual steps, separated by commas.",
+            valueName: "steps"
+        )
+    )
     var approve: [Steps] = []
     @Option(
-        help: ArgumentHelp("When resuming, retry these steps, which have failed or are in doubt.", valueName: "steps")
+        help: ArgumentHelp(
+            "When resuming a standalone run, retry these steps, which failed or have an unknown result.",
+            valueName: "steps"
+        )
     )
     var retry: [Steps] = []
-    @Option(help: ArgumentHelp("When resuming, skip these steps. It also ends wait steps early.", valueName: "steps"))
+    @Option(
+        help: ArgumentHelp(
+            "When resuming a standalone run, skip these steps. Wait steps can also be skipped in a new run.",
+            valueName: "steps"
+        )
+    )
     var skip: [Steps] = []
-    @Option(help: ArgumentHelp("Write the result as JUnit XML.", valueName: "file"))
+    @Option(help: ArgumentHelp("Standalone only: write the result as JUnit XML.", valueName: "file"))
     var junit: String?
-    @Option(help: ArgumentHelp("Write the HTML report here; by default beside the journal.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp(
+            "Standalone only: write the HTML report here instead of in the state directory.",
+            valueName: "file"
+        )
+    )
     var report: String?
 
     func validate() throws {

@@ -77,7 +77,12 @@ package struct InputOptions: ParsableArguments, Sendable {
         }
     }
 
-    @Option(help: ArgumentHelp("A value that the plan asks for; may be repeated.", valueName: "name=value"))
+    @Option(
+        help: ArgumentHelp(
+            "A value for an input of the scenario, or an output of a manual step; may be repeated.",
+            valueName: "name=value"
+        )
+    )
     private var input: [String] = []
 
     private var assignments: [Assignment] { input.compactMap(Assignment.init) }
