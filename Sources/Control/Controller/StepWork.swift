@@ -140,7 +140,7 @@ struct StepWork: Sendable {
             return .refused(reason: "the step names no channel of the plan, or no text")
         }
         // In a drill, customer-facing services are checked without posting a message, which e-mail does not allow.
-        guard stepRequest.kind != .drill || !part.isForCustomers || channel.uses.kind?.isPublic == true else {
+        guard !stepRequest.isDrill || !part.isForCustomers || channel.uses.kind?.isPublic == true else {
             return .succeeded(outputs: [:], summary: "customers read nothing of a drill")
         }
         // On other channels a message opens nothing that could be resolved.

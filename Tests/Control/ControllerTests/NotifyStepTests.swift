@@ -7,7 +7,9 @@ import Testing
 
 /// The notifications that a runbook sends.
 @Suite struct NotifyStepTests {
-    private func notification(in kind: ExecutionHeader.Kind, of drill: DrillID? = nil) async -> Notification? {
+    private func notification(in kind: ExecutionHeader.Kind, of drill: DrillID? = nil, forCustomers: Bool = false) async
+        -> Notification?
+    {
         let action = Action(uses: "notify", with: ["channel": "ops", "text": "app runs in b"])
         let step = Step(id: "tell", action: action, timeout: .seconds(30))
         let header = ExecutionHeader(
@@ -42,8 +44,15 @@ import Testing
         )
         var part = NamedInPlan(request, of: nil)
         part.channel = Channel(id: "ops", uses: "log")
+        part.isForCustomers = forCustomers
         _ = await StepWork(ports: ports, part: part).perform(request)
         return bench.notifier.notifications.last
+    }
+
+    @Test func customersGetNoMessageOfAnyDrill() async {
+        #expect(await notification(in: .drill, forCustomers: true) == nil)
+        #expect(await notification(in: .manual, of: "yearly", forCustomers: true) == nil)
+        #expect(await notification(in: .manual, forCustomers: true) != nil)
     }
 
     @Test func aDrillsMessageSaysThatItIsOne() async throws {
