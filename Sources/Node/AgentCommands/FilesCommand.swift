@@ -49,7 +49,9 @@ struct FilesPromoteCommand: AsyncParsableCommand {
     @OptionGroup var options: DirectoryOptions
     @OptionGroup var question: InspectOption
 
-    func run() async throws {
+    func run() async throws { try await question.unknownOnFailure(runOrInspect) }
+
+    private func runOrInspect() async throws {
         let (file, replica): (AgentConfiguration, Replica) = try options.read()
         let (application, directories): (ApplicationID, AgentDirectories) = (
             replica.definition.application, file.fencing.directories

@@ -31,7 +31,9 @@ struct ParameterSetCommand: AsyncParsableCommand {
 
     @OptionGroup var question: InspectOption
 
-    func run() async throws {
+    func run() async throws { try await question.unknownOnFailure(runOrInspect) }
+
+    private func runOrInspect() async throws {
         let (definitions, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
             (try file.parameterDefinitions, file.fencing.directories)
         }

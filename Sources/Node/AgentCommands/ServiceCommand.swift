@@ -226,6 +226,10 @@ struct ServiceWorkOptions: ParsableArguments {
     ///   - settings: what an operator has asked for; a step of a runbook passes it in the environment.
     /// - Throws: why it is not done.
     func run(_ action: ServiceAction, _ settings: [String: String] = [:]) async throws {
+        try await question.unknownOnFailure { try await runOrInspect(action, settings) }
+    }
+
+    private func runOrInspect(_ action: ServiceAction, _ settings: [String: String]) async throws {
         let (definitions, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
             (try file.serviceDefinitions, file.fencing.directories)
         }

@@ -37,14 +37,18 @@ struct InspectOption: ParsableArguments {
 
     /// Prints the answer, or why there is none, and ends the program with it.
     func end(_ isDone: () async throws -> Bool?) async throws -> Never {
-        do {
-            if let isDone = try await isDone() {
-                StepOutput.say(isDone ? "it is done" : "it is not done")
-                throw ExitCode(isDone ? 0 : 1)
-            }
-        } catch let error as PortError {
-            StepOutput.say(error.message)
-        }
-        throw ExitCode(3)
+        guard let isDone = try await unknownOnFailure(isDone) else { throw Self.unknown }
+        StepOutput.say(isDone ? "it is done" : "it is not done")
+        throw ExitCode(isDone ? 0 : 1)
     }
+
+    /// An ordinary failure exits with 1, which an inspection's caller would read as "not done".
+    func unknownOnFailure<Value>(_ work: () async throws -> Value) async throws -> Value {
+        do { return try await work() } catch let error as PortError where inspect {
+            StepOutput.say(error.message)
+            throw Self.unknown
+        }
+    }
+
+    private static let unknown = ExitCode(3)
 }

@@ -55,6 +55,15 @@ struct ParameterCommandTests {
         "{parameter_store: {name: \(place)/\(name), region: us-east-1, endpoint: '\(aws.endpoint)'\(more)}}"
     }
 
+    @Test(arguments: [
+        "parameter set a b", "service restart a", "files promote a", "database promote a", "backup switch a",
+    ])
+    func anInspectionWithoutAConfigurationIsUnknown(command: String) throws {
+        let words =
+            command.split(separator: " ").map(String.init) + ["--inspect", "--config", scratch.file("absent.yaml")]
+        #expect(try TestSupport.Program([Testbed.binary("holdfast-agent")] + words).status == 3)
+    }
+
     @Test(arguments: ["", ", credentials_file: credentials"])
     func aParameterOfTheStoreGetsItsValue(credentials: String) throws {
         let definition = store(more: credentials)
