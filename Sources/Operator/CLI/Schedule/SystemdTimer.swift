@@ -41,6 +41,8 @@ struct SystemdTimer {
         try requireOwnUnits()
         if TextFile.exists(file("timer")) { try await run("systemctl", "disable", "--now", "\(name).timer") }
         try await run("systemctl", "stop", "\(name).service")
+        // Otherwise a failed run stays in `systemctl --failed`. This fails if systemd has already unloaded the unit.
+        try? await run("systemctl", "reset-failed", "\(name).service")
         try await run("rm", "-f", file("timer"), file("service"))
         try await run("systemctl", "daemon-reload")
         return true
@@ -73,6 +75,8 @@ struct SystemdTimer {
             User=root
             ExecStart=\(line)
             KillMode=mixed
+            # If a backup or drill runs out of memory, Holdfast must survive to page about it.
+            OOMPolicy=continue
             # Keeps systemd from logging each start.
             SyslogLevel=notice
             LogLevelMax=notice

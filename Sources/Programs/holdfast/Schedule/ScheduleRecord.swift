@@ -13,12 +13,20 @@ struct ScheduleRecord: Equatable, Codable, Sendable {
         }
     }
 
+    struct Check: Equatable, Codable, Sendable {
+        let backup: BackupName
+        let startedAt: Timestamp
+        var hasPassed: Bool = false
+    }
+
     struct Delivery: Equatable, Codable, Sendable {
         let channel: ChannelID
         let notification: Domain.Notification
     }
 
     var backups: [BackupName: Backup] = [:]
+    /// The last run of each check, unless a backup was taken since.
+    var checks: [CheckID: Check] = [:]
     /// The subjects of unresolved pages.
     var problems: Set<String> = []
     /// The oldest first.

@@ -14,6 +14,12 @@ import Ports
 ///
 /// A timer does not fire while its service runs. So as long as any job lasts, this process starts whatever else becomes due.
 actor StandaloneScheduler {
+    private struct Jobs: Sendable {
+        var backups: [ScheduledBackup] = []
+        var checks: [ScheduledCheck] = []
+        var drill: [String]?
+    }
+
     private let paths: StandalonePaths
     private let program: String
     private let environment: CommandEnvironment
@@ -26,6 +32,7 @@ actor StandaloneScheduler {
     private var restsUntil: [String: Instant] = [:]
     private var hasJobEnded: Bool = false
     private var failed: Set<String> = []
+    private var taken: Set<BackupName> = []
 
     init(of plan: Plan, _ paths: StandalonePaths, program: String, in environment: CommandEnvironment) {
         let file: String = "\(paths.schedule)/record.json"
@@ -43,9 +50,10 @@ actor StandaloneScheduler {
     func run(reading read: Agenda.Read) async throws(CommandFailure) {
         await withDiscardingTaskGroup { group in
             repeat {
-                let (backups, drill): ([ScheduledBackup], [String]?) = await review(read)
-                for backup in backups { group.addTask { await self.take(backup) } }
-                if let drill { group.addTask { await self.runDrill(drill) } }
+                let due: Jobs = await review(read)
+                for backup in due.backups { group.addTask { await self.take(backup) } }
+                for check in due.checks { group.addTask { await self.runCheck(check) } }
+                if let drill = due.drill { group.addTask { await self.runDrill(drill) } }
                 await deliver()
             } while await waitForNextReview()
         }
@@ -64,33 +72,49 @@ actor StandaloneScheduler {
     }
 
     /// Raises and resolves pages, and returns the jobs to start.
-    private func review(_ read: Agenda.Read) async -> ([ScheduledBackup], [String]?) {
+    private func review(_ read: Agenda.Read) async -> Jobs {
         hasJobEnded = false
         let wasDrilling: Bool = running.contains(Self.drillJob)
         let agenda: Agenda
-        let backups: [ScheduledBackup]
+        let all: Jobs
         do throws(CommandFailure) {
             agenda = try await read()
             plan = agenda.plan
-            backups = try scheduledBackups(in: agenda.active ?? plan.home)
+            all = try configuredJobs(in: agenda.active ?? plan.home)
         } catch {
             fail(Self.ownSubject, "cannot run", error.message)
-            return ([], nil)
+            return Jobs()
         }
-        var due: [ScheduledBackup] = []
-        for backup in backups where reviewBackup(backup, agenda) { due.append(backup) }
+        var due: Jobs = Jobs()
+        for backup in all.backups where reviewBackup(backup, agenda) { due.backups.append(backup) }
+        for check in all.checks where !agenda.isRecovering && reviewCheck(check) { due.checks.append(check) }
         if let defect = agenda.defect {
             fail(Self.ownSubject, "cannot run drills", defect)
-            return (due, nil)
+            return due
         }
         resolve(Self.ownSubject, "runs again")
-        let subjects: [String] = backups.map(\.subject) + agenda.drills.map(\.subject)
+        var subjects: [String] = all.backups.map(\.subject) + all.checks.map(\.subject)
+        subjects += agenda.drills.map(\.subject)
         for subject in record.problems.subtracting(subjects).sorted() { resolve(subject, "is no longer scheduled") }
         // The first drill needs the first backup.
         let mustWait: Bool = wasDrilling || (!running.isEmpty && agenda.drills.allSatisfy { $0.last == nil })
-        if !mustWait, let command = agenda.drillCommand, claim(Self.drillJob) { return (due, command) }
-        if !wasDrilling { for view in agenda.drills { reviewDrill(view) } }
-        return (due, nil)
+        if !mustWait, let command = agenda.drillCommand, claim(Self.drillJob) {
+            due.drill = command
+        } else if !wasDrilling {
+            for view in agenda.drills { reviewDrill(view) }
+        }
+        return due
+    }
+
+    private func configuredJobs(in region: RegionID?) throws(CommandFailure) -> Jobs {
+        guard let region else { return Jobs() }
+        do throws(PortError) {
+            let capabilities: AgentCapabilities = try CommandsFile(paths, of: plan).capabilities(in: region)
+            return Jobs(
+                backups: capabilities.scheduledBackups.filter { $0.schedule.definition.every != nil },
+                checks: plan.checks.compactMap { ScheduledCheck($0, of: plan, in: region, runner: capabilities.checks) }
+            )
+        } catch { throw CommandFailure(.failed, error.message) }
     }
 
     private func claim(_ job: String) -> Bool {
@@ -105,14 +129,6 @@ actor StandaloneScheduler {
     }
 
     // MARK: Backups
-
-    private func scheduledBackups(in region: RegionID?) throws(CommandFailure) -> [ScheduledBackup] {
-        guard let region else { return [] }
-        do throws(PortError) {
-            let capabilities: AgentCapabilities = try CommandsFile(paths, of: plan).capabilities(in: region)
-            return capabilities.scheduledBackups.filter { $0.schedule.definition.every != nil }
-        } catch { throw CommandFailure(.failed, error.message) }
-    }
 
     /// Returns whether to take it now.
     private func reviewBackup(_ backup: ScheduledBackup, _ agenda: Agenda) -> Bool {
@@ -136,16 +152,50 @@ actor StandaloneScheduler {
     private func take(_ backup: ScheduledBackup) async {
         let start: Timestamp = environment.now
         do throws(PortError) {
-            if let summary = try await backup.run() { environment.print(StyledText("\(backup.subject): \(summary)")) }
+            let summary: String? = try await backup.run()
+            if let summary {
+                environment.print(StyledText("\(backup.subject): \(summary)"))
+                taken.insert(backup.schedule.name)
+                record.checks = record.checks.filter { $0.value.backup != backup.schedule.name }
+            }
             record.backups[backup.schedule.name] = ScheduleRecord.Backup(
                 dueAt: backup.schedule.definition.due(after: start) ?? start,
                 seconds: max(0, (environment.now - start).components.seconds)
             )
             resolve(backup.subject, "has succeeded")
-            finish(backup.subject, rests: false)
+            // A standby takes none, so it may still be due.
+            finish(backup.subject, rests: summary == nil)
         } catch {
             fail(backup.subject, "failed", error.message)
             finish(backup.subject, rests: true)
+        }
+    }
+
+    // MARK: Checks
+
+    /// Returns whether to run it now.
+    private func reviewCheck(_ check: ScheduledCheck) -> Bool {
+        let now: Timestamp = environment.now
+        // It waits for only one backup, because slow ones follow each other without a pause.
+        if running.contains(check.backup.subject), !taken.contains(check.backup) { return false }
+        guard check.isDue(after: record.checks[check.id], at: now), claim(check.subject) else { return false }
+        record.checks[check.id] = ScheduleRecord.Check(backup: check.backup, startedAt: now)
+        return true
+    }
+
+    private func runCheck(_ check: ScheduledCheck) async {
+        defer { finish(check.subject, rests: true) }
+        let seen: Domain.Observation = await check.run()
+        // An interrupted check passes a backup that it has not read.
+        guard !Task.isCancelled else { return }
+        switch seen.outcome {
+        case .passed:
+            record.checks[check.id]?.hasPassed = true
+            resolve(check.subject, "passes")
+        case .failed, .notRun:
+            // A failed or late backup has its own page.
+            guard !record.problems.contains(check.backup.subject) else { return }
+            fail(check.subject, seen.outcome == .failed ? "failed" : "cannot run", seen.summary)
         }
     }
 
@@ -254,8 +304,16 @@ actor StandaloneScheduler {
     private static let maxReasonLength: Int = 1000
 }
 
+extension BackupName {
+    fileprivate var subject: String { "backup \(rawValue)" }
+}
+
 extension ScheduledBackup {
-    fileprivate var subject: String { "backup \(schedule.name)" }
+    fileprivate var subject: String { schedule.name.subject }
+}
+
+extension ScheduledCheck {
+    fileprivate var subject: String { "check \(id)" }
 }
 
 extension DrillView {

@@ -9,7 +9,7 @@ from testbed.support import programs
 from testbed.support.answer import DONE, FAILED, REFUSED, USAGE, expect
 from testbed.support.claims import wait_for
 
-SECONDS = 90
+SECONDS = 120
 TICK = "holdfast schedule run shop.yaml"
 UNIT = "/etc/systemd/system/holdfast-schedule-shop"
 
@@ -28,6 +28,7 @@ def run(laptop):
     set_up(laptop)
     install(laptop)
     pages_once(laptop, pager)
+    a_failing_check_pages(laptop, pager)
     recovery_stops_the_drill(laptop, server)
 
 
@@ -72,6 +73,14 @@ def pages_once(laptop, pager):
         wait_for("a failed backup", lambda: "backup main failed" in laptop.type(TICK).error, pause=1)
     expect([page.title for page in pager.pages] == ["shop: backup main failed"], "one page arrives, at the second attempt")
     laptop.do("touch works")
+    wait_for("the end of the page", lambda: laptop.type(TICK).code == DONE and not pager.unresolved, pause=1)
+
+
+def a_failing_check_pages(laptop, pager):
+    edit(laptop, "shop.yaml", "with: {backup: main}", "with: {backup: main, keep: 6d}")
+    wait_for("a failed check", lambda: "restores reach back only" in laptop.type(TICK).error, pause=1)
+    expect([page.title for page in pager.pages].count("shop: check backup-main failed") == 1, "it pages, although backups succeed")
+    edit(laptop, "shop.yaml", ", keep: 6d", "")
     wait_for("the end of the page", lambda: laptop.type(TICK).code == DONE and not pager.unresolved, pause=1)
 
 
