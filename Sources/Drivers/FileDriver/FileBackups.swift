@@ -165,14 +165,8 @@ package final class FileBackups: BackupDriver {
     }
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
-        do throws(PortError) {
+        try await copy.passesRehearsal(in: context) { () async throws(PortError) -> Void in
             try await places(of: copy, context).rehearse(with: copy.details["identity"] ?? "")
-            return true
-        } catch {
-            let message: String = "a switch would fail: \(error.message)"
-            if copy.details["switches"] == "true" || Task.isCancelled { throw PortError(error.code, message) }
-            context.print("warning: \(message)")
-            return false
         }
     }
 
@@ -223,6 +217,24 @@ package final class FileBackups: BackupDriver {
             context.print(RestoreProgress("extracting", done: done, of: total, after: elapsed).description)
             // Counting millions of files must not slow the restore.
             pause = max(RestoreProgress.interval(after: elapsed), (clock.instant - before) * 20)
+        }
+    }
+}
+
+extension RestoredCopy {
+    /// Runs the rehearsal of a switch. Its failure is only a warning, unless the detail `switches` says that the plan
+    /// relies on the switch.
+    package func passesRehearsal(in context: StepContext, _ rehearse: () async throws(PortError) -> Void)
+        async throws(PortError) -> Bool
+    {
+        do throws(PortError) {
+            try await rehearse()
+            return true
+        } catch {
+            let message: String = "a switch would fail: \(error.message)"
+            if details["switches"] == "true" || Task.isCancelled { throw PortError(error.code, message) }
+            context.print("warning: \(message)")
+            return false
         }
     }
 }

@@ -77,10 +77,7 @@ package struct MySQLBackups: BackupDriver {
             return "the server on \(data) has no socket at \(mysql.socketPath); set \(servers.setting).socket"
         }
         do throws(PortError) {
-            if try await servers.state() != .down, try await servers.isReplica() {
-                return
-                    "the server at \(mysql.socketPath) is a replica; restore on the primary, or run RESET REPLICA ALL"
-            }
+            try await servers.requireNoReplica()
             if dumps is TakenMySQLDumps { try await exchange(servers, [:]).preflight() }
             return nil
         } catch {
@@ -150,14 +147,8 @@ package struct MySQLBackups: BackupDriver {
     }
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
-        do throws(PortError) {
+        try await copy.passesRehearsal(in: context) { () async throws(PortError) -> Void in
             try await exchange(locate(copy.details, context), copy.details).rehearse()
-            return true
-        } catch {
-            let message: String = "a switch would fail: \(error.message)"
-            if copy.details["switches"] == "true" || Task.isCancelled { throw PortError(error.code, message) }
-            context.print("warning: \(message)")
-            return false
         }
     }
 

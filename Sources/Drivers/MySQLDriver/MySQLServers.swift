@@ -77,6 +77,13 @@ struct MySQLServers: Sendable {
 
     func isReplica() async throws(PortError) -> Bool { try await ask("replication_sources").isEmpty == false }
 
+    /// A server that is down passes.
+    func requireNoReplica() async throws(PortError) {
+        guard try await state() != .down, try await isReplica() else { return }
+        let remedy: String = "restore on the primary, or run RESET REPLICA ALL"
+        throw PortError(.rejected, "the server at \(definition.socketPath) is a replica; \(remedy)")
+    }
+
     /// `covered` are the kinds of objects that the dump would have if there were any, such as `events`.
     func profile(of side: Side, covering covered: [String] = []) async throws(PortError) -> DataProfile {
         let time: Timestamp = SystemTime().wall

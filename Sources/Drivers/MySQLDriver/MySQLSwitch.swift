@@ -65,6 +65,7 @@ struct ServerExchange: MySQLSwitch {
                 throw PortError(.rejected, "\(problem); undo this switch, and restore again")
             }
             try await preflight()
+            try await servers.requireNoReplica()
             try await servers.run(["stop_copy", "TERM"])
         }
         try await context.mutate { () async throws(PortError) in
@@ -167,6 +168,7 @@ struct DatabaseExchange: MySQLSwitch {
 
     func switchOver(_ context: StepContext) async throws(PortError) -> String {
         try await preflight()
+        try await servers.requireNoReplica()
         try await stage(on: .production, in: servers.places.production)
         try await servers.run(["stop_copy", "TERM"])
         try await activate("copy", context)

@@ -69,6 +69,63 @@ struct MySQLTests {
         }
     }
 
+    @Test func serverSwitchRefusesWhatAnExchangeWouldBreak() async throws {
+        try await TestedSource.mariadb.withHost { host in
+            let path: String = host.scratch.path
+            let settings: String = "{directory: backups, mysql: \(TestedSource.mysql(in: path))}"
+            try await host.sh("mysqldump --no-defaults --socket=$PWD/socket --all-databases > backups/all.sql")
+            try await host.succeed("restore --copy a")
+            try await sql("UPDATE kept SET value = 'live'", on: host)
+
+            try host.configure(settings.replacing("socket: socket", with: "socket: missing"))
+            await host.fail("switch --copy a", with: "has no socket at")
+            try host.configure(settings.replacing("\(path)/start", with: "\(path)/missing"))
+            await host.fail("switch --copy a", with: "set stop and start")
+            try host.configure(settings)
+            try await sql("CHANGE MASTER TO master_host = 'localhost'", on: host)
+            await host.fail("switch --copy a", with: "is a replica")
+            try await sql("RESET REPLICA ALL", on: host)
+
+            try await host.sh("install -d -o mysql data/logs outside")
+            try await restart(host, with: "--log-bin=$PWD/data/logs/bin")
+            await host.fail("switch --copy a", with: "that the copy lacks")
+            try await restart(host, with: "--innodb-undo-directory=$PWD/outside")
+            await host.fail("switch --copy a", with: "has state outside")
+            #expect(try await sql("SELECT value FROM kept", on: host) == "live")
+        }
+    }
+
+    @Test func databaseSwitchRefusesWhatProductionCannotRecreate() async throws {
+        try await TestedSource.mariadb.withHost { host in
+            let settings: String = "{directory: backups, mysql: \(TestedSource.mysql(in: host.scratch.path))}"
+            try await host.sh("mysqldump --no-defaults --socket=$PWD/socket shop > backups/shop.sql")
+            try await sql("RENAME USER app@localhost TO other@localhost", on: host)
+            await host.fail("restore --copy a", with: "production lacks the account app@localhost")
+            try await sql("RENAME USER other@localhost TO app@localhost", on: host)
+            try await host.succeed("restore --copy a")
+
+            try await sql(Self.objects, on: host)
+            try await sql("CREATE USER weak@localhost; GRANT SELECT, SLAVE MONITOR ON *.* TO weak@localhost", on: host)
+            try await host.sh("(echo '[client]'; echo user=weak) > login; chmod 600 login")
+            try host.configure(settings.replacing("data: data", with: "data: data, defaults_file: login"))
+            await host.fail("switch --copy a", with: "lacks the privilege INSERT")
+            try host.configure(settings)
+            try await sql("CREATE TABLE items (id int PRIMARY KEY)", on: host)
+            try await sql("CREATE TABLE blog.links (id int, FOREIGN KEY (id) REFERENCES shop.items (id))", on: host)
+            await host.fail("switch --copy a", with: "blog.links has a foreign key into shop")
+            try await sql("DROP TABLE blog.links", on: host)
+            try await host.sh("./stop")
+            await host.fail("switch --copy a", with: "no server answers")
+            try await restart(host, with: "--log-bin=bin")
+            await host.fail("switch --copy a", with: "refuses to create the function shop.seven")
+            #expect(try await sql(Self.summary, on: host) == "good 7 1 1 1 0")
+        }
+    }
+
+    private func restart(_ host: RestoreHost, with option: String) async throws {
+        try await host.sh("./stop; sed 's|--skip-networking|& \(option)|' start > restart; sh restart")
+    }
+
     @discardableResult
     private func sql(_ statements: String, on host: RestoreHost) async throws -> String {
         try await host.sh("\(TestedSource.client) shop -e \"\(statements)\"")

@@ -229,6 +229,12 @@ load_server() {
     fi
     # Debian's package upgrades read the version of the data from these.
     for flag in "$data"/debian-*.flag; do install -T -m 644 /dev/null "$copy/${flag##*/}"; done
+    # MySQL keeps its certificates and SET PERSIST in the data directory. If it is down, these files may be the cause.
+    if [[ $server == mysqld && $(state 2>&1) == $'=\tup' ]]; then
+        for file in "$data"/*.pem "$data/mysqld-auto.cnf"; do
+            [ ! -e "$file" ] || cp -aT --remove-destination "$file" "$copy/${file##*/}"
+        done
+    fi
     [ ! -d "$data" ] || chmod --reference="$data" "$copy"
 }
 
