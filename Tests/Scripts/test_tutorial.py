@@ -13,6 +13,7 @@ class OutputTests(unittest.TestCase):
         for shown, printed in [
             ("RTO 581ms, objective 1h: met", "RTO 1m2s, objective 1h: met"),
             ("✓ verify succeeded: 0.1s", "✓ verify succeeded"),
+            ("took main-20261231T230029.120Z in 2s", "took main-20270101T000000.007Z in 1.5s"),
             ("report: 2026-12-31-shop-1.html", "report: 2027-01-01-shop-1.html"),
             ("to 2026-12-31T23:00:29.000Z, 3094 bytes", "to 2027-01-01T00:00:00.000Z, 3101 bytes"),
             ("copy shop-2-myc63ira; kept: shop_before_55d72b160", "copy shop-2-n0000a1s; kept: shop_before_123456780"),

@@ -23,7 +23,7 @@ OMISSION: str = "…"
 VOLATILE: re.Pattern[str] = re.compile(
     r"\d{4}-\d\d-\d\d(?:[T ][\d:.]+Z?)?|\d\d:\d\d:[\d.]+Z?|just now|\b(?:\d[\d.]*(?:ms|[smhd]))+\b(?: ago)?"
     r"|\b\d[\d.,]* ?(?:[kKMG]i?B|bytes)\b|\b[0-9A-F]+/[0-9A-F]{6,}\b|\b(?:term|plan|version) \d+"
-    r"|(?<=\d-)[0-9a-z]{8}\b|(?<=_)[0-9a-f]+\b|done by \S+")
+    r"|\d{8}T[\d.]+Z|(?<=\d-)[0-9a-z]{8}\b|(?<=_)[0-9a-f]+\b|done by \S+")
 #: A reader repeats these until the cluster has settled. If their output has changed, a rewrite waits the whole time.
 REPEATED: re.Pattern[str] = re.compile(r"holdfast (check|status|controllers|ready)( shop)?")
 SETTLING_SECONDS: int = 120

@@ -101,7 +101,7 @@ WAYS_WITH_FAULTS = {
 }
 
 #: Each continues from the previous one's files, so `deploy/operations tutorials` runs them, on hosts with systemd.
-TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("restore-drill", "monitor", "failover")]
+TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("backups", "restore-drill", "monitor", "failover")]
 
 KUBERNETES = "deploy/kubernetes does it, on three clusters"
 STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"

@@ -11,6 +11,7 @@ from testbed.paths import BUILD
 from testbed.suites.applications.main import APART
 from testbed.suites.operations.cluster import NEXT_VERSION
 from testbed.suites.operations.procedures import SCENARIOS
+from testbed.suites.operations.tutorials import TUTORIALS
 from testbed.support.programs import NEEDS_PROGRAMS
 
 LOGS: Path = BUILD / "operations"
@@ -34,7 +35,9 @@ def main() -> int:
     options = parser.parse_args()
     if not options.binaries:
         return NEEDS_PROGRAMS
-    names: list[str] = [options.scenario] if options.scenario else [name for name in SCENARIOS if name != "tutorials"]
+    names: list[str] = [options.scenario] if options.scenario else [name for name in SCENARIOS if name not in TUTORIALS]
+    if options.scenario == "tutorials":
+        names = list(TUTORIALS)
     failed = [name for name in names if not passes(options.binaries, name)]
     if failed:
         print(f"deploy/operations: failed: {', '.join(failed)}; the logs are in {LOGS}", file=sys.stderr)

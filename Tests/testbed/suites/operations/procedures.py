@@ -293,7 +293,7 @@ SCENARIOS: dict[str, list[Callable[[ShopCluster], None]]] = {
     "uninstall": [
         three_controllers_guard_the_shop, a_writable_standby_stops_the_uninstallation, a_job_runs_in_the_active_region,
         an_interrupted_uninstallation_refuses_no_write, nothing_comes_back_after_reboots, removing_the_packages_refuses_no_write],
-    "tutorials": tutorials.CLAIMS,
+    **tutorials.TUTORIALS,
 }
 
 
@@ -306,7 +306,7 @@ def main() -> int:
     cluster = ShopCluster(work)
     try:
         # The tutorials have no write load.
-        prove(cluster, SCENARIOS[sys.argv[4]], (lambda: None) if sys.argv[4] == "tutorials" else cluster.expect_one_writer)
+        prove(cluster, SCENARIOS[sys.argv[4]], (lambda: None) if sys.argv[4] in tutorials.TUTORIALS else cluster.expect_one_writer)
         return 0
     except Failure as failure:
         print(f"deploy/operations: {failure}", file=sys.stderr)
