@@ -14,6 +14,7 @@ struct HostScript: Sendable {
     }
 
     // The parts of bundles.
+    static let backups: HostScript = HostScript(host_script_backups)
     static let bundle = HostScript(host_script_bundle, host_script_certificates)
     static let certificates = HostScript(host_script_certificates)
     static let etcd = HostScript(host_script_etcd)

@@ -42,6 +42,8 @@ postgres() {
     fact programs "$programs"
     fact user "$owner"
     fact login "$login user=$(id -un)"
+    # shellcheck disable=SC2086 # as_owner is several words, or none.
+    fact client env -C / $as_owner "$programs/psql" -XqAtw -v ON_ERROR_STOP=1 -h "${socket:-localhost}" -p "$port"
     pid=$(sed -n 1p "$data/postmaster.pid")
     unit=$(sed -n 's|^0::/system.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$pid/cgroup" 2>/dev/null || true)
     # shellcheck disable=SC2086 # as_owner is several words, or none.

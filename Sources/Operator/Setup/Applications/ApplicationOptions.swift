@@ -29,7 +29,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The ports through which writes come, that of PostgreSQL first; by default 5432.",
+            "The ports that accept writes, which are blocked in the standby. List PostgreSQL's first; by default 5432.",
             valueName: "port,port"
         )
     )
@@ -37,18 +37,23 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "PostgreSQL on the first host of both regions that serve, such as 15/main. The bundles set up its standby too.",
+            "The PostgreSQL cluster on the active region's first host, such as 15/main. Holdfast sets up its standby.",
             valueName: "version/cluster"
         )
     )
     var postgres: String?
 
-    @Option(help: ArgumentHelp("The page that shows that a region is healthy; by default 80/.", valueName: "port/path"))
+    @Option(
+        help: ArgumentHelp(
+            "The port and path of the application's health check; by default 80/.",
+            valueName: "port/path"
+        )
+    )
     var web: String?
 
     @Flag(
         help:
-            "The application cannot start, or serve that page, without its database. It may then be stopped in the standby."
+            "The application cannot start, or pass its health check, without its database. It may then be stopped in the standby."
     )
     var needsDatabase = false
 
@@ -68,23 +73,28 @@ struct ApplicationOptions: ParsableArguments {
     )
     var takeOver: String?
 
-    @Option(help: ArgumentHelp("The DNS name that is to follow the application.", valueName: "name"))
+    @Option(help: ArgumentHelp("The DNS name to point at the active region.", valueName: "name"))
     var dns: String?
 
-    @Option(help: ArgumentHelp("The primary name server of its zone, or cloudflare.", valueName: "host"))
+    @Option(help: ArgumentHelp("With --dns: the zone's primary name server, or cloudflare.", valueName: "host"))
     var dnsServer: String?
 
-    @Option(help: ArgumentHelp("Its zone; by default the name without its first part.", valueName: "name"))
+    @Option(help: ArgumentHelp("With --dns: the zone; by default the name without its first label.", valueName: "name"))
     var dnsZone: String?
 
-    @Option(help: ArgumentHelp("The TSIG key from tsig-keygen, or a Cloudflare API token.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp("With --dns: the TSIG key from tsig-keygen, or a Cloudflare API token.", valueName: "file")
+    )
     var dnsKey: String?
 
-    @Option(help: ArgumentHelp("Where alerts are posted.", valueName: "url"))
+    @Option(help: ArgumentHelp("The webhook that receives alerts.", valueName: "url"))
     var alerts: String?
 
     @Option(
-        help: ArgumentHelp("A directory to replicate between the first hosts; may be repeated.", valueName: "directory")
+        help: ArgumentHelp(
+            "A directory to replicate to the standby's first host; may be repeated.",
+            valueName: "directory"
+        )
     )
     var files: [String] = []
 

@@ -45,10 +45,18 @@ struct ApplicationFootprint {
             databases.contains($0.key) || $0.value["server"]?["application"]?.text == name
                 || $0.value["dsn_file"]?.text == application.filePrefix + PostgresSetUp.loginFile
         }
+        // Only those of `holdfast init`. Their password stays, so that the existing backups can be read.
+        let backups: [Tree.Entry] = document.entries("backups").filter { (entry: Tree.Entry) -> Bool in
+            guard entry.value["restic"]?["password_file"]?.text == ClusterBackups.passwordFile else { return false }
+            let source: String? = entry.value["restore"]?["replaces"]?.text
+            return servers.contains { $0.key == source }
+        }
+        var generated: [String] = ["\(name)-take-over"]
+        if !backups.isEmpty { generated += ["stop", "start"].map { ClusterBackups.hook($0, of: application) } }
         let keys: KeyValuePairs<String, [String]> = [
             "fences": [name], "jobs": [name], "databases": servers.map(\.key),
             "directories": document.entries("directories").filter { $0.value["application"]?.text == name }.map(\.key),
-            "hooks": hooks.sorted() + ["\(name)-take-over"],
+            "hooks": hooks.sorted() + generated, "backups": backups.map(\.key),
         ]
         for (section, keys) in keys { for key in keys { try document.remove(key, from: section) } }
     }

@@ -32,6 +32,10 @@ struct HostSettings {
         for directory in outline.directories { entries.append(try Self.entry(directory, outline)) }
         if !outline.directories.isEmpty { requirements = [HostScript.needRsync.inlined] }
         if !outline.jobs.isEmpty { entries.append(AgentEntry("jobs", name, " \(try JSONText.line(of: outline.jobs))")) }
+        if let backups = outline.backups {
+            entries += backups.entries(in: region, of: outline)
+            files += backups.files
+        }
         guard !outline.takeOver.isEmpty else { return }
         let command: String = try JSONText.line(of: outline.takeOver)
         entries.append(AgentEntry("hooks", outline.hook, " {command: \(command), timeout: 5m}"))

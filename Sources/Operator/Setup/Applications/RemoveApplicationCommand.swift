@@ -17,7 +17,7 @@ struct RemoveApplicationCommand: RunnableCommand {
             It needs passwordless ssh to the hosts as root. It suspends failovers, removes the application's \
             write-blocking rules and settings from the hosts and their setup scripts, and removes its plan. The \
             application keeps running where it is active. Its data, PostgreSQL's replication and its DNS record stay; \
-            its directories are no longer replicated.
+            its directories are no longer replicated, and the backups that holdfast init set up are no longer taken.
 
             If the command fails, fix the problem that it reports and run it again. To undo: holdfast add-application.
             """

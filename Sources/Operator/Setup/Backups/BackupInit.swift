@@ -22,10 +22,12 @@ struct BackupInit {
     let environment: CommandEnvironment
 
     func run() async throws(CommandFailure) {
-        try command.validateBackups(into: repository)
+        try command.validateServerBackups()
+        let settings: BackupSettings = try BackupSettings(command.backups)
+        try settings.validate(repository: repository)
         let host: any StandaloneHost = try environment.requireHost()
         let found: FoundDatabase = try await FoundDatabase.find(for: command, on: host)
-        let outline: BackupOutline = try BackupOutline(command, found)
+        let outline: BackupOutline = try BackupOutline(command, settings, found)
         guard !TextFile.exists(outline.paths.moved) else {
             throw CommandFailure(
                 .refused,
@@ -106,16 +108,17 @@ struct BackupInit {
         if outline.database != nil, !others.isEmpty {
             warnings.append("these databases are not backed up: \(others.joined(separator: ", "))")
         }
-        if command.answers.settings.job.isEmpty {
-            warnings.append("no --job names the application's unit, so stop it yourself before a real restore")
+        if command.answers.settings.job.isEmpty { warnings.append(BackupSettings.noJobWarning) }
+        if command.answers.settings.alerts == nil {
+            warnings.append("no one is paged if a backup fails: fill in communications at the end of \(plan)")
         }
         let location: String = repository.replacing(#/://.*@/#, with: "://")
         var lines: [StyledText] = [
             StyledText("The first backup is in \(location).", .good),
-            StyledText("Keep copies of these files off this server. Without the password, no backup can be read."),
+            StyledText("Keep copies of these files off this server. \(BackupSettings.keepNotice)"),
         ]
         lines += kept.map { StyledText("  \($0)") }
-        lines.append(StyledText("Next, test a restore, then schedule a backup every \(outline.every.text):"))
+        lines.append(StyledText("Next, test a restore, then schedule a backup every \(outline.settings.every.text):"))
         lines += next.map { StyledText("  \($0)", .strong) }
         let view: Report = Report(
             plan: outline.paths.plan,

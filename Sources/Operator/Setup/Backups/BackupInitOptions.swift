@@ -7,15 +7,23 @@ import FoundationEssentials
 struct BackupInitOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Set up backups of this server into a restic repository, without a cluster.",
+            "The restic repository for scheduled backups. In a cluster, name one for both regions, or repeat it as REGION=LOCATION.",
             valueName: "location"
         )
     )
-    var repository: String?
+    var repository: [String] = []
 
     @Option(
         help: ArgumentHelp(
-            "With --repository: how much data you can afford to lose; by default 15m.",
+            "With --repository, in a cluster: the repositories' password; by default a new one.",
+            valueName: "file"
+        )
+    )
+    var passwordFile: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "With --repository: how much data a restore may lose; by default 15m.",
             valueName: "duration"
         )
     )
@@ -23,13 +31,16 @@ struct BackupInitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "With --repository: the connection string of a hosted PostgreSQL database.",
+            "With --repository, without a cluster: the connection string of a hosted PostgreSQL database.",
             valueName: "file"
         )
     )
     var dsnFile: String?
 
-    @Flag(name: [.long, .customLong("mariadb")], help: "With --repository: back up this host's MariaDB or MySQL.")
+    @Flag(
+        name: [.long, .customLong("mariadb")],
+        help: "With --repository, without a cluster: back up this host's MariaDB or MySQL."
+    )
     var mysql: Bool = false
 
     @Option(help: ArgumentHelp("With --mysql: its socket, if that is not Debian's.", valueName: "file"))
@@ -38,15 +49,15 @@ struct BackupInitOptions: ParsableArguments {
     @Option(help: ArgumentHelp("With --mysql: an option file with an administrator's login.", valueName: "file"))
     var mysqlDefaultsFile: String?
 
-    @Flag(help: "With --repository: accept a repository on this host.")
+    @Flag(help: "With --repository: accept a directory as a repository.")
     var allowLocal: Bool = false
 
     var namesMySQL: Bool { mysql || mysqlSocket != nil || mysqlDefaultsFile != nil }
-    var objective: Duration { rpo?.duration ?? .seconds(900) }
 
     func requireUnused() throws(CommandFailure) {
         let options: KeyValuePairs<String, Bool> = [
             "rpo": rpo != nil, "dsn-file": dsnFile != nil, "mysql": namesMySQL, "allow-local": allowLocal,
+            "password-file": passwordFile != nil,
         ]
         guard let option = options.first(where: \.value) else { return }
         throw CommandFailure(.usage, "--\(option.key) needs --repository")
@@ -54,26 +65,38 @@ struct BackupInitOptions: ParsableArguments {
 }
 
 extension InitCommand {
-    /// Refuses what `--repository` would ignore, or cannot work with.
-    func validateBackups(into repository: String) throws(CommandFailure) {
-        guard answers.cluster == nil else {
-            throw CommandFailure(.usage, "--repository sets up no cluster; to name the plan, use --application")
-        }
-        if let option = clusterOption {
-            throw CommandFailure(.usage, "--\(option) is for a cluster; remove it, or --repository")
-        }
+    /// Refuses the options that a cluster with `--repository` would ignore.
+    func validateClusterBackups() throws(CommandFailure) {
+        let options: KeyValuePairs<String, Bool> = [
+            "from": from != nil, "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes,
+            "watch-only": answers.settings.watchOnly, "dsn-file": backups.dsnFile != nil, "mysql": backups.namesMySQL,
+        ]
+        guard let option = options.first(where: \.value) else { return }
+        let remedy: String = "remove one of them; to configure backups yourself, see restore/taking.md in the guide"
+        throw CommandFailure(.usage, "in a cluster, --repository does not work with --\(option.key): \(remedy)")
+    }
+
+    /// `--database` also goes with `--repository`.
+    func requireNoKubernetesOption() throws(CommandFailure) {
         var rest: KubernetesOptions = kubernetes
-        rest.database = nil
+        if !backups.repository.isEmpty { rest.database = nil }
         try rest.requireUnused()
-        guard repository.hasPrefix("/") || repository.contains(":") else {
-            throw CommandFailure(.usage, "--repository: write a location such as s3:s3.amazonaws.com/BUCKET/PATH")
+    }
+
+    /// Refuses the options that `--repository` would ignore without a cluster.
+    func validateServerBackups() throws(CommandFailure) {
+        if let option = clusterOption {
+            throw CommandFailure(
+                .usage,
+                "--\(option) is for a cluster; remove it, or name the cluster: holdfast init CLUSTER"
+            )
         }
-        if repository.hasPrefix("/") || repository.hasPrefix("local:"), !backups.allowLocal {
-            let remedy: String = "name remote storage, or add --allow-local"
-            throw CommandFailure(.usage, "--repository: a directory may be lost with this host; \(remedy)")
-        }
-        guard backups.objective >= .seconds(300), backups.objective <= .seconds(604_800) else {
-            throw CommandFailure(.usage, "--rpo: write a duration from 5m to 7d")
+        try requireNoKubernetesOption()
+        guard backups.repository.count == 1 else {
+            throw CommandFailure(
+                .usage,
+                "without a cluster, name one --repository; add others to take.copies afterwards"
+            )
         }
         if backups.namesMySQL, answers.settings.postgres != nil || backups.dsnFile != nil {
             throw CommandFailure(.usage, "name either PostgreSQL or MySQL, and give the other a plan of its own")
@@ -89,6 +112,7 @@ extension InitCommand {
             "fencing": own.fencing, "timings": own.timings, "writes": own.writes, "web": own.web,
             "start-time": own.startTime, "take-over": own.takeOver, "dns": own.dns, "dns-server": own.dnsServer,
             "dns-zone": own.dnsZone, "dns-key": own.dnsKey, "files-exclude": own.filesExclude.first,
+            "password-file": backups.passwordFile,
         ]
         let flags: KeyValuePairs<String, Bool> = [
             "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes, "watch-only": own.watchOnly,

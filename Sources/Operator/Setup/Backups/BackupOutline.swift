@@ -11,6 +11,7 @@ struct BackupOutline {
 
     let application: ApplicationID
     let paths: StandalonePaths
+    let settings: BackupSettings
     /// `nil` for a whole MySQL server, and without a server.
     let database: String?
     /// By the names of their backups.
@@ -23,8 +24,8 @@ struct BackupOutline {
     static let region: RegionID = "home"
     static let drill: String = "weekly"
 
-    init(_ command: InitCommand, _ found: FoundDatabase) throws(CommandFailure) {
-        let settings: ApplicationOptions = command.answers.settings
+    init(_ command: InitCommand, _ settings: BackupSettings, _ found: FoundDatabase) throws(CommandFailure) {
+        let answers: ApplicationOptions = command.answers.settings
         let database: String? = try Self.database(for: command, found)
         let only: String? = found.databases.count == 1 ? found.databases.first : nil
         let name: String = command.answers.application ?? Self.name(after: database ?? only ?? "server")
@@ -34,18 +35,17 @@ struct BackupOutline {
         let file: String = "\(command.dir ?? ".")/\(name).yaml".asAbsolutePath
         let paths: StandalonePaths = StandalonePaths(plan: file, application: ApplicationID(name), stateDirectory: nil)
         var units: [String] = []
-        for job in settings.job { units.append(try ApplicationOptions.unit(job)) }
-        let url: String? = try ApplicationOptions.url(settings.alerts ?? "")
-        directories = try Self.directories(settings.files, outside: paths.directory)
+        for job in answers.job { units.append(try ApplicationOptions.unit(job)) }
+        let url: String? = try ApplicationOptions.url(answers.alerts ?? "")
+        directories = try Self.directories(answers.files, outside: paths.directory)
         webhook = url.map { AlertWebhook(url: $0) }
         application = ApplicationID(name)
         options = command.backups
+        self.settings = settings
         (self.paths, self.database, self.units, self.found) = (paths, database, units, found)
     }
 
     var sets: [String] { (found.engine == nil ? [] : ["main"]) + directories.map { $0.name } }
-    /// Leaves a third of the RPO for taking the backup, and for a retry.
-    var every: Duration { .seconds(options.objective.components.seconds / 90 * 60) }
 
     /// A file beside the plan.
     func path(_ suffix: String) -> String { "\(paths.directory)/\(application).\(suffix)" }
@@ -73,8 +73,10 @@ struct BackupOutline {
     )] {
         var result: [(name: String, path: String)] = []
         for path in given.map(\.asAbsolutePath) {
-            guard TextFile.exists("\(path)/.") else { throw CommandFailure(.usage, "--files: \(path) is no directory") }
-            guard !"\(own)/".hasPrefix("\(path)/") else {
+            guard TextFile.exists("\(path)/.") else {
+                throw CommandFailure(.usage, "--files: \(path) is not a directory")
+            }
+            guard path != "/", !"\(own)/".hasPrefix("\(path)/") else {
                 throw CommandFailure(
                     .usage,
                     "--files: a restore of \(path) would replace the plan; choose another --dir"
@@ -105,10 +107,12 @@ extension BackupOutline {
         var files: [File] = []
         var environment: [String: String] = [:]
         if repository.hasPrefix("s3:") {
-            environment["AWS_DEFAULT_REGION"] = variables["AWS_DEFAULT_REGION"] ?? variables["AWS_REGION"]
-            if let text = try Self.credentials(in: variables) { files.append(File(path: path("s3"), text: text)) }
+            environment["AWS_DEFAULT_REGION"] = BackupSettings.awsRegion(in: variables)
+            if let text = try BackupSettings.credentials(in: variables) {
+                files.append(File(path: path("s3"), text: text))
+            }
             let isOwn: Bool = !files.isEmpty || TextFile.exists(path("s3"))
-            let key: String = "AWS_SHARED_CREDENTIALS_FILE"
+            let key: String = BackupSettings.credentialsVariable
             environment[key] = isOwn ? path("s3") : variables[key]?.asAbsolutePath
             environment["AWS_PROFILE"] = isOwn ? "default" : variables["AWS_PROFILE"]
         }
@@ -117,17 +121,17 @@ extension BackupOutline {
             files.append(File(path: path("dsn"), text: "\(login)\n"))
         }
         var restic: [String] = [
-            "restic:", "  repository: \(quoted(repository))", "  password_file: \(application).password",
+            "restic:", "  repository: \(FlowYAML.quoted(repository))", "  password_file: \(application).password",
         ]
-        if !environment.isEmpty { restic.append("  environment: \(mapping(environment))") }
+        if !environment.isEmpty { restic.append("  environment: \(FlowYAML.mapping(environment))") }
         files.append(File(path: paths.commands, text: commands(restic).joined(separator: "\n") + "\n"))
         return files + [File(path: paths.plan, text: planText)]
     }
 
     var planText: String {
         var lines: [String] = [
-            "version: 1", "application: \(quoted(application.rawValue))",
-            "objectives: {rto: 1h, rpo: \(options.objective.text)}", "regions:", "  \(Self.region): {role: active}",
+            "version: 1", "application: \(FlowYAML.quoted(application.rawValue))",
+            "objectives: {rto: 1h, rpo: \(settings.rpo.text)}", "regions:", "  \(Self.region): {role: active}",
             "checks:",
         ]
         lines += sets.map { "  backup-\($0): {uses: backup, with: {backup: \($0)}}" }
@@ -136,36 +140,50 @@ extension BackupOutline {
         lines += [
             "  restore:", "    inputs:", #"      to: {description: "a time, a backup or latest", default: latest}"#,
         ]
-        if sets.count > 1, options.objective > .seconds(3600) { lines.append("    skew: \(options.objective.text)") }
+        if sets.count > 1, settings.rpo > .seconds(3600) { lines.append("    skew: \(settings.rpo.text)") }
         lines.append("    runbook:")
         lines += sets.map { step("restore", of: $0, with: #", to: "{{inputs.to}}""#) }
         let restores: [String] = sets.map { "restore-\($0)" }
         lines += hook("stop", needs: restores)
         lines += sets.map { step("switch", of: $0, needs: units.isEmpty ? restores : ["stop"]) }
-        lines += hook("start", needs: sets.map { "switch-\($0)" })
+        let switches: [String] = sets.map { "switch-\($0)" }
+        lines += hook("start", needs: switches)
+        if !verification.isEmpty {
+            let needs: [String] = units.isEmpty ? switches : ["start"]
+            lines.append(
+                FlowYAML.step(
+                    "verify",
+                    "hook",
+                    with: "hook: verify",
+                    needs: needs,
+                    more: ["timeout: 10m", "verifies: true"]
+                )
+            )
+        }
         lines += ["drills:", "  \(Self.drill): {scenario: restore-test, every: 7d}"]
-        let url: String = "url: \(quoted(webhook?.url ?? "https://alerts.example.com/holdfast"))"
-        let parameter: String = webhook?.isSecret == true ? "url_file: \(quoted(path("alerts.url")))" : url
+        let url: String = "url: \(FlowYAML.quoted(webhook?.url ?? "https://alerts.example.com/holdfast"))"
+        let parameter: String = webhook?.isSecret == true ? "url_file: \(FlowYAML.quoted(path("alerts.url")))" : url
         let channels: String = "communications: {channels: {on-call: {uses: webhook, with: {\(parameter)}}}}"
         lines.append(webhook == nil ? "# \(channels)" : channels)
         return lines.joined(separator: "\n") + "\n"
     }
 
     private func step(_ verb: String, of set: String, with extra: String = "", needs: [String] = []) -> String {
-        let order: String = needs.isEmpty ? "" : ", needs: [\(needs.joined(separator: ", "))]"
-        let parameters: String = "{region: \(Self.region), backup: \(set)\(extra)}"
-        return "      - {id: \(verb)-\(set), uses: backup.\(verb), with: \(parameters)\(order)}"
+        FlowYAML.step(
+            "\(verb)-\(set)",
+            "backup.\(verb)",
+            with: "region: \(Self.region), backup: \(set)\(extra)",
+            needs: needs
+        )
     }
 
     private func hook(_ verb: String, needs: [String]) -> [String] {
         guard !units.isEmpty else { return [] }
-        let order: String = "needs: [\(needs.joined(separator: ", "))]"
-        return ["      - {id: \(verb), uses: hook, with: {hook: \(verb)}, timeout: 10m, \(order)}"]
+        return [FlowYAML.step(verb, "hook", with: "hook: \(verb)", needs: needs, more: ["timeout: 10m"])]
     }
 
     private func commands(_ restic: [String]) -> [String] {
-        let local: String = options.allowLocal ? ", allow_local: true" : ""
-        let take: String = "    take: {every: \(every.text), retention: {within: 7d}\(local)}"
+        let take: String = "    take: \(FlowYAML.mapping(adding: settings.take))"
         var lines: [String] = ["backups:"]
         if found.engine != nil {
             lines += ["  main:", "    \(source)"]
@@ -173,22 +191,26 @@ extension BackupOutline {
             lines.append(take)
         }
         for directory in directories {
-            lines += ["  \(directory.name):", "    files:", "      path: \(quoted(directory.path))"]
+            lines += ["  \(directory.name):", "    files:", "      path: \(FlowYAML.quoted(directory.path))"]
             lines += restic.map { "      \($0)" }
             lines.append(take)
         }
         if found.engine == .postgres || found.engine == .hosted {
             let file: String = options.dsnFile?.asAbsolutePath ?? "\(application).dsn"
-            lines += ["databases:", "  main:", "    dsn_file: \(quoted(file))"]
+            lines += ["databases:", "  main:", "    dsn_file: \(FlowYAML.quoted(file))"]
         }
         if found.engine == .postgres {
-            lines += ["    server:", "      application: \(quoted(application.rawValue))"]
-            for key in ["data", "programs", "user"] { lines.append("      \(key): \(quoted(found[key].joined()))") }
-            for key in ["stop", "start"] { lines.append("      \(key): \(list(found[key]))") }
+            lines += ["    server:", "      application: \(FlowYAML.quoted(application.rawValue))"]
+            for key in ["data", "programs", "user"] {
+                lines.append("      \(key): \(FlowYAML.quoted(found[key].joined()))")
+            }
+            for key in ["stop", "start"] { lines.append("      \(key): \(FlowYAML.list(found[key]))") }
         }
-        guard !units.isEmpty else { return lines }
-        lines.append("hooks:")
-        for verb in ["stop", "start"] { lines.append("  \(verb): {command: \(list(["systemctl", verb] + units))}") }
+        if !units.isEmpty || !verification.isEmpty { lines.append("hooks:") }
+        for verb in ["stop", "start"] where !units.isEmpty {
+            lines.append("  \(verb): {command: \(FlowYAML.list(["systemctl", verb] + units))}")
+        }
+        if !verification.isEmpty { lines.append("  verify: {command: \(FlowYAML.list(verification))}") }
         return lines
     }
 
@@ -198,32 +220,23 @@ extension BackupOutline {
         guard found.engine == .mysql else {
             keys["replaces"] = "main"
             for key in ["programs", "user"] { keys[key] = found[key].first }
-            return "restore: \(mapping(keys))"
+            return "restore: \(FlowYAML.mapping(keys))"
         }
         keys["socket"] = options.mysqlSocket?.asAbsolutePath
         keys["defaults_file"] = options.mysqlDefaultsFile?.asAbsolutePath
         keys["data"] = found["data"].first
         let verbs: [String] = database == nil ? ["stop", "start"] : []
         let control: [String] = verbs.map { "\($0): [systemctl, \($0), \(found["unit"].joined())]" }
-        return "mysql: \(mapping(keys, adding: control))"
+        return "mysql: \(FlowYAML.mapping(keys, adding: control))"
     }
 
-    private static func credentials(in variables: [String: String]) throws(CommandFailure) -> String? {
-        let id: String = variables["AWS_ACCESS_KEY_ID"] ?? ""
-        let secret: String = variables["AWS_SECRET_ACCESS_KEY"] ?? ""
-        if id.isEmpty, secret.isEmpty { return nil }
-        guard !id.isEmpty, !secret.isEmpty, variables["AWS_SESSION_TOKEN", default: ""].isEmpty else {
-            let remedy: String = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, without AWS_SESSION_TOKEN"
-            throw CommandFailure(.usage, "scheduled backups need a key that does not expire: \(remedy)")
-        }
-        return "[default]\naws_access_key_id = \(id)\naws_secret_access_key = \(secret)\n"
-    }
-
-    private func quoted(_ text: String) -> String { "\"\(text.escaping(["\\": "\\\\", "\"": "\\\"", "\n": "\\n"]))\"" }
-    private func list(_ words: [String]) -> String { "[\(words.map(quoted).joined(separator: ", "))]" }
-
-    private func mapping(_ values: [String: String], adding others: [String] = []) -> String {
-        let pairs: [String] = values.sorted { $0.key < $1.key }.map { "\($0.key): \(quoted($0.value))" }
-        return "{\((pairs + others).joined(separator: ", "))}"
+    /// A command that fails unless the database accepts a write and every table can be read; empty without a local PostgreSQL.
+    private var verification: [String] {
+        guard found.engine == .postgres, let database else { return [] }
+        let read: String = """
+            SELECT count(query_to_xml(format('SELECT 1 FROM %s LIMIT 1', oid::regclass), false, false, '')) \
+            || ' tables can be read' FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
+            """
+        return found["client"] + ["-d", database, "-c", "CREATE TEMP TABLE holdfast_verify ()", "-c", read]
     }
 }

@@ -21,7 +21,7 @@ struct AddControllersCommand: RunnableCommand {
 
     @Argument(help: ArgumentHelp("The two new hosts, each in another region.", valueName: "region=host"))
     var hosts: [String]
-    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir = "."
+    @Option(help: ArgumentHelp("The directory created by holdfast init.", valueName: "directory")) var dir = "."
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions

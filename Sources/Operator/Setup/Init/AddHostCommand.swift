@@ -17,8 +17,8 @@ struct AddHostCommand: RunnableCommand {
     )
 
     @Argument(help: ArgumentHelp("The region and its new hosts.", valueName: "region=host,host")) var hosts: String
-    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir = "."
-    @Flag(help: "Put new certificates into the bundles of hosts that are there already.") var renew = false
+    @Option(help: ArgumentHelp("The directory created by holdfast init.", valueName: "directory")) var dir = "."
+    @Flag(help: "Renew the certificates in the bundles of existing hosts.") var renew = false
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {

@@ -19,7 +19,7 @@ struct CheckCommand: RunnableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "The directory that holdfast init has made; by default this one, or the only one in it.",
+            "The directory created by holdfast init; by default this one, or the only one in it.",
             valueName: "directory"
         )
     )

@@ -141,6 +141,10 @@ extension ClusterDirectory {
                 of: outline.first,
                 isPrimary: region == outline.first.active
             )
+            if let backups = outline.first.backups {
+                part.functions.append(.backups)
+                part.preparations += backups.preparations(isPrimary: region == outline.first.active)
+            }
             part.preparations.append("set_up_server")
             part.commands.append("try_agent")
         }

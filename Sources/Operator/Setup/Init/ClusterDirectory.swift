@@ -10,6 +10,7 @@ import FoundationEssentials
 /// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later; `REGION.dsn` is their login
 /// - `operator`, the files of ~/.config/holdfast
 /// - `APPLICATION.yaml`, the first plan of each application
+/// - `backup-password.key`, with `--repository`: the password of the ``ClusterBackups``
 /// - `history`, the script of a ``StandaloneHistory``
 /// - `aws` and `files`, with `--aws`: the ``StackFiles``, and what the hosts get in /etc/holdfast
 /// - `kubernetes` and `files`, with `--kubernetes`: Helm values, the ``KubernetesManifests``, and what goes into their Secrets
@@ -23,6 +24,8 @@ struct ClusterDirectory: Hashable, Sendable {
 
     var operatorFolder: String { "\(path)/operator" }
     var operatorFile: String { "\(operatorFolder)/config.yaml" }
+
+    var backupPasswordFile: String { "\(path)/\(ClusterBackups.passwordFile)" }
 
     var historyFile: String { "\(path)/history" }
 
@@ -46,6 +49,7 @@ struct ClusterDirectory: Hashable, Sendable {
             () throws(CommandFailure) in
             let first: ApplicationOutline = outline.first
             try write(plan.text, to: planFile(first.application), .everyone)
+            if let backups = first.backups { try write(backups.password, to: backupPasswordFile, .ownerOnly) }
             let setUp = SetUp(
                 application: first.application,
                 writePorts: first.writePorts,

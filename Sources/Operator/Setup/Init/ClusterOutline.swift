@@ -47,6 +47,8 @@ struct ApplicationOutline: Hashable, Sendable {
     let jobs: [String]
     /// Only on Kubernetes.
     var workload: KubernetesWorkload?
+    /// Only with `--repository`.
+    var backups: ClusterBackups?
 
     /// What the plan calls its PostgreSQL database, if it has one.
     var database: String? { workload?.clusters.isEmpty == false ? KubernetesWorkload.databaseName : postgres?.database }

@@ -12,11 +12,15 @@ struct FirstPlan {
     let provisional: String
     private let startsApplication: Bool
 
+    /// Gives the application five minutes to start.
+    static let startupRetry: String = "retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}"
+
     /// - Throws: a lint error, if answers that are valid individually conflict with each other.
     init(_ outline: ApplicationOutline, facts: LintFacts = LintFacts()) throws(CommandFailure) {
-        let parts = [
+        let restores: String = outline.backups.map { "\n\($0.scenarios(of: outline))" } ?? ""
+        let parts: [String] = [
             Self.opening(outline), try Self.regions(outline), try Self.checks(outline), try Self.dns(outline),
-            try Self.scenario(outline), try Self.channels(outline),
+            try Self.scenario(outline) + restores, try Self.channels(outline),
         ]
         text = parts.joined(separator: "\n")
         provisional = Self.identity(outline, isWatchOnly: true) + Self.lease(outline) + (try Self.regions(outline))
@@ -43,8 +47,20 @@ struct FirstPlan {
 
     private static func fileName(_ outline: ApplicationOutline) -> String { "\(outline.application).yaml" }
 
+    /// What a failover may lose; `nil` if nothing is replicated.
+    private static func failoverRPO(_ outline: ApplicationOutline) -> String? {
+        !outline.directories.isEmpty ? "2m" : outline.database == nil ? nil : "1m"
+    }
+
+    /// With backups, the plan's RPO is theirs, so a scenario that moves the application states its own.
+    private static func moveObjectives(_ outline: ApplicationOutline) -> String {
+        guard outline.backups != nil, let rpo = failoverRPO(outline) else { return "" }
+        return "\n    objectives: {rpo: \(rpo)}                # for replication; the plan's rpo is for backups"
+    }
+
     private static func opening(_ outline: ApplicationOutline) -> String {
-        let rpo: String = !outline.directories.isEmpty ? ", rpo: 2m" : outline.database == nil ? "" : ", rpo: 1m"
+        let limit: String? = outline.backups?.settings.rpo.text ?? failoverRPO(outline)
+        let rpo: String = limit.map { ", rpo: \($0)" } ?? ""
         let slowSteps: Int = outline.directories.count + (outline.workload?.deployments.dropFirst().count ?? 0)
         // The RTO covers the timeouts of all steps.
         return """
@@ -132,7 +148,7 @@ struct FirstPlan {
             web, outline.hasFastTimings ? FastTimings.webCheck : "", outline.startup.needsDatabase ? standby : "",
             outline.hasHostCheck ? host : "", outline.hasFastTimings ? FastTimings.hostCheck : "", replication,
         ]
-        return parts.joined()
+        return parts.joined() + (outline.backups == nil ? "" : ClusterBackups.check)
     }
 
     private static func filesID(_ index: Int) -> String { index == 0 ? "files" : "files-\(index + 1)" }
@@ -204,7 +220,7 @@ struct FirstPlan {
             scenarios:
               region-failure:
                 when: {region: active, verdict: [failed, unreachable]\(grace)}
-                mode: \(mode)
+                mode: \(mode)\(moveObjectives(outline))
                 runbook:
             \(try steps(outline, isPlanned: false))
             """
@@ -217,7 +233,7 @@ struct FirstPlan {
             \(failure)
               # What `holdfast switchover` and `holdfast failback` run: nothing is lost, and the old server follows the new one.
               switchover:
-                failover: true\(budget)
+                failover: true\(budget)\(moveObjectives(outline))
                 runbook:
             \(try steps(outline, isPlanned: true))
             """
@@ -281,8 +297,7 @@ struct FirstPlan {
             add("dns", "dns.failover", with: parameters, "retry: {attempts: 7, backoff: 2s}")
         }
         let page = try JSONText.line(of: "{{target.endpoints.web}}\(outline.page.path)")
-        let retry =
-            "retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}   # five minutes for the application to start"
+        let retry: String = "\(startupRetry)   # five minutes for the application to start"
         add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", retry)
         if isPlanned, let source = database(in: "source") {
             if restartsAside { last = "[verify, read-only]" }

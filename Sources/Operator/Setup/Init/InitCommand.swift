@@ -17,6 +17,12 @@ struct InitCommand: RunnableCommand {
             prints the commands that install the bundles. holdfast check says at any time which of them comes next. \
             More hosts: holdfast add-host. More applications: holdfast add-application.
 
+            With --postgres and --repository, the cluster also takes backups, copies them to the other region, and \
+            tests a restore every week:
+
+            holdfast init acme --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5 --postgres 15/main \
+            --database shop --repository east=sftp:10.1.0.9:shop --repository west=sftp:10.2.0.9:shop
+
             With --from, it adds monitoring to a plan that you have been running without a cluster, and keeps the \
             plan's commands and history. The new cluster has one controller, does not block writes, and asks for \
             approval before every failover. Afterwards, the plan runs only through the cluster. One server is enough:
@@ -35,7 +41,8 @@ struct InitCommand: RunnableCommand {
             holdfast init shop --kubernetes --images registry.example.com/holdfast:1 --active east=10.1.0.8,10.1.0.9 \
             --standby west=10.2.0.8,10.2.0.9 --witness witness=10.3.0.9 --cnpg east=shop-east --cnpg west=shop-west
 
-            With --repository it sets up no cluster. It finds the database on this server, writes a standalone plan \
+            With --repository and no cluster name, it backs up only this server. It finds the database, \
+            writes a standalone plan \
             into the current directory, and takes the first backup. Here --postgres also takes a data directory, \
             --files adds a directory to back up, and --job names a unit to stop during a restore:
 
@@ -44,7 +51,12 @@ struct InitCommand: RunnableCommand {
     )
 
     @OptionGroup var answers: InitOptions
-    @Option(help: ArgumentHelp("The new directory; by default the cluster's name.", valueName: "directory"))
+    @Option(
+        help: ArgumentHelp(
+            "The directory to write; by default the cluster's name, or the current directory without a cluster.",
+            valueName: "directory"
+        )
+    )
     var dir: String?
     @Option(help: ArgumentHelp("A standalone plan to take over, instead of writing a first plan.", valueName: "plan"))
     var from: String?
@@ -56,12 +68,12 @@ struct InitCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        if let repository = backups.repository {
+        if let repository = backups.repository.first, answers.cluster == nil {
             return try await BackupInit(command: self, repository: repository, environment: environment).run()
         }
-        try backups.requireUnused()
+        if backups.repository.isEmpty { try backups.requireUnused() } else { try validateClusterBackups() }
         if kubernetes.kubernetes { return try await generateManifests(in: environment) }
-        try kubernetes.requireUnused()
+        try requireNoKubernetesOption()
         if let level = stack.aws { return try generateStack(level, in: environment) }
         guard stack.agent.isEmpty, stack.network.isEmpty else {
             throw CommandFailure(.usage, "--agent and --network need --aws monitored or --aws automatic")
@@ -70,14 +82,28 @@ struct InitCommand: RunnableCommand {
         guard stateDir == nil else {
             throw CommandFailure(.usage, "--state-dir needs --from: name the standalone plan")
         }
-        let outline = try await answers.outline(in: environment)
+        try await createCluster(in: environment)
+    }
+
+    private func createCluster(in environment: CommandEnvironment) async throws(CommandFailure) {
+        var outline: ClusterOutline = try await answers.outline(in: environment)
+        if !backups.repository.isEmpty {
+            outline.first.backups = try ClusterBackups(self, outline.first, variables: environment.variables)
+        }
         let plan = try FirstPlan(outline.first)
         let directory = ClusterDirectory(path: dir ?? outline.cluster)
         let setUp = try directory.create(outline, plan, now: environment.now)
-        let report = InitReport(setUp, in: directory, isPlanValid: outline.first.postgres != nil, environment)
-        try output.show(report, in: environment, as: report.lines(outline.cluster, hints: report.hints(outline.first)))
+        var report = InitReport(setUp, in: directory, isPlanValid: outline.first.postgres != nil, environment)
+        var hints: [StyledText] = report.hints(outline.first)
+        if let added = outline.first.backups {
+            hints += added.hints(for: outline.first, in: directory)
+            report.keep = ClusterBackups.filesToKeep(of: outline.first, in: directory)
+            report.warnings = added.warnings(for: outline.first)
+        }
+        try output.show(report, in: environment, as: report.lines(outline.cluster, hints: hints))
         guard output.output == .text else { return }
         plan.cautions(in: report.plan).forEach(environment.warn)
+        report.warnings?.forEach(environment.warn)
         if outline.controllers.isSingle { environment.warn(setUp.singleController) }
     }
 
@@ -143,6 +169,8 @@ private struct InitReport: Encodable {
     /// Only with `--from`.
     var carriedOver: [String]?
     var warnings: [String]?
+    /// Only with `--repository`: the files to keep outside the regions.
+    var keep: [String]?
     /// Only with `--aws`.
     var template: String?
     var monthlyCost: StackCost?
@@ -198,18 +226,18 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The region that serves, and its hosts. The first of them has the web page.",
+            "The active region and its hosts. The first host runs the application and its database.",
             valueName: "region=host,host"
         )
     )
     var active: String?
 
-    @Option(help: ArgumentHelp("The region that takes over.", valueName: "region=host,host"))
+    @Option(help: ArgumentHelp("The standby region and its hosts, in the same order.", valueName: "region=host,host"))
     var standby: [String] = []
 
     @Option(
         help: ArgumentHelp(
-            "The region that only watches. Failovers are automatic with it, and with two hosts in each region.",
+            "A third region that only monitors. Automatic failover needs it, and two hosts in each region.",
             valueName: "region=host,host"
         )
     )
@@ -217,8 +245,8 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Where the controller outside the regions that serve runs; by default on the witness's first host. "
-                + "With --fencing confirmed and no witness, on the standby's last host. With --aws, only a region.",
+            "The host of the controller outside the active and standby regions; by default the witness's first host. "
+                + "With --fencing confirmed and no witness, the standby's last host. With --aws, only a region.",
             valueName: "region=host"
         )
     )
@@ -226,7 +254,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "3, one in each region, or 1, whose loss stops writes under lease fencing. By default 3, but 1 with --controller or two sites.",
+            "The number of controllers: 3 (one per region) or 1. With lease fencing, losing the only one stops writes. By default 3, but 1 with --controller or two sites.",
             valueName: "number"
         )
     )
@@ -234,6 +262,6 @@ struct InitOptions: ParsableArguments {
 
     @OptionGroup var settings: ApplicationOptions
 
-    @Option(help: ArgumentHelp("Your name in the journal; by default that of your account.", valueName: "name"))
+    @Option(help: ArgumentHelp("Your name in the journal (audit log); by default your user name.", valueName: "name"))
     var `operator`: String?
 }

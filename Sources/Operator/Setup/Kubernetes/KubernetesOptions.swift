@@ -30,7 +30,7 @@ struct KubernetesOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "With --cnpg: the application's database; by default app. With --repository: the one to back up.",
+            "With --cnpg: the application's database; by default app. With --repository: the database to back up; in a cluster, by default the application's name.",
             valueName: "name"
         )
     )

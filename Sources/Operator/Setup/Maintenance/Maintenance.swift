@@ -8,7 +8,7 @@ import OperatorAPI
 struct ClusterOptions: ParsableArguments, Sendable {
     @Option(
         help: ArgumentHelp(
-            "The directory that holdfast init has made; by default this one, or the only one in it.",
+            "The directory created by holdfast init; by default this one, or the only one in it.",
             valueName: "directory"
         )
     )

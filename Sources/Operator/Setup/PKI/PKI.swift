@@ -25,7 +25,7 @@ private struct PKIInitCommand: RunnableCommand {
         commandName: "init",
         abstract: "Creates the certificate authority of a cluster.",
         discussion: """
-            Run it once for each cluster, before anything else. The authority's key can issue a certificate for \
+            holdfast init does this for you; use it to set up a cluster by hand. The authority's key can issue a certificate for \
             anybody: keep it safe and off the hosts.
             """
     )

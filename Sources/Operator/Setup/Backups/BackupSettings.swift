@@ -1,0 +1,75 @@
+import Client
+import Domain
+
+/// What the backups of one server and those of a cluster have in common: their schedule and their storage.
+struct BackupSettings: Hashable, Sendable {
+    let rpo: Duration
+    private let allowsLocal: Bool
+
+    static let credentialsVariable: String = "AWS_SHARED_CREDENTIALS_FILE"
+    static let keepNotice: String = "Without the password, no backup can be read."
+    static let noJobWarning: String = "no --job names the application's unit, so stop it yourself before a real restore"
+
+    init(_ options: BackupInitOptions) throws(CommandFailure) {
+        let objective: Duration = options.rpo?.duration ?? .seconds(900)
+        guard objective >= .seconds(300), objective <= .seconds(604_800) else {
+            throw CommandFailure(.usage, "--rpo: write a duration from 5m to 7d")
+        }
+        (rpo, allowsLocal) = (objective, options.allowLocal)
+    }
+
+    /// Leaves a third of the RPO for taking the backup, and for a retry.
+    var every: Duration { .seconds(rpo.components.seconds / 90 * 60) }
+
+    /// The entries of `take`.
+    var take: [String] {
+        ["every: \(every.text)", "retention: {within: 7d}"] + (allowsLocal ? ["allow_local: true"] : [])
+    }
+
+    func validate(repository: String) throws(CommandFailure) {
+        guard repository.wholeMatch(of: #/(?:/|local:/|(?:s3|sftp|rest|b2|azure|gs|swift|rclone):).+/#) != nil else {
+            throw CommandFailure(.usage, "--repository: write a location such as s3:s3.amazonaws.com/BUCKET/PATH")
+        }
+        guard repository.hasPrefix("/") || repository.hasPrefix("local:"), !allowsLocal else { return }
+        let remedy: String = "name remote storage, or add --allow-local"
+        throw CommandFailure(.usage, "--repository: a directory may be lost with its host; \(remedy)")
+    }
+
+    /// An AWS credentials file with the key in the operator's shell; `nil` if there is none.
+    static func credentials(in variables: [String: String]) throws(CommandFailure) -> String? {
+        let id: String = variables["AWS_ACCESS_KEY_ID"] ?? ""
+        let secret: String = variables["AWS_SECRET_ACCESS_KEY"] ?? ""
+        if id.isEmpty, secret.isEmpty { return nil }
+        guard !id.isEmpty, !secret.isEmpty, variables["AWS_SESSION_TOKEN", default: ""].isEmpty else {
+            let remedy: String = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, without AWS_SESSION_TOKEN"
+            throw CommandFailure(.usage, "scheduled backups need a key that does not expire: \(remedy)")
+        }
+        return "[default]\naws_access_key_id = \(id)\naws_secret_access_key = \(secret)\n"
+    }
+
+    static func awsRegion(in variables: [String: String]) -> String? {
+        variables["AWS_DEFAULT_REGION"] ?? variables["AWS_REGION"]
+    }
+}
+
+/// YAML in flow style, for the generated plans and agent settings.
+enum FlowYAML {
+    static func quoted(_ text: String) -> String { "\"\(text.escaping(["\\": "\\\\", "\"": "\\\"", "\n": "\\n"]))\"" }
+
+    static func list(_ words: [String]) -> String { "[\(words.map(quoted).joined(separator: ", "))]" }
+
+    /// `others` are entries that are YAML already.
+    static func mapping(_ values: [String: String] = [:], adding others: [String] = []) -> String {
+        let pairs: [String] = values.sorted { $0.key < $1.key }.map { "\($0.key): \(quoted($0.value))" }
+        return "{\((pairs + others).joined(separator: ", "))}"
+    }
+
+    /// One line of a runbook.
+    static func step(_ id: String, _ kind: String, with parameters: String, needs: [String] = [], more: [String] = [])
+        -> String
+    {
+        var entries: [String] = ["id: \(id)", "uses: \(kind)", "with: {\(parameters)}"]
+        if !needs.isEmpty { entries.append("needs: [\(needs.joined(separator: ", "))]") }
+        return "      - \(mapping(adding: entries + more))"
+    }
+}

@@ -1,0 +1,244 @@
+import Client
+import Domain
+
+/// The backups that `holdfast init CLUSTER --repository` adds to the database hosts and to the first plan.
+struct ClusterBackups: Hashable, Sendable {
+    let settings: BackupSettings
+    /// The contents of ``passwordFile``.
+    let password: String
+    private let server: PostgresSetUp
+    private let database: String
+    /// One that both regions share, or that of the active region and then the standby's.
+    private let repositories: [String]
+    private let credentials: String?
+    private let awsRegion: String?
+
+    /// A bundle makes files with this suffix private. ``HostScript/backups`` knows the name too.
+    static let passwordFile: String = "backup-password.key"
+    private static let credentialsFile: String = "backup-s3.key"
+    private static let name: String = "main"
+
+    /// `variables` are those of the operator's shell.
+    init(_ command: InitCommand, _ outline: ApplicationOutline, variables: [String: String]) throws(CommandFailure) {
+        guard let server = outline.postgres else {
+            throw CommandFailure(.usage, "in a cluster, --repository backs up PostgreSQL: add --postgres 15/main")
+        }
+        let settings: BackupSettings = try BackupSettings(command.backups)
+        let repositories: [String] = try Self.repositories(command.backups.repository, outline)
+        for location in repositories {
+            try settings.validate(repository: location)
+            guard location.contains(#/://[^/@]*:[^/]*@/#) else { continue }
+            let remedy: String = "use s3:, sftp: or rclone:"
+            throw CommandFailure(.usage, "--repository: every user could read its password in agent.yaml; \(remedy)")
+        }
+        let buckets: Int = repositories.filter { $0.hasPrefix("s3:") }.count
+        let credentials: String? = try BackupSettings.credentials(in: buckets == 0 ? [:] : variables)
+        password = try Self.readPassword(from: command.backups.passwordFile)
+        database = command.kubernetes.database ?? outline.application.rawValue
+        // It would apply to both buckets. Without it, restic looks up the region of each.
+        awsRegion = buckets == 1 ? BackupSettings.awsRegion(in: variables) : nil
+        (self.server, self.settings, self.repositories, self.credentials) = (
+            server, settings, repositories, credentials
+        )
+    }
+
+    /// The hook that stops or starts the application's units for a restore.
+    static func hook(_ verb: String, of application: ApplicationID) -> String { "\(application)-restore-\(verb)" }
+
+    private static func repositories(_ given: [String], _ outline: ApplicationOutline) throws(CommandFailure)
+        -> [String]
+    {
+        if given.count == 1, !given[0].contains(#/^[^:/]*=/#) { return given }
+        let prefixes: [String] = ["\(outline.active.region)=", "\(outline.standby.region)="]
+        var found: [String] = []
+        for prefix in prefixes {
+            guard given.count == prefixes.count, let text = given.first(where: { $0.hasPrefix(prefix) }) else {
+                let each: String = prefixes.map { "--repository \($0)LOCATION" }.joined(separator: " ")
+                throw CommandFailure(.usage, "name one repository without a region, or one for each region: \(each)")
+            }
+            found.append(String(text.dropFirst(prefix.count)))
+        }
+        return found.unique
+    }
+
+    private static func readPassword(from file: String?) throws(CommandFailure) -> String {
+        guard let file else { return "\(PostgresSetUp.newPassword())\n" }
+        let text: String = try TextFile.read(file).trimming(while: \.isWhitespace)
+        guard !text.isEmpty, !text.contains(where: \.isNewline) else {
+            throw CommandFailure(.usage, "--password-file: \(file) must hold only the password, in one line")
+        }
+        return "\(text)\n"
+    }
+}
+
+// MARK: The database hosts
+
+extension ClusterBackups {
+    /// The commands that write the secrets.
+    var files: [String] {
+        var commands: [String] = [HostBundle.put(Self.passwordFile, password)]
+        if let credentials { commands.append(HostBundle.put(Self.credentialsFile, credentials)) }
+        return commands
+    }
+
+    /// The commands of ``HostScript/backups`` that run before PostgreSQL is changed. Only `prepare-postgres` uses the
+    /// storage, so a standby can be rebuilt while that is down.
+    func preparations(isPrimary: Bool) -> [String] {
+        var commands: [String] = ["need_restic"]
+        guard isPrimary else { return commands }
+        let variables: [String] = environment.map { "\($0.key)=\($0.value)" }.sorted()
+        commands.append(#"if [ "$part" = prepare-postgres ]; then"#)
+        commands += [HostScript.command(["need_database", database]), #"mkdir -p "$folder""#]
+        commands += files
+        for location in repositories {
+            commands.append(HostScript.command(["create_repository", location] + variables))
+        }
+        return commands + ["fi"]
+    }
+
+    /// Its entries in agent.yaml, with the hooks last.
+    func entries(in region: RegionHosts, of outline: ApplicationOutline) -> [AgentEntry] {
+        let locations: [String] = region == outline.active ? repositories : Array(repositories.reversed())
+        let source: [String: String] = [
+            "replaces": server.database, "database": database, "programs": server.placeholder("PROGRAMS"),
+        ]
+        var lines: [String] = ["restic: \(restic(locations[0]))", "restore: \(FlowYAML.mapping(source))", "take:"]
+        lines += settings.take.map { "  \($0)" }
+        if let copy = locations.dropFirst().first { lines.append("  copies: [\(restic(copy))]") }
+        var entries: [AgentEntry] = [AgentEntry("backups", Self.name, lines.map { "\n  \($0)" }.joined())]
+        for verb in ["stop", "start"] where !outline.jobs.isEmpty {
+            let command: String = FlowYAML.list(["systemctl", verb] + outline.jobs)
+            entries.append(
+                AgentEntry("hooks", Self.hook(verb, of: outline.application), " {command: \(command), timeout: 10m}")
+            )
+        }
+        return entries
+    }
+
+    private var environment: [String: String] {
+        var variables: [String: String] = [:]
+        variables["AWS_DEFAULT_REGION"] = awsRegion
+        if credentials != nil {
+            variables[BackupSettings.credentialsVariable] = "/etc/holdfast/\(Self.credentialsFile)"
+        }
+        return variables
+    }
+
+    private func restic(_ location: String) -> String {
+        var others: [String] = ["password_file: \(Self.passwordFile)"]
+        if !environment.isEmpty { others.append("environment: \(FlowYAML.mapping(environment))") }
+        return FlowYAML.mapping(["repository": location], adding: others)
+    }
+}
+
+// MARK: The plan
+
+extension ClusterBackups {
+    static let check: String =
+        "  backups: {uses: backup, with: {backup: \(name)}}   # pages, but never blocks a failover\n"
+
+    /// The last scenarios of the plan, and its drill.
+    func scenarios(of outline: ApplicationOutline) -> String {
+        var lines: [String] = [
+            "  # Restores the newest backup into a temporary server in the standby region.", "  restore-test:",
+            "    runbook:",
+        ]
+        lines += Self.inStandby("test", "backup.test", with: "backup: \(Self.name)", of: outline)
+        lines += [
+            "  # Replaces the database in the active region. The standby replicates the restored data.", "  restore:",
+            "    inputs:", #"      to: {description: "a time, a backup or latest"}"#, "    runbook:",
+        ]
+        lines += restoreSteps(of: outline)
+        lines += ["", "drills:", "  \(BackupOutline.drill): {scenario: restore-test, every: 7d}", ""]
+        return lines.joined(separator: "\n")
+    }
+
+    private func restoreSteps(of outline: ApplicationOutline) -> [String] {
+        var lines: [String] = []
+        var last: [String] = []
+        func add(_ id: String, _ kind: String, with parameters: String, more: [String] = []) {
+            lines.append(FlowYAML.step(id, kind, with: parameters, needs: last, more: more))
+            last = [id]
+        }
+        let region: String = #"region: "{{source}}""#
+        func addHook(_ verb: String) {
+            guard !outline.jobs.isEmpty else { return }
+            add(
+                verb,
+                "hook",
+                with: "\(region), hook: \(Self.hook(verb, of: outline.application))",
+                more: ["timeout: 10m"]
+            )
+        }
+        add("restore", "backup.restore", with: "\(region), backup: \(Self.name), to: \"{{inputs.to}}\"")
+        addHook("stop")
+        add("switch", "backup.switch", with: "\(region), backup: \(Self.name)")
+        addHook("start")
+        let page: String = FlowYAML.quoted("{{target.endpoints.web}}\(outline.page.path)")
+        add("verify", "http.verify", with: "url: \(page)", more: ["timeout: 10s", FirstPlan.startupRetry])
+        lines.append(
+            "      # Rebuilds the standby only if it no longer follows, as after the loss of the data directory."
+        )
+        let parameter: String = "database: \(FlowYAML.quoted(server.database))"
+        return lines
+            + Self.inStandby(
+                "rejoin",
+                "postgres.rejoin",
+                with: parameter,
+                of: outline,
+                more: ["needs: verify", "on_failure: continue"]
+            )
+    }
+
+    /// A step for each region, of which only the current standby's runs.
+    private static func inStandby(
+        _ id: String,
+        _ kind: String,
+        with parameters: String,
+        of outline: ApplicationOutline,
+        more: [String] = []
+    ) -> [String] {
+        let places: [(String, RegionID)] = [("away", outline.standby.region), ("home", outline.active.region)]
+        return places.map { (suffix: String, region: RegionID) -> String in
+            let condition: String = "if: 'source != \"\(region)\"'"
+            return FlowYAML.step(
+                "\(id)-\(suffix)",
+                kind,
+                with: "region: \"\(region)\", \(parameters)",
+                more: more + [condition]
+            )
+        }
+    }
+}
+
+// MARK: The output
+
+extension ClusterBackups {
+    /// What a recovery needs after the loss of every host. The bundle has the storage's locations and key.
+    static func filesToKeep(of outline: ApplicationOutline, in directory: ClusterDirectory) -> [String] {
+        [
+            directory.backupPasswordFile, directory.bundleFile(outline.active.first),
+            directory.planFile(outline.application),
+        ]
+    }
+
+    func hints(for outline: ApplicationOutline, in directory: ClusterDirectory) -> [StyledText] {
+        var lines: [String] = [
+            "Before these steps, install restic 0.14 or newer on \(outline.active.first) and \(outline.standby.first).",
+            "The database \(database) is backed up once the plan is applied, and then every \(settings.every.text).",
+            "To see the backups: holdfast recovery-points \(outline.application)",
+            "Keep copies of these files outside both regions. \(BackupSettings.keepNotice)",
+        ]
+        lines += Self.filesToKeep(of: outline, in: directory).map { "  \($0)" }
+        return lines.map { StyledText($0) }
+    }
+
+    func warnings(for outline: ApplicationOutline) -> [String] {
+        var warnings: [String] = outline.directories.map { "\($0.path) is replicated, but not backed up" }
+        if outline.jobs.isEmpty { warnings.append(BackupSettings.noJobWarning) }
+        if credentials == nil, repositories.contains(where: { $0.hasPrefix("s3:") }) {
+            warnings.append("AWS_ACCESS_KEY_ID is not set, so both database hosts need an instance role for S3")
+        }
+        return warnings
+    }
+}
