@@ -9,6 +9,12 @@ cd /
 refuse() { printf '%s\n' "$*"; exit 1; }
 fact() { key=$1; shift; for value; do printf 'fact %s %s\n' "$key" "$value"; done; }
 
+# Sets unit, and succeeds if pid is its main process.
+find_unit() {
+    unit=$(sed -n 's|^0::/system.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$pid/cgroup" 2>/dev/null || true)
+    [ -n "$unit" ] && [ "$(systemctl show --value -p MainPID "$unit")" = "$pid" ]
+}
+
 # Takes a data directory or VERSION/CLUSTER.
 locate_postgres() {
     data=$1 version='' cluster=''
@@ -45,11 +51,10 @@ postgres() {
     # shellcheck disable=SC2086 # as_owner is several words, or none.
     fact client env -C / $as_owner "$programs/psql" -XqAtw -v ON_ERROR_STOP=1 -h "${socket:-localhost}" -p "$port"
     pid=$(sed -n 1p "$data/postmaster.pid")
-    unit=$(sed -n 's|^0::/system.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$pid/cgroup" 2>/dev/null || true)
     # shellcheck disable=SC2086 # as_owner is several words, or none.
     if [ -n "$cluster" ]; then
         for verb in stop start; do fact $verb pg_ctlcluster "$version" "$cluster" $verb; done
-    elif [ -n "$unit" ] && [ "$(systemctl show --value -p MainPID "$unit")" = "$pid" ]; then
+    elif find_unit; then
         for verb in stop start; do fact $verb systemctl $verb "$unit"; done
     else
         options=$(sed -E 's/^[^"]*//; s/"-D" "[^"]*" ?//' "$data/postmaster.opts")
@@ -88,12 +93,33 @@ hosted() {
 # Takes a socket and an option file. Either may be empty.
 mysql_server() {
     client=$(command -v mariadb || command -v mysql) || refuse "neither mariadb nor mysql is installed"
-    "$client" ${2:+"--defaults-file=$2"} --protocol=socket "--socket=${1:-/run/mysqld/mysqld.sock}" --batch --raw --skip-column-names -e "
-        SELECT CONCAT('fact data ', TRIM(TRAILING '/' FROM @@datadir));
-        SELECT CONCAT('fact unit ', IF(@@version LIKE '%MariaDB%', 'mariadb', 'mysql'));
-        SELECT CONCAT('fact database ', schema_name) FROM information_schema.schemata
+    set -- ${2:+"--defaults-file=$2"} --protocol=socket "--socket=${1:-/run/mysqld/mysqld.sock}"
+    "$client" "$@" -BNre "SELECT CONCAT('fact database ', schema_name) FROM information_schema.schemata
         WHERE schema_name NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1"
+    data=$("$client" "$@" -BNre "SELECT TRIM(TRAILING '/' FROM @@datadir)")
+    pid_file=$("$client" "$@" -BNre 'SELECT @@pid_file')
+    pid=$(env -C "$data" cat "$pid_file" 2>/dev/null || true)
+    [ "$(readlink "/proc/$pid/cwd")" = "$(realpath -m "$data")" ] ||
+        refuse "no process of this host serves $data; run this as root, beside a server that is not in a container"
     fact engine mysql
+    fact data "$data"
+    if find_unit; then
+        for verb in stop start; do fact $verb systemctl $verb "$unit"; done
+    else
+        mysql_without_unit "$@"
+    fi
+}
+
+# Takes the client's options. The server is started again with its present command line.
+# shellcheck disable=SC2016
+mysql_without_unit() {
+    admin=$(command -v mariadb-admin || command -v mysqladmin) || refuse "neither mariadb-admin nor mysqladmin is installed"
+    fact stop sh -c '! "$0" "$@" ping || "$0" "$@" shutdown' "$admin" "$@"
+    directory=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^PWD=//p')
+    fact start sh -c 'setsid -f "$@" </dev/null >/dev/null 2>&1' sh env -C "${directory:-/}"
+    fact start "$(readlink "/proc/$pid/exe" | sed 's/ (deleted)$//')"
+    tr '\0' '\n' <"/proc/$pid/cmdline" | sed '1d; s/^/fact start /'
+    fact start "--user=$(stat -Lc %U "$data")"
 }
 
 # Prints nothing if no server runs.

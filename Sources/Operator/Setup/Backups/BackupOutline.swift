@@ -12,7 +12,7 @@ struct BackupOutline {
     let application: ApplicationID
     let paths: StandalonePaths
     let settings: BackupSettings
-    /// `nil` for a whole MySQL server, and without a server.
+    /// `nil` for MySQL, and without a server.
     let database: String?
     /// By the names of their backups.
     let directories: [(name: String, path: String)]
@@ -56,12 +56,17 @@ struct BackupOutline {
             if given == nil, !command.answers.settings.files.isEmpty { return nil }
             throw CommandFailure(.usage, "no running database was found; add --postgres, --dsn-file or --mysql")
         }
+        if found.engine == .mysql {
+            if given == nil { return nil }
+            throw CommandFailure(
+                .usage,
+                "--database: MySQL is backed up and restored as a whole server; omit this option"
+            )
+        }
         if let given {
             if found["database"].contains(given) { return given }
             throw CommandFailure(.usage, "--database: \(given) was not found; \(given.remedy(among: found.databases))")
         }
-        // Replacing a whole server means stopping it, and only Debian's command for that is known.
-        if found.engine == .mysql, command.backups.mysqlSocket == nil { return nil }
         guard found.databases.count == 1 else {
             throw CommandFailure(.usage, "add --database with one of: \(found.databases.joined(separator: ", "))")
         }
@@ -225,8 +230,7 @@ extension BackupOutline {
         keys["socket"] = options.mysqlSocket?.asAbsolutePath
         keys["defaults_file"] = options.mysqlDefaultsFile?.asAbsolutePath
         keys["data"] = found["data"].first
-        let verbs: [String] = database == nil ? ["stop", "start"] : []
-        let control: [String] = verbs.map { "\($0): [systemctl, \($0), \(found["unit"].joined())]" }
+        let control: [String] = ["stop", "start"].map { "\($0): \(FlowYAML.list(found[$0]))" }
         return "mysql: \(FlowYAML.mapping(keys, adding: control))"
     }
 
