@@ -49,6 +49,9 @@ package struct ConnectionString: Hashable, Sendable {
         return shown.withoutPassword
     }
 
+    /// Removes a parameter, and returns its value.
+    package mutating func remove(_ name: String) -> String? { settings.removeValue(forKey: name) }
+
     /// The whole string.
     package var text: String { withoutPassword + (password.map { " password=\(Self.quoted($0))" } ?? "") }
 

@@ -1,6 +1,7 @@
 import AgentFile
 import Domain
 import Driver
+import Glibc
 import Host
 import Ports
 import PostgreSQL
@@ -111,11 +112,28 @@ struct DumpSource: ResticSource {
         }
         let text: String = try replaced.place()
         do throws(PostgresFailure) {
-            let place: ConnectionString = try ConnectionString(text).using(database: database)
-            let password: [String: String] = place.password.map { ["PGPASSWORD": $0] } ?? [:]
-            return Command(words + ["--dbname=\(place.withoutPassword)"], environment: password)
+            return try ConnectionString(text).using(database: database).clientCommand(words)
         } catch {
             throw PortError(.rejected, "databases.\(replaced.name): \(error.message)")
         }
+    }
+}
+
+extension ConnectionString {
+    /// Runs a client that connects once, without a secret among its arguments.
+    func clientCommand(_ words: [String]) throws(PostgresFailure) -> Command {
+        var place: ConnectionString = self
+        let passphrase: String? = place.remove("sslpassword")
+        var command = Command(words + ["--dbname=\(place.withoutPassword)"])
+        command.environment["PGPASSWORD"] = password
+        guard let passphrase else { return command }
+        guard place.remove("service") == nil, getenv("PGSERVICE") == nil else {
+            throw PostgresFailure(.unusable, "the connection uses a service: move sslpassword into its service file")
+        }
+        // libpq has no variable for it, but reads it from a service file.
+        command.environment["HOLDFAST_PG_SERVICE"] = "[holdfast]\nsslpassword=\(passphrase)"
+        let script: String = #"PGSERVICE=holdfast PGSERVICEFILE=/dev/fd/3 exec "$@" 3<<<"$HOLDFAST_PG_SERVICE""#
+        command.arguments = ["bash", "-c", script, "bash"] + command.arguments
+        return command
     }
 }

@@ -1,0 +1,21 @@
+import Driver
+import Host
+import PostgreSQL
+import Testing
+
+@testable import PostgresDriver
+
+struct ClientCommandTests {
+    @Test func secretsReachTheClientOutsideItsArguments() async throws {
+        let place = try ConnectionString("host=db password=secret1 sslpassword='secret $2'")
+        let command = try place.clientCommand(["sh", "-c", "echo $PGPASSWORD $PGSERVICE; cat $PGSERVICEFILE"])
+        #expect(!command.arguments.joined().contains("secret"))
+        let output: [UInt8] = try await BackupTool(command).output(atMost: 1000)
+        #expect(String(decoding: output, as: UTF8.self) == "secret1 holdfast\n[holdfast]\nsslpassword=secret $2\n")
+    }
+
+    @Test func passphraseBesideAServiceIsRefused() throws {
+        let place = try ConnectionString("service=shop sslpassword=secret")
+        #expect(throws: PostgresFailure.self) { try place.clientCommand(["pg_dump"]) }
+    }
+}
