@@ -1,5 +1,6 @@
 import AgentFile
 import AgentState
+import Checks
 import Domain
 import Driver
 import Host
@@ -12,6 +13,7 @@ package actor BackupScheduler {
     private let leaseHolder: @Sendable (ApplicationID) -> LeaseHolderStatus?
     private let logger: Logger
     private var busy: Set<BackupName> = []
+    private var unwatched: Set<BackupName> = []
     private var activations: [ApplicationID: Epoch] = [:]
 
     package init(_ logger: Logger, leaseHolder: @escaping @Sendable (ApplicationID) -> LeaseHolderStatus?) {
@@ -24,6 +26,7 @@ package actor BackupScheduler {
             while (try? await Task.sleep(for: .seconds(2))) != nil {
                 let current: AgentCapabilities = await capabilities()
                 for backup in current.scheduledBackups {
+                    warnIfUnwatched(backup.schedule)
                     let holder: LeaseHolderStatus? = backup.schedule.definition.application.flatMap(leaseHolder)
                     if let holder { recordActivation(of: holder, in: current.roleResources.directories) }
                     guard busy.insert(backup.schedule.name).inserted else { continue }
@@ -31,6 +34,15 @@ package actor BackupScheduler {
                 }
             }
         }
+    }
+
+    private func warnIfUnwatched(_ schedule: TakeSchedule) {
+        guard schedule.definition.every != nil, let warning = BackupCoverage.shared.warning(about: schedule.name) else {
+            unwatched.remove(schedule.name)
+            return
+        }
+        guard unwatched.insert(schedule.name).inserted else { return }
+        logger.warning("no check watches a scheduled backup", metadata: ["reason": "\(warning)"])
     }
 
     private func recordActivation(of holder: LeaseHolderStatus, in directories: AgentDirectories) {
@@ -49,7 +61,7 @@ package actor BackupScheduler {
         }
         guard isDue else { return }
         do throws(PortError) {
-            guard let summary = try await backup.run() else { return }
+            guard let summary = try await backup.atOrdinaryPriority.run() else { return }
             logger.info("backup succeeded", metadata: ["backup": "\(schedule.name)", "summary": "\(summary)"])
         } catch {
             guard !Task.isCancelled else { return }
@@ -64,6 +76,17 @@ package actor BackupScheduler {
 package struct ScheduledBackup: Sendable {
     package let schedule: TakeSchedule
     let command: [String]
+
+    /// Leaves the agent's systemd unit if it can, because no nice value offsets that unit's `CPUWeight`. systemd then no
+    /// longer kills it with the agent, so the kernel must.
+    var atOrdinaryPriority: ScheduledBackup {
+        let script: String = """
+            scope='systemd-run --scope --quiet --collect --no-ask-password --description=holdfast-backup'
+            [ -n "$INVOCATION_ID" ] && timeout 10 $scope true 2>/dev/null || exec "$@"
+            exec setpriv --pdeathsig KILL -- $scope "$@"
+            """
+        return ScheduledBackup(schedule: schedule, command: ["sh", "-c", script, "sh"] + command)
+    }
 
     /// - Returns: its summary; `nil` on a standby.
     package func run() async throws(PortError) -> String? {

@@ -18,6 +18,8 @@ package struct LocalCheckRunner: CheckRunner {
     private let hooks: [HookName: HookDefinition]
     private let databases: [DatabaseName: any DatabaseDriver]
     let backups: [BackupName: BackupSet]
+    private let scheduledBackups: [BackupName]
+    var coverage: BackupCoverage = .shared
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     private let replicas: [Replica]
@@ -57,6 +59,7 @@ package struct LocalCheckRunner: CheckRunner {
         self.backups = backups.reduce(into: [:]) {
             $0[$1.key] = BackupSet($1.value.makeDriver(named: $1.key, databases: databases, over: web), in: directories)
         }
+        scheduledBackups = backups.filter { $0.value.take?.every != nil }.keys.sorted()
         self.services = services
         self.parameters = parameters
         self.replicas = replicas
@@ -75,6 +78,19 @@ package struct LocalCheckRunner: CheckRunner {
     }
 
     package func run(_ check: AssignedCheck) async -> Observation {
+        if case .backup? = check.uses.kind, let name = check.with["backup"]?.scalarText {
+            coverage.recordCheck(of: BackupName(name), every: check.every + check.timeout)
+        }
+        var observation: Observation = await observe(check)
+        // Without a cluster, the scheduler itself pages.
+        guard cluster != nil else { return observation }
+        // `holdfast ready` shows the notes of every check.
+        let warnings: [String] = scheduledBackups.compactMap { coverage.warning(about: $0) }
+        if !warnings.isEmpty { observation.notes = (observation.notes ?? []) + warnings }
+        return observation
+    }
+
+    private func observe(_ check: AssignedCheck) async -> Observation {
         switch check.uses.kind {
         case .http: await probeHTTP(check)
         case .tcp: await connect(check)

@@ -1,6 +1,8 @@
 import ConfigurationFile
 import Domain
 import Foundation
+import Host
+import StatusEndpoint
 import TestSupport
 import Testing
 
@@ -47,6 +49,20 @@ struct BackupCheckTests {
         #expect(empty.figures["backup_loss_seconds"] == nil, "the loss is unknown")
         let unnamed = await probe(["backup": "other"])
         #expect(unnamed.outcome == .notRun && unnamed.summary == "agent.yaml on this host defines no backups other")
+    }
+
+    @Test func otherChecksWarnOfScheduledBackupsThatNoneWatches() async {
+        var definition = BackupDefinition(directory: ConfiguredPath(scratch.path))
+        definition.take = TakeDefinition(every: ConfiguredDuration(.seconds(600)))
+        var runner = LocalCheckRunner(backups: ["main": definition]).knowing(StatusServer(), in: "test")
+        runner.coverage = BackupCoverage()
+        let now: Instant = SystemTime().instant
+        #expect(runner.coverage.warning(about: "main", at: now - Duration.seconds(3600)) == nil)
+        let other = AssignedCheck.sample("tcp", [:], id: "other", timeout: .seconds(10))
+        #expect(await runner.run(other).notes?.first?.contains("add a backup check") == true)
+        _ = await runner.run(AssignedCheck.sample("backup", ["backup": "main"], id: "backups", timeout: .seconds(10)))
+        #expect(await runner.run(other).notes == nil)
+        #expect(runner.coverage.warning(about: "main", at: now + Duration.seconds(86_400)) != nil)
     }
 
     @Test func newestFileCounts() async throws {
