@@ -108,6 +108,9 @@ extension BackupDefinition {
         if restic != nil, mysql == nil, restore?.database == nil {
             throw PortError(.rejected, "\(key).restore.database is missing: name the database in the dumps")
         }
+        if take == nil, pgbackrest?.copies?.isEmpty == false {
+            throw PortError(.rejected, "\(key).pgbackrest.copies works only with take; add take, or remove copies")
+        }
         guard let take else { return }
         guard restic != nil || files?.restic != nil || pgbackrest != nil else {
             throw PortError(.rejected, "\(key).take works only with restic, files.restic or pgbackrest")

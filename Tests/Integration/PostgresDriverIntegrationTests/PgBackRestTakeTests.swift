@@ -98,6 +98,77 @@ import Testing
         #expect(try await types(in: backups) == "")
     }
 
+    /// The fault begins just before one write, and lasts until that has failed.
+    @Test(arguments: [true, false]) func storageFaultAtAnyWriteKeepsListedBackupsRestorable(isFull: Bool) async throws {
+        let home: String = site.path("backups")
+        try site.shell("mkdir disk")
+        let disk = try SmallDisk(at: "\(home)/disk", size: "400m")
+        defer { disk.remove() }
+        try site.shell("mkdir -p disk/all/repo1 disk/all/repo2; ln -s disk/all/* .; cp all.conf sound.conf")
+        let fault: String = isFull ? "cat /dev/zero >disk/filler" : "chmod 0 disk/all"
+        let strike: @Sendable () -> Void = {
+            _ = try? Program("sh", "-c", "cd $0 && echo archive-timeout=5 >>all.conf && \(fault)", home)
+        }
+        let (east, west) = (try region(1, within: nil, fullEvery: .zero), try region(2, within: nil))
+        try await take(east, isFirst: true)
+        let taker = try #require(east.taker)
+        let inventory: [TakenBackup] = try await taker.inventory()
+        let author: BackupAuthor = try #require(inventory.first?.author)
+        let confirm: BackupTaker.Confirmation = { () throws(PortError) in }
+        let strikeLate: BackupTaker.Confirmation = { () throws(PortError) in strike() }
+        _ = try await taker.take(as: author, site.context(), confirm: confirm)
+        let here: [String] = try await site.points(of: east).map(\.backup)
+        let there: [String] = try await site.points(of: west).map(\.backup)
+        try #require(here.count == 2 && there.count == 1)
+
+        for write in ["sign", "backup", "copy", "expire"] {
+            if write != "sign" { strike() }
+            await site.expectRefusal(isFull ? "pgbackrest" : "repo") { () async throws -> Void in
+                switch write {
+                case "sign": _ = try await taker.take(as: author, site.context(), confirm: strikeLate)
+                case "backup": _ = try await taker.take(as: author, site.context(), confirm: confirm)
+                case "copy": try await taker.copy(as: author, site.context())
+                default: _ = try await taker.expire([here[0]], withMaintenance: true, site.context())
+                }
+            }
+            try site.shell("chmod 750 disk/all; rm -f disk/filler; cp sound.conf all.conf")
+            #expect(try await site.points(of: east).map(\.backup) == here, "\(write)")
+            #expect(try await site.points(of: west).map(\.backup) == there, "\(write)")
+        }
+        for (source, names) in [(east, here), (west, there)] {
+            for name in names {
+                _ = try await site.restore(source, to: .backup(name), query: "SELECT count(*) = 100 FROM orders")
+            }
+        }
+        try await take(east)
+        #expect(try await types(in: east) == "F")
+    }
+
+    @Test func deposedPrimarysWALHarmsNeitherArchivingNorTheLatestRestore() async throws {
+        let backups = try region(1, within: nil)
+        try restart(daysAgo: 1, promoting: false)
+        try await take(backups, isFirst: true)
+        try site.shell("pg_basebackup -c fast -D deposed")
+        try restart(daysAgo: 0, promoting: true)
+        try site.shell(
+            #"""
+            push="pgbackrest --config=$PWD/all.conf --stanza=main --pg1-path=$PWD/deposed archive-push"
+            for round in 1 2 3 4 5 6; do printf '%s\n' 'INSERT INTO orders VALUES (-1)' 'SELECT pg_switch_wal()'; done |
+                postgres --single -D deposed postgres
+            # The archive already has some of these names.
+            pushed=0
+            for ready in deposed/pg_wal/archive_status/*.ready; do
+                if $push "$PWD/deposed/pg_wal/$(basename "$ready" .ready)"; then pushed=$((pushed + 1)); fi
+            done
+            [ $pushed -ge 4 ]
+            """#
+        )
+        try await site.order()
+        try await site.archive()
+        _ = try await site.restore(backups, query: "SELECT count(*) = 101 AND min(number) = 0 FROM orders")
+        try await take(backups)
+    }
+
     /// Without `within`, only the newest backup is kept.
     private func region(_ number: Int, within: Duration?, fullEvery: Duration = .seconds(2 * 86_400)) throws
         -> PostgresBackups

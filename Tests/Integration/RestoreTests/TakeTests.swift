@@ -107,11 +107,149 @@ struct TakeTests {
         try await host.sh("head -c 100000 /dev/urandom >data/large")
         _ = try await take()
         try await host.sh("rm $(ls -S east/data/*/* | head -n 1)")
+        #expect(try await judge().problems.joined().contains("restic check has found damage"))
         try configure("retention: {daily: 1}")
         await host.fail("take", with: "restic check")
         try configure("")
         await host.fail("take", with: "restic check")
-        try await host.succeed("restore --to \(sound)")
+        let damaged = try await judge()
+        #expect(damaged.points.isEmpty && damaged.skipped.count == 4)
+        await host.fail("restore", with: "is suspect")
+        try await host.succeed("restore --to \(sound) --override suspect-backup")
+
+        // The guide's repair. restic fails the backup in which it stores the lost data again.
+        try await host.sh("\(restic("east")) rebuild-index")
+        _ = await host.attempt("take")
+        let repaired = try await take()
+        #expect(try await judge().points.last?.backup == repaired)
+    }
+
+    @Test func damageOfOneRepositoryDoesNotCountAgainstItsCopy() async throws {
+        try configure("copies: [\(repository("west"))]")
+        try await host.sh("head -c 100000 /dev/urandom >data/large")
+        _ = try await take("--init")
+        try await host.sh("rm $(ls -S east/data/*/* | head -n 1)")
+        await host.fail("take", with: "has found damage")
+        try configure("", in: "west")
+        let copy = try #require(try await host.succeed("restore")["connection"])
+        try await host.sh("cmp data/large \(copy)/large")
+    }
+
+    @Test func initExplainsWhyARepositoryCannotBeOpened() async throws {
+        try configure("")
+        _ = try await take("--init")
+        try await host.sh("echo other >password")
+        await host.fail("take --init", with: "wrong password")
+        // As restic 0.18 behaves.
+        let retry = "Stat(<config/>) returned error, retrying after 8.3174s: connection refused"
+        _ = try host.scratch.script("bin/restic", "echo '\(retry)' >&2; sleep 900")
+        await host.fail("take --init", with: "gave up: \(retry)")
+    }
+
+    @Test(arguments: ["east", "west"]) func fullRepositoryIsPrunedWithoutAnOperator(name: String) async throws {
+        try await host.sh("mkdir \(name)")
+        let disk = try SmallDisk(at: "\(home)/\(name)", size: "8m")
+        defer { disk.remove() }
+        try configure("retention: {daily: 1}, copies: [\(repository("west"))]")
+        for round in 1...3 {
+            try await host.sh("head -c 3000000 /dev/urandom >data/large")
+            let run = try await host.succeed(round == 1 ? "take --init" : "take")
+            #expect(run.text.contains("may be full") == (round == 3))
+        }
+        try configure("", in: name)
+        let copy = try #require(try await host.succeed("restore")["connection"])
+        try await host.sh("cmp data/large \(copy)/large")
+    }
+
+    /// The fault begins just before one write, and lasts until the command has ended.
+    @Test(arguments: ["east", "west"], [true, false])
+    func storageFaultAtAnyWriteKeepsListedBackupsRestorable(name: String, isFull: Bool) async throws {
+        try await host.sh("mkdir disk; ln -s disk \(name)")
+        let disk = try SmallDisk(at: "\(home)/disk", size: "8m")
+        defer { disk.remove() }
+        let settings = "retention: {daily: 1}, copies: [\(repository("west"))]"
+        try configure(settings)
+        let verified = try await take("--init")
+        try await host.succeed("test")
+        var values: [String: String] = [verified: "1"]
+        var newest: [String: String] = [:]
+        let fault = isFull ? "cat /dev/zero >disk/filler 2>/dev/null" : "rm \(name)"
+        let writes: [String] = name == "east" ? ["holdfast-data", "holdfast-manifest"] : ["copy"]
+        for write in writes + ["forget", "prune"] {
+            let script = """
+                case "$RESTIC_REPOSITORY $*" in '\(home)/\(name) '*\(write)*)
+                    (cd \(home); mkdir struck 2>/dev/null && \(fault)) || :;;
+                esac
+                exec /usr/bin/restic "$@"
+                """
+            _ = try host.scratch.script("bin/restic", script)
+            try configure(settings)
+            try await host.sh("echo \(write) >data/value")
+            // Retention needs something to delete.
+            var run = await host.attempt("take")
+            if run.end == .exited(0) { run = await host.attempt("take") }
+            #expect(run.end != .exited(0), "\(write): \(run.text)")
+            try await host.sh("rmdir struck; rm -f bin/restic disk/filler; ln -sfn disk \(name)")
+
+            for place in ["east", "west"] {
+                try configure("", in: place)
+                let listed: [String] = try await judge().points.map(\.backup)
+                let (last, previous): (String, String) = (listed.last ?? "", newest[place] ?? verified)
+                #expect(listed.first == verified && last >= previous, "\(write), \(place): \(listed)")
+                if write.hasPrefix("holdfast") { #expect(listed == [verified]) }
+                newest[place] = last
+                for backup in listed {
+                    let expected: String = values[backup] ?? write
+                    values[backup] = expected
+                    let dump = "\(restic(place)) dump --tag holdfast-data,backup=\(backup) latest $PWD/data/value"
+                    #expect(try await host.sh(dump) == expected)
+                }
+            }
+        }
+        try configure(settings)
+        let last = try await take()
+        #expect(try await judge().points.map(\.backup) == [verified, last])
+    }
+
+    @Test func copyInS3ExpiresAndRestoresAfterTheHostIsLost() async throws {
+        // `LocalAWS` refuses the streaming signatures that restic uses over plain HTTP.
+        let port: UInt16 = freePort()
+        let moto = BackupTool(Command([venvPython, "-m", "moto.server", "-H", "127.0.0.1", "-p", "\(port)"]))
+        let server: Task<Void, Never> = Task { _ = try? await moto.output(atMost: 0) }
+        defer { server.cancel() }
+        try await host.sh("until curl -s --noproxy '*' http://127.0.0.1:\(port); do sleep 0.2; done")
+        let keys = "AWS_ACCESS_KEY_ID: test, AWS_SECRET_ACCESS_KEY: test"
+        let environment = "{RESTIC_CACHE_DIR: \(home)/cache, \(keys)}"
+        let bucket =
+            "{repository: 's3:http://127.0.0.1:\(port)/acme/shop', password_file: password, environment: \(environment)}"
+        try configure("retention: {daily: 1}, copies: [\(bucket)]")
+        _ = try await take("--init")
+        try await host.sh("echo 2 >data/value")
+        let newest = try await take()
+        try await host.succeed("expire")
+
+        try await host.sh("rm -r east state cache")
+        try host.configure("{files: {path: data, restic: \(bucket)}, take: {}}")
+        #expect(try await judge().points.map(\.backup) == [newest])
+        let copy = try #require(try await host.succeed("restore")["connection"])
+        #expect(try await host.sh("cat \(copy)/value") == "2")
+    }
+
+    @Test func backupAfterASwitchDoesNotWaitForARetry() async throws {
+        try configure("every: 1d")
+        _ = try await take("--init")
+        try await host.succeed("restore")
+        try await host.sh("mv east lost")
+        for _ in 1...7 { await host.fail("take", with: "--init") }
+        try await host.sh("mv lost east")
+        #expect(try await host.succeed("take --if-due")["backup"] == nil)
+        try await host.succeed("switch")
+        _ = try await take("--if-due")
+    }
+
+    @Test func pgBackRestCopiesWithoutTakeAreRefused() async throws {
+        try host.configure("{pgbackrest: {stanza: main, copies: [2]}}")
+        await host.fail("take", with: "pgbackrest.copies works only with take")
     }
 
     @Test func killAfterAnyWriteLeavesARestorableBackup() async throws {

@@ -19,6 +19,11 @@ struct BackupHistory: Hashable, Codable, Sendable {
         var isVerified: Bool = false
     }
 
+    struct Damage: Hashable, Codable, Sendable {
+        var repository: String
+        var reason: String
+    }
+
     private struct Failure: Hashable, Codable, Sendable {
         var key: Key
         var reason: String
@@ -33,6 +38,8 @@ struct BackupHistory: Hashable, Codable, Sendable {
     private var failures: [Failure] = []
     /// The outdated files that the last drill has found. They count against no backup.
     var outdated: String?
+    /// What the last ``RepositoryCheck`` has found.
+    var damage: Damage?
 
     func size(of backup: BackupFacts) -> Size? {
         let (key, name): (Key, BackupFileName?) = (backup.key, backup.file?.name)

@@ -10,12 +10,15 @@ package struct BackupSet: Sendable {
     private let records: BackupRecords?
     private let inspections = BackupInspections()
     private let sampler: ProfileSampler?
+    private let repositoryCheck: RepositoryCheck?
     private let clock = SystemTime()
 
     /// Without the agent's directories, it neither uses nor leaves records.
     package init(_ driver: any BackupDriver, in directories: AgentDirectories? = nil) {
         self.driver = driver
-        records = directories.map { BackupRecords(of: driver.name, in: $0) }
+        let records: BackupRecords? = directories.map { BackupRecords(of: driver.name, in: $0) }
+        self.records = records
+        repositoryCheck = driver.taker?.checkedRepository.map { RepositoryCheck(of: $0, records: records) }
         sampler = records.map { ProfileSampler(driver: driver, records: $0) }
     }
 
@@ -32,6 +35,8 @@ package struct BackupSet: Sendable {
             if let failure = await takeFailure { return .failure(BackupFault(message: failure, isOurs: false)) }
             return .failure(BackupFault(message: error.message, isOurs: error.code != .damaged))
         }
+        let patience: Duration = (deadline - clock.instant) / 2
+        let unchecked: String? = await repositoryCheck?.refresh(until: clock.instant + patience)
         var history: BackupHistory = await DedicatedThread.run { records?.history ?? BackupHistory() }
         history.minSizePercent = limits.size
         let catalog: BackupCatalog = await resolve(listing, history, until: deadline) { [history] in
@@ -58,7 +63,7 @@ package struct BackupSet: Sendable {
             $0.minSizePercent = limits.size
             $0.recordSizes(in: catalog)
         }
-        judgement.notes += [failure, unsaved].compactMap { $0.map { "backups \(driver.name): \($0)" } }
+        judgement.notes += [failure, unchecked, unsaved].compactMap { $0.map { "backups \(driver.name): \($0)" } }
         return .success(judgement)
     }
 
@@ -107,8 +112,10 @@ package struct BackupSet: Sendable {
     ) async -> BackupCatalog {
         var listing: BackupListing = listed
         var read: Set<String> = []
+        let damage: String? = await repositoryCheck?.doubt(given: history)
         while true {
             listing.backups = await inspections.applied(to: listed.backups)
+            if let damage { for index in listing.backups.indices { listing.backups[index].doubt = damage } }
             let catalog = BackupCatalog(listing, history: history, at: clock.wall, in: Self.zone)
             var due: String?
             for backup in relevant(catalog) where due == nil && !read.contains(backup.name) {

@@ -10,6 +10,8 @@ package struct BackupTool: Sendable {
     private let name: String
     private let limit: Duration
     private let errorCodes: [Int32: PortError.Code]
+    /// Recognises a line after which the program is not worth waiting for.
+    var isHopeless: @Sendable (String) -> Bool = { _ in false }
 
     /// - Parameters:
     ///   - command: the program.
@@ -64,7 +66,15 @@ package struct BackupTool: Sendable {
         let process = CommandRun(supervised, limits: limits)
         let cutter: Mutex<LineCutter> = Mutex(LineCutter())
         let reason: Mutex<FailureReason> = Mutex(FailureReason())
-        @Sendable func take(_ line: String) { if !onLine(line) { reason.withLock { $0.read(line.asShown) } } }
+        let seen: Mutex<(hopeless: String?, isFull: Bool)> = Mutex((nil, false))
+        @Sendable func take(_ line: String) {
+            guard !onLine(line) else { return }
+            reason.withLock { $0.read(line.asShown) }
+            if line.hasSuffix("o space left on device") { seen.withLock { $0.isFull = true } }
+            guard isHopeless(line) else { return }
+            seen.withLock { $0.hopeless = line.asShown.shortened(to: 400) }
+            process.stop()
+        }
         let end: CommandEnd = await withTaskCancellationHandler {
             await process.run(output: { piece in
                 onBytes(piece)
@@ -75,12 +85,27 @@ package struct BackupTool: Sendable {
         }
         if let rest = cutter.withLock({ $0.rest() }) { take(rest) }
         guard end != .exited(0) else { return }
+        let (hopeless, isFull): (String?, Bool) = seen.withLock { ($0.hopeless, $0.isFull) }
+        if let hopeless { throw PortError(.unavailable, "\(name): gave up: \(hopeless)") }
         let code: PortError.Code? = if case .exited(let status) = end { errorCodes[status] } else { nil }
-        throw PortError(code ?? .unavailable, "\(name): \(end.summary(with: reason.withLock { $0.text }))")
+        let error = PortError(code ?? .unavailable, "\(name): \(end.summary(with: reason.withLock { $0.text }))")
+        // A line with a long path has lost its end.
+        throw isFull && !error.suggestsFullStorage
+            ? PortError(error.code, "\(error.message): no space left on device") : error
     }
 
     /// The parent-death signal reaches only one process (prctl(2)), so a shell passes it on to its own group.
     private static let supervisor: [String] = [
         "setpriv", "--pdeathsig", "TERM", "--", "sh", "-c", #"trap 'kill -KILL 0' TERM; "$@" & wait $!"#, "sh",
     ]
+}
+
+extension PortError {
+    /// No tool has an exit code for it. pgBackRest may notice only that its WAL does not arrive.
+    var suggestsFullStorage: Bool {
+        let text: String = message.lowercased()
+        return ["no space left", "quota exceeded", "insufficient storage", "was not archived before"].contains {
+            text.contains($0)
+        }
+    }
 }

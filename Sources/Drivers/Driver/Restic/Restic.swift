@@ -49,6 +49,7 @@ package struct Restic: Sendable, CustomStringConvertible {
     {
         // Since 0.17, exit code 10 means that there is no repository.
         let tool = BackupTool(command(["snapshots", "--json"] + filters), within: limit, errorCodes: [10: .damaged])
+            .limitingResticRetries
         // Warnings may surround the one line of JSON.
         let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(
             separator: UInt8(ascii: "\n")
@@ -69,7 +70,7 @@ package struct Restic: Sendable, CustomStringConvertible {
         var command: Command = command(arguments, locks: true)
         command.environment.merge(environment) { own, _ in own }
         try await clearingStaleLocks { () async throws(PortError) in
-            _ = try await BackupTool(command, named: "restic \(arguments[0])").output(atMost: 0)
+            _ = try await BackupTool(command, named: "restic \(arguments[0])").limitingResticRetries.output(atMost: 0)
         }
     }
 
@@ -110,7 +111,28 @@ package struct Restic: Sendable, CustomStringConvertible {
     private static let maxListSize: Int = 32 << 20
 }
 
+extension BackupTool {
+    /// Since 0.17, restic retries a request for 15 minutes, doubling its pause each time, and no option limits that.
+    /// This ends it after about a minute, or after some seconds if it cannot even open the repository.
+    var limitingResticRetries: BackupTool {
+        var tool: BackupTool = self
+        tool.isHopeless = { (line: String) -> Bool in
+            guard line.contains(") returned error, retrying after "),
+                let pause = line.firstMatch(of: #/retrying after (\d+m)?(\d+)[.\d]*s:/#)
+            else { return false }
+            let limit: Int = line.hasPrefix("Stat(<config/") ? 6 : 30
+            return pause.output.1 != nil || (Int(pause.output.2) ?? 0) >= limit
+        }
+        return tool
+    }
+}
+
 extension PortError {
+    /// `restic check` has the same exit code if it cannot open the repository.
+    var isResticDamage: Bool {
+        ["repository contains errors", "LoadIndex returned errors"].contains { message.contains($0) }
+    }
+
     /// Before 0.17, restic has no exit code for it.
     var isResticLock: Bool { message.contains("already locked") || message.contains("remove stale locks") }
 }

@@ -38,6 +38,7 @@ extension Restic {
     /// Saves one snapshot, and returns its size. A failure may leave a partial snapshot.
     func save(_ part: ResticContent.Part, tags: [String]) async throws(PortError) -> UInt64 {
         let tool = BackupTool(try command(saving: part, tags), named: "backup to \(self)", errorCodes: [3: .rejected])
+            .limitingResticRetries
         let identity: [UInt]? = part.identity
         return try await clearingStaleLocks(patience: Self.lockPatience) { () async throws(PortError) -> UInt64 in
             let shared: Mutex<SaveReport> = Mutex(SaveReport())

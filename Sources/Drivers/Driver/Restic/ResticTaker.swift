@@ -16,6 +16,8 @@ package struct ResticTaker: BackupTaker {
         copies = (definition.copies ?? []).map(Restic.init)
     }
 
+    package var checkedRepository: Restic? { own.definition.check == false ? nil : own }
+
     package func isOffSite() async -> Bool? {
         await DedicatedThread.run {
             let places: [BackupListing.Location?] = ([own] + copies).map { $0.location(seenFrom: "/") }
@@ -26,14 +28,24 @@ package struct ResticTaker: BackupTaker {
     package func isStandby() async throws(PortError) -> Bool { try await source.isStandby() }
 
     package func createRepositories(_ context: StepContext) async throws(PortError) {
-        for repository in [own] + copies where (try? await backups(in: repository)) == nil {
-            // restic refuses if it exists. Equal chunk sizes let a copy deduplicate against backups taken into it.
-            if repository.description == own.description {
-                try await own.run(["init"])
-            } else {
-                try await repository.run(["init", "--copy-chunker-params"], environment: own.asSource)
+        for repository in [own] + copies {
+            do throws(PortError) { _ = try await repository.backups(of: name, within: Self.listingLimit) } catch {
+                try await create(repository, after: error)
+                context.print("created the repository \(repository)")
             }
-            context.print("created the repository \(repository)")
+        }
+    }
+
+    /// Not every restic tells a missing repository from an unreadable one, but all refuse to overwrite one.
+    private func create(_ repository: Restic, after failure: PortError) async throws(PortError) {
+        do throws(PortError) {
+            guard repository.description != own.description else { return try await own.run(["init"]) }
+            // Equal chunk sizes let a copy deduplicate against backups taken into it.
+            try await repository.run(["init", "--copy-chunker-params"], environment: own.asSource)
+        } catch {
+            guard error.message.contains("already") || failure.message.contains("wrong password") else { throw error }
+            let remedy: String = "check its password_file and the access to its storage"
+            throw PortError(.unavailable, "\(repository) exists, but cannot be opened: \(failure.message); \(remedy)")
         }
     }
 
@@ -100,7 +112,9 @@ package struct ResticTaker: BackupTaker {
         do throws(PortError) {
             // If the newer backups are damaged, the older ones are needed.
             for repository in [own] + copies where repository.definition.check != false {
-                try await repository.run(["check", "--quiet"])
+                do throws(PortError) { try await repository.run(["check", "--quiet"]) } catch {
+                    throw PortError(error.code, "\(repository): \(error.message)")
+                }
             }
             for repository in copies + [own] where definition.retention != nil {
                 let ids: [String] = try await backups(in: repository).filter { names.contains($0.name) }
@@ -113,13 +127,21 @@ package struct ResticTaker: BackupTaker {
                         "\(left.name) cannot be deleted from \(repository); check the permissions"
                     )
                 }
-                if withMaintenance { try await repository.run(["prune", "--quiet"]) }
+                if withMaintenance { try await prune(repository) }
             }
         } catch {
             if error.isResticLock { return false }
             throw error
         }
         return true
+    }
+
+    private func prune(_ repository: Restic) async throws(PortError) {
+        do throws(PortError) { try await repository.run(["prune", "--quiet"]) } catch {
+            guard error.suggestsFullStorage else { throw error }
+            // Repacking needs space before it frees any.
+            try await repository.run(["prune", "--quiet", "--max-repack-size=0"])
+        }
     }
 
     private func mark(_ backup: ResticBackup, as role: ResticBackup.Role, facts: [String: String] = [:])
@@ -158,11 +180,13 @@ package struct ResticTaker: BackupTaker {
         try await listing(of: repository).backups
     }
 
-    private func listing(of repository: Restic, within limit: Duration = .seconds(600)) async throws(PortError)
+    private func listing(of repository: Restic, within limit: Duration = ResticTaker.listingLimit)
+        async throws(PortError)
         -> (backups: [ResticBackup], isWhole: Bool)
     {
         do throws(PortError) { return try await repository.listing(of: name, within: limit) } catch {
-            guard error.message.contains("unable to open config file") else { throw error }
+            let signs: [String] = ["unable to open config file", "bucket does not exist"]
+            guard signs.contains(where: { error.message.contains($0) }) else { throw error }
             let remedy: String = "if the repository is new, run holdfast-agent backup take \(name) --init"
             throw PortError(error.code, "\(error.message); \(remedy)")
         }
@@ -173,6 +197,7 @@ package struct ResticTaker: BackupTaker {
         stride(from: 0, to: ids.count, by: 500).map { Array(ids[$0...].prefix(500)) }
     }
 
+    private static let listingLimit: Duration = .seconds(600)
     /// A lost region must not delay backups for long. restic caches what it has read by then.
     private static let copyListingLimit: Duration = .seconds(60)
 }

@@ -7,6 +7,9 @@ import Ports
 package protocol BackupTaker: Sendable {
     var definition: TakeDefinition { get }
 
+    /// The set's own repository, if `restic check` should watch it.
+    var checkedRepository: Restic? { get }
+
     /// Whether a repository would survive the loss of this host; `nil` if that is unknown.
     func isOffSite() async -> Bool?
 

@@ -13,6 +13,8 @@ struct TakeRecord: Hashable, Codable, Sendable {
     var generation: DataGeneration?
     /// Set from the start of an attempt until one succeeds, so that a killed attempt is repeated.
     var retryAt: Timestamp?
+    /// The data of the last attempt. A backup of other data does not wait for ``retryAt``.
+    var attempted: DataGeneration?
     var attempts: Int = 0
     var failure: String?
     var maintainedAt: Timestamp?
@@ -43,6 +45,7 @@ package struct TakeSchedule: Sendable {
         guard definition.every != nil, let generation = try? generation() else { return false }
         let record: TakeRecord = records.take
         guard let retry = record.retryAt else { return needsBackup(record, of: generation, at: now) }
+        guard record.attempted == generation else { return true }
         // The clock may have been set back.
         return retry <= now || retry - now > Self.maxRetryDelay
     }

@@ -24,6 +24,7 @@ package struct TakeWorkflow: Sendable {
     private let schedule: TakeSchedule
     private let records: BackupRecords
     private let ledger: RestoreLedger
+    private let repositoryCheck: RepositoryCheck?
     private let clock = SystemTime()
 
     package init(of driver: any BackupDriver, context: StepContext) throws(PortError) {
@@ -32,7 +33,9 @@ package struct TakeWorkflow: Sendable {
         }
         (self.driver, self.taker, self.context) = (driver, taker, context)
         schedule = TakeSchedule(driver.name, taker.definition, in: context.directories)
-        records = BackupRecords(of: driver.name, in: context.directories)
+        let records = BackupRecords(of: driver.name, in: context.directories)
+        self.records = records
+        repositoryCheck = taker.checkedRepository.map { RepositoryCheck(of: $0, records: records) }
         ledger = RestoreLedger(of: driver.name, in: context.directories)
     }
 
@@ -42,6 +45,7 @@ package struct TakeWorkflow: Sendable {
         if options.isScheduled, !schedule.isDue(at: clock.wall) { return context.summarize("no backup is due") }
         let generation: DataGeneration = try schedule.generation()
         var record: TakeRecord = records.take
+        if record.attempted != generation { (record.attempted, record.attempts) = (generation, 0) }
         record.retryAt = schedule.retryTime(after: record, at: clock.wall)
         record.attempts += 1
         try records.store(record)
@@ -102,7 +106,9 @@ package struct TakeWorkflow: Sendable {
         var summary: String = "the last backup is up to date in every repository"
         if !options.isScheduled || schedule.needsBackup(record, of: generation, at: clock.wall) {
             let start: Timestamp = clock.wall
-            let name: String = try await take(as: author, of: generation)
+            let name: String = try await freeingSpace(in: generation) { () async throws(PortError) -> String in
+                try await take(as: author, of: generation)
+            }
             (record.takenAt, record.generation) = (start, generation)
             try records.store(record)
             summary = "took \(name) in \((clock.wall - start).rough)"
@@ -126,6 +132,47 @@ package struct TakeWorkflow: Sendable {
         }
     }
 
+    /// Retention normally follows a backup, so a full repository would stay full. It keeps the same backups here.
+    private func freeingSpace<Value>(in generation: DataGeneration, _ work: () async throws(PortError) -> Value)
+        async throws(PortError) -> Value
+    {
+        do throws(PortError) { return try await work() } catch {
+            let failure: PortError = error
+            guard failure.suggestsFullStorage, taker.definition.retention != nil else { throw failure }
+            context.print("a repository may be full: applying retention")
+            let isApplied: Bool
+            do throws(PortError) { isApplied = try await applyRetention(to: generation, withMaintenance: true) } catch {
+                throw PortError(failure.code, "\(failure.message); \(error.message)")
+            }
+            guard isApplied else { throw failure }
+        }
+        return try await work()
+    }
+
+    /// The copy comes first: it may still have the data that the set's own repository has lost.
+    private func copyAndCheck(as author: BackupAuthor, _ generation: DataGeneration) async throws(PortError) {
+        let confirm: BackupTaker.Confirmation = confirmation(of: generation)
+        var failures: [PortError] = []
+        do throws(PortError) {
+            try await freeingSpace(in: generation) { () async throws(PortError) -> Void in
+                try await Self.run(while: confirm) { () async throws(PortError) in
+                    try await taker.copy(as: author, context)
+                }
+            }
+        } catch {
+            failures.append(error)
+        }
+        do throws(PortError) {
+            let damage: String? = try await Self.run(while: confirm) { () async throws(PortError) -> String? in
+                try await repositoryCheck?.run()
+            }
+            if let damage { failures.insert(PortError(.unavailable, damage), at: 0) }
+        } catch {
+            failures.append(error)
+        }
+        if let first = failures.first { throw first }
+    }
+
     /// Copies and retention.
     private func keepUp(
         as author: BackupAuthor,
@@ -135,9 +182,7 @@ package struct TakeWorkflow: Sendable {
     )
         async throws(PortError)
     {
-        try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
-            try await taker.copy(as: author, context)
-        }
+        try await copyAndCheck(as: author, generation)
         let now: Timestamp = clock.wall
         record.maintainedAt = min(record.maintainedAt ?? now, now)
         let interval: Duration = min(
@@ -204,6 +249,7 @@ package struct TakeWorkflow: Sendable {
             }
         } catch {
             if ledger.isLocked { return false }
+            if error.isResticDamage { _ = try? await repositoryCheck?.run(trustingCache: false) }
             throw PortError(error.code, "retention failed: \(error.message)")
         }
     }

@@ -30,6 +30,8 @@ struct PgBackRestTaker: BackupTaker {
         }
     }
 
+    var checkedRepository: Restic? { nil }
+
     func isOffSite() async -> Bool? {
         guard let settings = try? await PgBackRestSettings.read(for: own) else { return nil }
         let numbers: [Int] = ([own] + copies).map(\.number)
