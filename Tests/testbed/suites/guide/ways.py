@@ -144,6 +144,7 @@ NOT_RUN = {
     "holdfast render-stack": "deploy/stacks does it, with a stand-in for AWS",
     "holdfast plan apply acme/printapp.yaml": "deploy/stacks does it, with a stand-in for AWS",
     "holdfast run shop restore": "deploy/applications does it, and makes the backups",
+    "holdfast drill run shop weekly --reason WHY": "deploy/operations does it, and takes the backups",
     "holdfast agent": STANDALONE,
     "holdfast console shop.yaml": STANDALONE,
     "holdfast drill run shop.yaml": STANDALONE,
