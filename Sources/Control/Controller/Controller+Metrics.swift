@@ -27,7 +27,7 @@ extension Controller: MetricsSource {
         metrics.counter("controller_elections_total", "The elections that this process has won.", [:], tally.elections)
         metrics.gauge(
             "controller_utilization_ratio",
-            "The recent share of time in which it was working, or reports were waiting for it.",
+            "The fraction of recent time in which the controller was busy, or had reports waiting.",
             [:],
             utilization
         )

@@ -102,7 +102,7 @@ extension LeaseHolderStatus {
         let labels: Metrics.Labels = ["application": application.rawValue]
         metrics.gauge(
             "agent_active",
-            "1 while the application is active here, under a live lease or failing open.",
+            "1 while the application is active here, and has a lease or needs none.",
             labels,
             is: isActive(at: now)
         )
@@ -114,10 +114,15 @@ extension LeaseHolderStatus {
             labels,
             seconds: leaseRemaining(at: now) ?? .zero
         )
-        metrics.gauge("agent_lease_margin", "Unexpired lease grants beyond a majority.", labels, Double(margin))
+        metrics.gauge(
+            "agent_lease_margin",
+            "How many controllers the lease can afford to lose; negative without a majority.",
+            labels,
+            Double(margin)
+        )
         metrics.gauge(
             "agent_fence_found_open",
-            "How often this process found its closed fence open.",
+            "Times that the agent found its fence open when it should have been closed.",
             labels,
             Double(timesFoundOpen)
         )

@@ -10,7 +10,7 @@ enum PlanReference {
         let head = """
             # Plan reference
 
-            Every key of a plan, and every value of `uses:`. For examples see [Plan](../plans/writing.md).
+            Every key of a plan, and every value of `uses:`. See also the [examples](../plans/writing.md) and the [glossary](../concepts/glossary.md).
 
             A *duration* is written like `250ms`, `2s`, `1h30m` or `90d`. A *region* is the name of a region in the plan, or a
             placeholder: `{{source}}` for the region that a failover leaves, `{{target}}` for the one that takes over.
@@ -90,7 +90,10 @@ enum PlanReference {
         let all = SomeKind.allCases.flatMap { items(of: $0.entry).map(\.line) }
         let common = Set(all.filter { item in all.count(where: { $0 == item }) >= 3 }).sorted()
         let head =
-            common.isEmpty ? "" : "\nEach kind lists under `common` which of these it accepts:\n\n" + common.joined()
+            common.isEmpty
+            ? ""
+            : "\nSeveral kinds share these parameters. Each kind lists the ones that it accepts after `common`:\n\n"
+                + common.joined()
         let texts = SomeKind.allCases.map { kind in
             let own = defaults(kind).joined(separator: ", ")
             return "\n### \(kind.rawValue)\n\n\(kind.entry.meaning)\n"
@@ -113,7 +116,7 @@ enum PlanReference {
         entry.parameters.map { parameter in
             let meaning =
                 parameter.name == "region"
-                ? "whose agents run the step; default: the active one, [except in moves](../plans/writing.md#steps)"
+                ? "whose agents run the step; default: the active one, [with exceptions](../plans/writing.md#steps)"
                 : parameter.meaning
             let note = parameter.isRequiredInFile ? "required" : nil
             return (

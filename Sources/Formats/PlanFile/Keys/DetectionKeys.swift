@@ -20,14 +20,24 @@ extension Detection {
             "how long a region must pass its checks before it counts as healthy again",
             default: "5 times `confirm`"
         ),
-        .optional("lease", \.leaseSection, .section(LeaseSection.keys), "how long regions may write after a grant"),
+        .optional(
+            "lease",
+            \.leaseSection,
+            .section(LeaseSection.keys),
+            "the timing of the active region's permission to write"
+        ),
         .optional(
             "cool_down",
             \.coolDown,
             .duration,
             "the minimum time between failovers that a verdict triggers; an abandoned attempt may be retried sooner"
         ),
-        .optional("proposal_deadline", \.proposalDeadline, .duration, "how long a move may wait for votes"),
+        .optional(
+            "proposal_deadline",
+            \.proposalDeadline,
+            .duration,
+            "how long a move may wait for the controllers' votes; a fencing hook gets extra time"
+        ),
         namedFirst: ["lease"]
     )
 
@@ -49,7 +59,7 @@ extension Detection {
                 "handover",
                 \.handOver,
                 .duration,
-                "the length of the extended leases that a controller grants at graceful shutdown",
+                "how long a controller's final leases last when it shuts down cleanly, so that writes continue while it restarts",
                 default: Detection.defaultHandOver.text
             )
         )
@@ -79,12 +89,17 @@ extension CheckDefinition {
             "only_active",
             \.isOnlyForActive,
             .flag,
-            "true: it does not count in a standby, as for an application that needs its database, or a shared CDN",
+            "true: ignore it in standby regions, for example if the application cannot run there",
             default: "`false`"
         ),
         .optional("down_after", \.downAfter, .wholeNumber, "the number of consecutive failures that mark it down"),
         .optional("up_after", \.upAfter, .wholeNumber, "the number of consecutive successes that mark it up again"),
-        .optional("measures", \.measures, .choice, "makes it a source of the data loss that is compared with the `rpo`")
+        .optional(
+            "measures",
+            \.measures,
+            .choice,
+            "declares that the check measures potential data loss, which is compared with the `rpo`"
+        )
     )
 
     private mutating func takeDefaultsOfItsKind() {

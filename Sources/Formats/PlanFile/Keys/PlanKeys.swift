@@ -71,7 +71,7 @@ extension Objectives {
             "rpo",
             \.rpo,
             .duration,
-            "recovery point objective: a failover or restore that would lose more is held; a failover only if a check measures the loss"
+            "recovery point objective: a failover or restore that would lose more needs an operator's consent. For failovers, a check must measure the loss"
         ),
         .optional(
             "max_tolerable_downtime",
@@ -104,7 +104,7 @@ extension PlannedRegion {
             "run_from",
             \.runFrom,
             .name,
-            "the witness whose agents run the steps of a cold region, unless one of its own has the hook",
+            "for a cold region: the witness that runs the steps that no agent in the cold region can run",
             default: "the first witness"
         )
     )
@@ -133,7 +133,7 @@ extension Drill {
             "approval",
             \.approval,
             .flag,
-            "whether an operator must approve it first",
+            "whether an operator must approve each scheduled run",
             default: "`true` if it moves the application"
         ),
         .optional("rehearses", \.rehearses, .name, "the cold region that it builds beside production, as `{{target}}`"),
@@ -160,7 +160,7 @@ extension Communications {
             "channels",
             \.channels,
             .named(Channel.keys, by: \.id),
-            "notification channels; each gets every page, unless it is for customers, one contact or the escalation"
+            "where alerts go; a channel gets all of them unless it is for customers, or `contacts` or `escalation` names it"
         ),
         .optional(
             "updates",
@@ -231,7 +231,7 @@ extension Rota {
             "zone",
             \.zone,
             .timeZone,
-            "the time zone of `from`, or of a calendar's all-day events",
+            "the time zone of `from`, or of calendar events that have none",
             default: "UTC, or the calendar's own"
         ),
         .optional(
@@ -268,7 +268,7 @@ extension Announcement {
             "publish_after",
             \.publishAfter,
             .duration,
-            "with `approval`: how long after the question it is published without an answer"
+            "with `approval`: publish it anyway if nobody has answered in this time"
         )
     )
 }

@@ -30,7 +30,7 @@ extension Scenario {
             "max_downtime",
             \.maxDowntime,
             .duration,
-            "a cluster rolls back a planned move whose target is not promoted in this time; needs fencing, self-hosted PostgreSQL and `at_least`",
+            "a planned move is rolled back if its target is not promoted in this time. This needs controllers, fencing, self-hosted PostgreSQL, and `at_least` in each promotion",
             default: "1m if only `postgres.fence` and `prepares` steps precede the promotion, otherwise no limit"
         ),
         .optional(
@@ -44,7 +44,7 @@ extension Scenario {
             "restores",
             \.restores,
             .list(of: .name),
-            "the backups with which its hooks replace production data, for the data-loss gate",
+            "the backups that its own hooks restore into production, so that Holdfast can check the loss against the `rpo`",
             default: "none"
         ),
         .optional(
@@ -80,7 +80,7 @@ extension ScenarioInput {
         .optional("description", \.summary, .text, "shown to the operator"),
         .optional("default", \.defaultValue, .text, "without it, the input is required"),
         .optional("choices", \.choices, .list(of: .text), "the only values allowed"),
-        .optional("secret", \.isSecret, .flag, "whether its value is never stored or shown", default: "`false`")
+        .optional("secret", \.isSecret, .flag, "true: Holdfast neither stores nor shows its value", default: "`false`")
     )
 }
 
@@ -107,7 +107,7 @@ extension Trigger {
             "restart_grace",
             \.restartGrace,
             .duration,
-            "how long the verdict must last while all agents of the region report, so that a restart triggers nothing"
+            "how long to wait for a restart to finish; skipped if an agent of the region is silent, or `supervise` has given up on the database"
         )
     )
 
@@ -140,7 +140,7 @@ extension Step {
         .required("id", \.id, .name, "the name of the step"),
         .required("uses", \.action.uses, .kind(), "the kind of step") { step, _ in step.takeTimeoutOfItsKind() },
         .parameters(\.action.with, of: \.action.uses),
-        .optional("needs", \.needs, .list(of: .name), "the steps that must have ended before"),
+        .optional("needs", \.needs, .list(of: .name), "the steps that it waits for"),
         .optional("if", \.condition, .text, "a condition; if it does not hold, the step is skipped"),
         .optional("timeout", \.timeout, .duration, "the time limit of one attempt; some kinds have another default"),
         .optional("retry", \.retry, .section(RetryPolicy.keys), "how often it is tried"),
@@ -158,7 +158,7 @@ extension Step {
             "teardown",
             \.isTeardown,
             .flag,
-            "whether a rehearsal runs it last, also after a failure",
+            "true: a drill with `rehearses` runs it last, even after a failure",
             default: "`false`"
         ),
         .optional(
