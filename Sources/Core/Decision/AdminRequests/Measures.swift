@@ -112,7 +112,7 @@ extension AdminRequests {
         }
         metrics.gauge(
             "application_ready",
-            "1 while a failover would succeed; missing while that is unknown, or the plan is watch-only.",
+            "1 while a failover, or a single site's recovery, would succeed; missing while that is unknown, or the plan is watch-only.",
             labels,
             is: state.plan.isWatchOnly ? nil : isReady
         )
@@ -173,7 +173,7 @@ extension AdminRequests {
         let loss = view.targets.compactMap { $0.loss?.loss }.min()
         metrics.gauge(
             "application_loss_seconds",
-            "The writes that a failover would lose; missing while that is unknown.",
+            "The writes that a failover to the most current standby would lose; missing while that is unknown.",
             labels,
             seconds: loss
         )

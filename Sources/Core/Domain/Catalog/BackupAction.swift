@@ -48,12 +48,12 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     private static let queries: ParameterDescription =
         .optional("queries", .list(.text), "queries that must not return NULL, false, 0 or nothing; for files, paths")
     private static let copyName: ParameterDescription =
-        .optional(copy, .text, "the name of the restored copy; default: the execution's ID")
+        .optional(copy, .text, "the name of the restored copy; default: derived from the execution's ID")
     /// All data must be copied, and days of WAL may have to be replayed.
     private static let restoreTimeout: Duration = .seconds(6 * 3600)
 
     private static let testEntry = CatalogEntry(
-        meaning: "Restores the newest backup into a temporary copy, runs the queries there, and removes it.",
+        meaning: "Restores the newest usable backup into a temporary copy, runs the queries there, and removes it.",
         parameters: location + [queries],
         outputs: .namedByStep,
         actsOutside: true,

@@ -43,7 +43,7 @@ package enum ChannelKind: String, Kind {
     )
 
     private static let mastodonEntry = CatalogEntry(
-        meaning: "Posts to the public from an account of Mastodon.",
+        meaning: "Publishes a post from a Mastodon account.",
         parameters: [
             .required("url", .url, "the account's server, such as https://mastodon.social"),
             .required("token_file", .file, "a file with the access token of the account, in one line"),
@@ -81,7 +81,7 @@ package enum ChannelKind: String, Kind {
     )
 
     private static let slackEntry = CatalogEntry(
-        meaning: "Posts to a channel of Slack.",
+        meaning: "Posts to a Slack channel.",
         parameters: [
             .optional("url_file", .file, "the URL of the channel's incoming webhook, in one line"),
             .optional("token_file", .file, "the bot token of an app, in one line: each incident becomes one thread"),
@@ -94,7 +94,7 @@ package enum ChannelKind: String, Kind {
     )
 
     private static let emailEntry = CatalogEntry(
-        meaning: "Sends an e-mail, by the program curl on the controllers' hosts.",
+        meaning: "Sends an e-mail. It needs curl on the controllers' hosts.",
         parameters: [
             .required("to", .list(.email), "who gets it"),
             .required("from", .email, "the sender's address, which the server must accept"),
@@ -105,7 +105,11 @@ package enum ChannelKind: String, Kind {
                 "a file with USER:PASSWORD, in one line; TLS is required only with it, or on port 465"
             ),
             .optional("trust_file", .file, "the CA certificates to trust; default: the system's"),
-            .optional("timeout", .duration, "for one e-mail; default: 30s"),
+            .optional(
+                "timeout",
+                .duration,
+                "for one e-mail; default: 30s, but the controller's effect_window ends it sooner"
+            ),
         ],
         actsOutside: true
     )

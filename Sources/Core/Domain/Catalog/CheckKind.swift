@@ -140,7 +140,8 @@ extension CheckKind {
 
     private static let dnsTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Queries a name server for a record, and fails on a wrong answer, an error or a timeout.",
+            meaning:
+                "Queries a name server for a record, and fails on a wrong answer, an error or a timeout. A refused query counts as unknown.",
             parameters: [
                 .required("server", .host, "the name server, for example {{region.endpoints.dns}}"),
                 .required("name", .text, "the name to ask for"),
@@ -271,7 +272,7 @@ extension CheckKind {
                 .optional(
                     "at_least",
                     .number(1...100_000),
-                    "the minimum number of available replicas; default: 1, unless scaled to zero"
+                    "the minimum number of available replicas; default: 1, or 0 if the workload is scaled to zero"
                 ),
             ]
         ),

@@ -19,8 +19,12 @@ package enum DNSProviderKind: String, Kind {
         parameters: [
             .required("server", .host, "the zone's primary, outside the serving regions"),
             .required("zone", .zone, "the zone of all records of the group"),
-            .required("key_file", .file, "the TSIG key, in BIND's form"),
-            .optional("authoritative", .list(.host), "all servers of the zone; a move waits for the reachable ones"),
+            .required("key_file", .file, "the TSIG key, as tsig-keygen writes it"),
+            .optional(
+                "authoritative",
+                .list(.host),
+                "all name servers of the zone; a failover waits until the reachable ones have the new records"
+            ),
             .optional("timeout", .duration, "for one message"),
         ],
         actsOutside: true,
@@ -39,7 +43,7 @@ package enum DNSProviderKind: String, Kind {
             .optional(
                 "steered",
                 .flag,
-                "true: failover records follow the agents, and a move needs no change in Route 53"
+                "true: use failover records whose health checks follow the active region, so that a failover needs no Route 53 API call"
             ),
             .optional(
                 "resolver",
@@ -58,7 +62,11 @@ package enum DNSProviderKind: String, Kind {
             .required("token_file", .file, "an API token with Zone Read and DNS Edit for the zone, in one line"),
             .optional("zone_id", .text, "the zone's id; default: that of the active zone of that name"),
             .optional("proxied", .flag, "true: a missing name is created as proxied; existing names keep their status"),
-            .optional("authoritative", .list(.host), "the name servers that a move waits for; default: the zone's"),
+            .optional(
+                "authoritative",
+                .list(.host),
+                "the name servers that must have the new records before a failover continues; default: the zone's"
+            ),
             .optional("endpoint", .url, "the API; default: `https://api.cloudflare.com/client/v4`"),
             .optional("timeout", .duration, "for one request; default: 10s"),
         ],

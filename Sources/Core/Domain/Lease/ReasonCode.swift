@@ -78,7 +78,7 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case rpoUnmeasured = "rpo-unmeasured"
     /// Clients can bypass a closed fence.
     case fenceGap = "fence-gap"
-    /// No agent fences the active region.
+    /// No agent is known to fence the active region.
     case sourceUnfenced = "source-unfenced"
     /// The active region's fences fail open, and nothing can confirm that they are closed.
     case fenceUnconfirmed = "fence-unconfirmed"

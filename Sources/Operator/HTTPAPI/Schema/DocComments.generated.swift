@@ -853,7 +853,7 @@ extension DocComments {
         ReasonCode/backup-unconfirmed The target of a planned move has a new backup that the active region has not listed yet.
         ReasonCode/rpo-unmeasured The plan has an RPO, but no check measures it.
         ReasonCode/fence-gap Clients can bypass a closed fence.
-        ReasonCode/source-unfenced No agent fences the active region.
+        ReasonCode/source-unfenced No agent is known to fence the active region.
         ReasonCode/fence-unconfirmed The active region's fences fail open, and nothing can confirm that they are closed.
         ReasonCode/wrong-stopped-region The region stated to be stopped is not the active one.
         ReasonCode/fencing-hook-unavailable No agent outside the active region can run the fencing hook.
