@@ -95,6 +95,7 @@ import Testing
         _ = try await backups.switchOver(to: try await site.restore(backups), site.context())
         #expect(try shop("SELECT count(*), pg_has_role('pg_monitor', 'USAGE') FROM orders") == "7|t")
         #expect(try site.server.execute(password) == before)
+        #expect(site.host.printed.text.contains("passwords that they have in the backup: Shop App"))
         #expect(try site.orders() == "100")
     }
 

@@ -154,10 +154,16 @@ struct DatabaseLoad: Sendable {
     private func warnOfNewRoles(in production: SuperuserSession) async throws(PortError) {
         let roles: String = "SELECT rolname FROM pg_roles"
         let known: [String] = try await production.texts(roles)
-        let new: [String] = Set(try await copy.session.texts("\(roles) WHERE NOT rolcanlogin")).subtracting(known)
-            .sorted()
-        guard !new.isEmpty else { return }
-        copy.print("warning: a switch creates these roles without the right to log in: \(new.joined(separator: ", "))")
+        let kinds: [(condition: String, rights: String)] = [
+            ("NOT rolcanlogin", "without the right to log in"),
+            ("rolcanlogin", "with the logins and passwords that they have in the backup"),
+        ]
+        for (condition, rights) in kinds {
+            let restored: [String] = try await copy.session.texts("\(roles) WHERE \(condition)")
+            let new: [String] = Set(restored).subtracting(known).sorted()
+            guard !new.isEmpty else { continue }
+            copy.print("warning: a switch creates these roles \(rights): \(new.joined(separator: ", "))")
+        }
     }
 
     private func compareSettings(of database: String, with production: SuperuserSession) async throws(PortError) {
