@@ -82,6 +82,19 @@ import Testing
         }
     }
 
+    @Test func failedRestoreOfADifferentialStartsOneNewChain() async throws {
+        let backups = try region(1, within: .seconds(86_400))
+        try await take(backups, isFirst: true)
+        try await take(backups)
+        let catalog: BackupCatalog = try await BackupSet(backups).catalog()
+        let failed: BackupFacts = try #require(catalog.entries.last).facts
+        try BackupRecords(of: "main", in: site.host.directories).update {
+            $0.recordRestore(of: failed, failure: "invalid page")
+        }
+        for _ in 1...2 { try await take(backups) }
+        #expect(try await types(in: backups) == "FDFD")
+    }
+
     @Test func unconfirmedBackupAndAnotherServerGiveNoRecoveryPoint() async throws {
         let backups = try region(1, within: nil)
         let taker = try #require(backups.taker)

@@ -94,7 +94,10 @@ struct PgBackRestTaker: BackupTaker {
         if let full = present.last(where: { $0.chain.count == 1 }), isComplete(full) {
             // The margin keeps a run that starts a little early from postponing it.
             let isDue: Bool = target.now - full.start >= own.definition.fullInterval * 0.95
-            if !isDue, usable?.contains(full.label) != false { type = "diff" }
+            // A differential backup may have failed to restore because of a file of its full backup.
+            let chain: [PgBackRestBackup] = present.filter { $0.chain.first == full.label && isComplete($0) }
+            let isSound: Bool = chain.allSatisfy { usable?.contains($0.label) != false }
+            if !isDue, isSound { type = "diff" }
         }
         let options: [String] = [
             "--type=\(type)", "--no-expire-auto", "--archive-check", "--reset-backup-standby",
