@@ -53,6 +53,21 @@ struct LineageTests {
         #expect(verdicts([base(10)], wal(order), live: live) == expected)
     }
 
+    @Test(
+        arguments: [
+            (3, .formerPrimary, "22"), (3, .standby, "22"), (3, .runningPrimary, "??"),
+            // An undone switch, and a return to the old primary.
+            (2, .formerPrimary, "1x"), (1, .runningPrimary, "1x"),
+        ] as [(UInt64, Lineage.Witness, String)]
+    )
+    func aLaterEpochOutweighsTheFormerPrimarysWAL(epoch: UInt64, witness: Lineage.Witness, expected: String) {
+        var backups = [base(10), base(102, on: 2, segment: 3)]
+        backups[0].author = BackupAuthor(id: "shop", epoch: 2)
+        backups[1].author = BackupAuthor(id: "shop", epoch: epoch)
+        let live = Lineage(system: 1 << 32, timeline: 1, witness: witness)
+        #expect(verdicts(backups, wal("12211"), live: live) == expected)
+    }
+
     @Test func aTimelineWithoutItsHistoryIsNotIgnored() {
         var inventory = BackupInventory(backups: [base(10)], wal: wal("122"))
         inventory.wal?.histories = [:]

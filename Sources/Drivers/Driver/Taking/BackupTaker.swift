@@ -55,7 +55,7 @@ package struct BackupAuthor: Hashable, Sendable {
     }
 
     /// Unlike the time of a backup, this does not grow on a predecessor that is cut off.
-    var rank: (UInt32, UInt64) { (takeovers, epoch) }
+    package var rank: (UInt32, UInt64) { (takeovers, epoch) }
 }
 
 /// A backup that Holdfast has taken, or what an interrupted attempt has left.

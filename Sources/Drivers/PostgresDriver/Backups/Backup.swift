@@ -41,6 +41,8 @@ struct Backup: Hashable, Sendable {
     /// The identifier of a base backup's cluster, if known.
     var system: UInt64?
     var origin: BackupFacts.Origin = .unknown
+    /// `nil` unless Holdfast has taken it with pgBackRest.
+    var author: BackupAuthor?
     var doubt: String?
     var problem: String?
     /// The earlier backups of pgBackRest that hold some of its files.

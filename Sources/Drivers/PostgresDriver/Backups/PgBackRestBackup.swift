@@ -26,9 +26,14 @@ struct PgBackRestBackup: Sendable {
 
     subscript(annotation: Annotation) -> String? { annotations[annotation.rawValue] }
 
-    var author: BackupAuthor? {
-        guard let id = self[.author], let epoch = UInt64(self[.epoch] ?? "") else { return nil }
-        return BackupAuthor(id: id, epoch: epoch, takeovers: UInt32(self[.takeovers] ?? "") ?? 0)
+    var author: BackupAuthor? { Self.author(in: annotations) }
+
+    static func author(in annotations: [String: String]) -> BackupAuthor? {
+        guard let id = annotations[Annotation.author.rawValue],
+            let epoch = UInt64(annotations[Annotation.epoch.rawValue] ?? "")
+        else { return nil }
+        let takeovers: UInt32 = UInt32(annotations[Annotation.takeovers.rawValue] ?? "") ?? 0
+        return BackupAuthor(id: id, epoch: epoch, takeovers: takeovers)
     }
 
     static func isUnconfirmed(_ annotations: [String: String]) -> Bool {

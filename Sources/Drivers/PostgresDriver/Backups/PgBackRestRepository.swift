@@ -110,6 +110,7 @@ struct PgBackRestRepository: BackupSource {
             backup.version = Int(current.id.prefix(while: \.isNumber))
             backup.system = stanza.db?.first { $0.id == current.database.id }?.system
             backup.dependencies = set.reference ?? []
+            backup.author = PgBackRestBackup.author(in: set.annotation ?? [:])
             if set.error == true { backup.problem = "\(set.label) has page checksum errors: see pgbackrest info --set" }
             inventory.backups.append(backup)
         }

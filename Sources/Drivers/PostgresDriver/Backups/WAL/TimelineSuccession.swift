@@ -1,4 +1,5 @@
 import Domain
+import Driver
 import PostgreSQL
 
 /// Which timelines of one cluster have been in production.
@@ -59,9 +60,15 @@ struct TimelineSuccession {
         let isConcurrent: Bool = isOutlived || late.count > 1
         if let known, timeline < known.timeline { return !isConcurrent }
         let witness: Lineage.Witness? = known?.timeline == old ? known?.witness : nil
+        let isDeposed: Bool = hasLaterAuthor(timeline)
+        // A running primary may be active again, and not have taken its first backup yet.
+        if isDeposed, witness != .runningPrimary {
+            doubt = nil
+            return true
+        }
         if isOutlived {
             let isLongOver: Bool = backupTimes(on: old).contains { $0 - period.upperBound > Self.maxSilence }
-            if witness == .runningPrimary || witness == .formerPrimary || isLongOver { return false }
+            if !isDeposed, witness == .runningPrimary || witness == .formerPrimary || isLongOver { return false }
         } else if backupTimes(on: timeline).contains(where: { late.isEmpty || $0 > end }) {
             doubt = nil
             return true
@@ -80,6 +87,14 @@ struct TimelineSuccession {
                 + "move the files of the one that was not production out of the WAL archive"
         }
         return !isOutlived
+    }
+
+    /// Whether Holdfast has backed it up in a later epoch than every earlier timeline. A test server gets no epoch.
+    private func hasLaterAuthor(_ timeline: Int) -> Bool {
+        let earlier: [BackupAuthor] = bases.filter { ($0.log?.timeline ?? 0) < timeline }.compactMap { $0.author }
+        guard let last = earlier.max(by: { $0.rank < $1.rank }) else { return false }
+        let own: [BackupAuthor] = bases.filter { $0.log?.timeline == timeline }.compactMap { $0.author }
+        return own.contains { last.rank < $0.rank }
     }
 
     private func backupTimes(on timeline: Int) -> [Timestamp] {
