@@ -247,6 +247,18 @@ struct TakeTests {
         _ = try await take("--if-due")
     }
 
+    @Test func incompleteSwitchFailsTheCheckWithItsRemedy() async throws {
+        try configure("every: 1d, allow_local: true")
+        _ = try await take("--init")
+        try await host.succeed("restore --copy a")
+        #expect(try await host.crash("switch --copy a"))
+        let remedy = "finish it with holdfast-agent backup switch main --copy a"
+        #expect(try await judge().problems.joined().contains(remedy))
+        await host.fail("take", with: remedy)
+        try await host.succeed("switch --copy a")
+        #expect(try await judge().problems == [])
+    }
+
     @Test func pgBackRestCopiesWithoutTakeAreRefused() async throws {
         try host.configure("{pgbackrest: {stanza: main, copies: [2]}}")
         await host.fail("take", with: "pgbackrest.copies works only with take")

@@ -11,6 +11,7 @@ package struct BackupSet: Sendable {
     private let inspections = BackupInspections()
     private let sampler: ProfileSampler?
     private let repositoryCheck: RepositoryCheck?
+    private let schedule: TakeSchedule?
     private let clock = SystemTime()
 
     /// Without the agent's directories, it neither uses nor leaves records.
@@ -19,6 +20,11 @@ package struct BackupSet: Sendable {
         let records: BackupRecords? = directories.map { BackupRecords(of: driver.name, in: $0) }
         self.records = records
         repositoryCheck = driver.taker?.checkedRepository.map { RepositoryCheck(of: $0, records: records) }
+        if let taker = driver.taker, let directories {
+            schedule = TakeSchedule(driver.name, taker.definition, in: directories)
+        } else {
+            schedule = nil
+        }
         sampler = records.map { ProfileSampler(driver: driver, records: $0) }
     }
 
@@ -69,7 +75,9 @@ package struct BackupSet: Sendable {
 
     private var takeFailure: String? {
         get async {
-            guard driver.taker != nil else { return nil }
+            guard let schedule else { return nil }
+            let obstacle: String? = await DedicatedThread.run { schedule.obstacle }
+            if let obstacle { return "scheduled backups have stopped: \(obstacle)" }
             return await DedicatedThread.run { records?.take.failure }.map { "the last backup.take failed: \($0)" }
         }
     }

@@ -54,6 +54,16 @@ package struct RestoreRecord: Hashable, Codable, Sendable {
     var switchNumber: Int?
     /// The outputs of its last finished switch or undo.
     package var outputs: [String: String] = [:]
+
+    /// The problem and its remedy, if its switch or undo has begun but not ended.
+    func incompleteSwitch(of backup: BackupName) -> String? {
+        guard phase == .switching || phase == .undoing else { return nil }
+        let action: BackupAction = phase == .switching ? .switchOver : .undo
+        let reverse: BackupAction = phase == .switching ? .undo : .switchOver
+        let command: String = "holdfast-agent backup \(action.rawValue) \(backup) --copy \(name)"
+        let remedy: String = "finish it with \(command), or reverse it with \(reverse.rawValue)"
+        return "the \(action.rawValue) of copy \(name) of \(backup) is incomplete; \(remedy)"
+    }
 }
 
 /// The restored copies of one set of backups, on the agent's disk. Only the holder of the lock may change it.
@@ -86,7 +96,12 @@ package struct RestoreLedger: Sendable {
     }
 
     /// Whether a process is restoring or testing these backups; also if that cannot be found out.
-    var isLocked: Bool { [lockFile, testLockFile].contains { (try? FileLock.take($0, .shared))?.release() == nil } }
+    var isLocked: Bool { isChanging || Self.isHeld(testLockFile) }
+
+    /// Like ``isLocked``, but a test does not count.
+    var isChanging: Bool { Self.isHeld(lockFile) }
+
+    private static func isHeld(_ file: String) -> Bool { (try? FileLock.take(file, .shared))?.release() == nil }
 
     var testLockFile: String { "\(directory)/\(StepContext.testCopy).\(backup).lock" }
     private var lockFile: String { "\(directory)/\(backup).lock" }

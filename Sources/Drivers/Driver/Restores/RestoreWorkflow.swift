@@ -241,12 +241,7 @@ package struct RestoreWorkflow: Sendable {
 
     /// Until it is finished, it is unknown which data is in production.
     private func requireNoInterruptedSwitch() throws(PortError) {
-        guard let open = try newestSwitch(), open.phase == .switching || open.phase == .undoing else { return }
-        let action: BackupAction = open.phase == .switching ? .switchOver : .undo
-        let reverse: BackupAction = open.phase == .switching ? .undo : .switchOver
-        let remedy: String =
-            "finish it with \(command(action, copy: open.name)), or reverse it with \(reverse.rawValue)"
-        throw PortError(.rejected, "the \(action.rawValue) of copy \(open.name) of \(backup) is incomplete; \(remedy)")
+        if let problem = try newestSwitch()?.incompleteSwitch(of: backup) { throw PortError(.rejected, problem) }
     }
 
     private func newestSwitch() throws(PortError) -> RestoreRecord? {

@@ -50,6 +50,14 @@ package struct TakeSchedule: Sendable {
         return retry <= now || retry - now > Self.maxRetryDelay
     }
 
+    /// Why no backup becomes due until an operator acts. A switch that is still running does not count.
+    package var obstacle: String? {
+        guard definition.every != nil, incompleteSwitch(among: restoredCopies) != nil else { return nil }
+        if let application = definition.application, directories.activeEpoch(of: application) == nil { return nil }
+        // It may have ended since the ledger was read.
+        return ledger.isChanging ? nil : incompleteSwitch(among: restoredCopies)
+    }
+
     /// The active region now reports on these backups.
     package func forgetFailure() throws(PortError) {
         var record: TakeRecord = records.take
@@ -73,11 +81,8 @@ package struct TakeSchedule: Sendable {
 
     /// - Throws: ``PortError/Code/rejected`` if this host's data is not known to be production's.
     func generation() throws(PortError) -> DataGeneration {
-        // A ledger that cannot be read also prevents every switch.
-        let copies: [RestoreRecord] = (try? RestoreLedger(of: name, in: directories).records()) ?? []
-        if let open = copies.first(where: { $0.phase == .switching || $0.phase == .undoing }) {
-            throw PortError(.rejected, "copy \(open.name) is \(open.phase.rawValue); finish that first")
-        }
+        let copies: [RestoreRecord] = restoredCopies
+        if let problem = incompleteSwitch(among: copies) { throw PortError(.rejected, problem) }
         let copy: String? = copies.filter(\.phase.displacesOriginal).lastSwitched?.name
         guard let application = definition.application else { return DataGeneration(epoch: 0, copy: copy) }
         guard let epoch = directories.activeEpoch(of: application) else {
@@ -87,6 +92,15 @@ package struct TakeSchedule: Sendable {
             )
         }
         return DataGeneration(epoch: epoch.rawValue, copy: copy)
+    }
+
+    private var ledger: RestoreLedger { RestoreLedger(of: name, in: directories) }
+
+    /// A ledger that cannot be read also prevents every switch.
+    private var restoredCopies: [RestoreRecord] { (try? ledger.records()) ?? [] }
+
+    private func incompleteSwitch(among copies: [RestoreRecord]) -> String? {
+        copies.compactMap { $0.incompleteSwitch(of: name) }.first
     }
 
     private static let maxRetryDelay: Duration = .seconds(1800)

@@ -94,6 +94,7 @@ actor StandaloneScheduler {
         }
         resolve(Self.ownSubject, "runs again")
         var subjects: [String] = all.backups.map(\.subject) + all.checks.map(\.subject)
+        subjects += all.backups.map { $0.schedule.name.scheduleSubject }
         subjects += agenda.drills.map(\.subject)
         for subject in record.problems.subtracting(subjects).sorted() { resolve(subject, "is no longer scheduled") }
         // The first drill needs the first backup.
@@ -133,6 +134,11 @@ actor StandaloneScheduler {
     /// Returns whether to take it now.
     private func reviewBackup(_ backup: ScheduledBackup, _ agenda: Agenda) -> Bool {
         let now: Timestamp = environment.now
+        if let obstacle = backup.schedule.obstacle {
+            fail(backup.schedule.name.scheduleSubject, "has stopped", obstacle)
+        } else {
+            resolve(backup.schedule.name.scheduleSubject, "runs again")
+        }
         let isDue: Bool = agenda.active != nil && backup.schedule.isDue(at: now)
         var known: ScheduleRecord.Backup = record.backups[backup.schedule.name] ?? ScheduleRecord.Backup(dueAt: now)
         if isDue {
@@ -193,8 +199,8 @@ actor StandaloneScheduler {
             record.checks[check.id]?.hasPassed = true
             resolve(check.subject, "passes")
         case .failed, .notRun:
-            // A failed or late backup has its own page.
-            guard !record.problems.contains(check.backup.subject) else { return }
+            // A failed, late or stopped backup has its own page.
+            guard record.problems.isDisjoint(with: [check.backup.subject, check.backup.scheduleSubject]) else { return }
             fail(check.subject, seen.outcome == .failed ? "failed" : "cannot run", seen.summary)
         }
     }
@@ -306,6 +312,7 @@ actor StandaloneScheduler {
 
 extension BackupName {
     fileprivate var subject: String { "backup \(rawValue)" }
+    fileprivate var scheduleSubject: String { "schedule of \(subject)" }
 }
 
 extension ScheduledBackup {
