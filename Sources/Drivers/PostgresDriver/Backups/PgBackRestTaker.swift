@@ -142,6 +142,8 @@ struct PgBackRestTaker: BackupTaker {
                 "set its pg1-path to \(production.files.data), without pg1-host, in a file that \(own.user) can read"
             throw PortError(.rejected, "\(own.description) is not of \(production.key): \(remedy)")
         }
+        // pgBackRest refuses a promoted server until a checkpoint has recorded its timeline, which can take minutes.
+        if try await session.holds(Self.lacksCheckpoint) { try await session.run("CHECKPOINT") }
         let answer: [String] = try await session.run("SELECT (extract(epoch FROM now()) * 1000)::bigint")
         guard let now = Int64(answer.last ?? "") else {
             throw PortError(.unavailable, "\(production.key) has not reported its time")
@@ -154,6 +156,11 @@ struct PgBackRestTaker: BackupTaker {
             now: Timestamp(milliseconds: now)
         )
     }
+
+    private static let lacksCheckpoint: String = """
+        CASE WHEN NOT pg_is_in_recovery() THEN (pg_control_checkpoint()).timeline_id \
+        <> ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END
+        """
 
     // MARK: Retention
 
