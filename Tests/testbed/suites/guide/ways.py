@@ -174,6 +174,8 @@ OTHERS = {
     "apt": HOST,
     "aws": OUTSIDE,
     "caddy": OUTSIDE,
+    "date": SHELL,
+    "journalctl": HOST,
     "cat": SHELL,
     "cd": SHELL,
     "chmod": SHELL,
