@@ -135,7 +135,7 @@ struct BackupUndoCommand: AsyncParsableCommand {
 struct BackupDiscardCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: BackupAction.discard.rawValue,
-        abstract: "Deletes a restored copy that has never been in production."
+        abstract: "Deletes a restored copy; data that has been in production needs --delete-kept."
     )
 
     @OptionGroup var options: CopyOptions
@@ -183,7 +183,7 @@ struct CopyOptions: ParsableArguments {
 
     @Option(
         help:
-            "The name of the restored copy. By default, restore generates one, undo takes the last one switched to, and the others take the only candidate."
+            "The name of the restored copy. By default, restore generates one or reuses an interrupted restore's, undo takes the last one switched to, and the others take the only candidate."
     )
     var copy: String?
 

@@ -54,7 +54,7 @@ private struct DNSFallbackCommand: MutatingCommand {
         discussion: """
             With steered: true in the plan, Route 53 switches regions through health checks, without record changes. \
             If that sends customers to the wrong region, this command replaces the records with plain ones that point \
-            to the active region. Holdfast also does so by itself, but only after a few minutes. Changing plain \
+            to the active region. Holdfast also does so by itself, but that can take minutes. Changing plain \
             records needs the Route 53 API, both now and in later failovers.
 
             To undo: holdfast dns adopt.

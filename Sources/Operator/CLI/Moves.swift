@@ -107,7 +107,7 @@ struct MoveOptions: ParsableArguments {
 
     @Option(
         help:
-            "The target region. By default, the home region for a failback; otherwise the eligible standby with the newest data."
+            "The target region. By default, the home region for a failback; otherwise an eligible standby, preferring the newest data if any could be lost."
     )
     var to: RegionID?
 

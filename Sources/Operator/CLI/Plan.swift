@@ -134,7 +134,8 @@ private struct PlanLintCommand: RunnableCommand {
     @Argument(help: "The plan's file (YAML).") var file: String
     @Flag(
         inversion: .prefixedNo,
-        help: "Check it for standalone runs, or for a cluster. Default: standalone if it has a commands file."
+        help:
+            "Check it for standalone runs, or for a cluster. Default: standalone if it has a commands file and has not moved to a cluster."
     )
     var standalone: Bool?
     @OptionGroup var output: OutputOptions

@@ -33,7 +33,7 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     struct MoveTarget: ParsableArguments {
         @Option(
             help: ArgumentHelp(
-                "Standalone only: the region to move to; by default the standby with the newest data.",
+                "Standalone only: the target region. By default an unfinished move's target, the home region for the scenario failback, or else an eligible standby.",
                 valueName: "region"
             )
         )

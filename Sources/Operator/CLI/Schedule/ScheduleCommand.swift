@@ -96,7 +96,7 @@ struct ScheduleRunCommand: RunnableCommand {
             It runs only drills that leave production as it is, and stops them when you start a recovery. The plan's \
             channels are notified once of each problem, and of its end. It prints nothing if nothing is due, and ends \
             with exit code 1 if something that it tried has failed. The plan's backup checks run after each backup, \
-            and hourly.
+            and by default hourly.
             """
     )
 

@@ -59,7 +59,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s.",
+            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s. Standard timings make it at least 5s.",
             valueName: "duration"
         )
     )
@@ -79,7 +79,12 @@ struct ApplicationOptions: ParsableArguments {
     @Option(help: ArgumentHelp("With --dns: the zone's primary name server, or cloudflare.", valueName: "host"))
     var dnsServer: String?
 
-    @Option(help: ArgumentHelp("With --dns: the zone; by default the name without its first label.", valueName: "name"))
+    @Option(
+        help: ArgumentHelp(
+            "With --dns: the zone; by default the name without its first label (on Cloudflare, a two-label name itself).",
+            valueName: "name"
+        )
+    )
     var dnsZone: String?
 
     @Option(

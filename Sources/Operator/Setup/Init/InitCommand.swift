@@ -221,7 +221,7 @@ struct InitOptions: ParsableArguments {
     @Argument(help: "The cluster's name; one cluster guards all your applications.")
     var cluster: String?
 
-    @Option(help: "The first application; by default it has the cluster's name.")
+    @Option(help: "The first application; by default named after the cluster or, without one, the database.")
     var application: String?
 
     @Option(
@@ -237,7 +237,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "A third region that only monitors. Automatic failover needs it, and two hosts in each region.",
+            "A third region that only monitors. Automatic failover needs it, and (except on Kubernetes) two hosts in each region.",
             valueName: "region=host,host"
         )
     )
@@ -254,7 +254,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The number of controllers: 3 (one per region) or 1. With lease fencing, losing the only one stops writes. By default 3, but 1 with --controller or two sites.",
+            "The number of controllers: 3 (one per region) or 1. With lease fencing, losing the only one stops writes. By default 3, but 1 with --controller, --from or two sites. Not with --aws.",
             valueName: "number"
         )
     )

@@ -76,7 +76,7 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
         abstract: "Issues a certificate for an operator.",
         discussion: """
             Give each operator their own certificate: the journal records the name in it. Its role says what it \
-            allows: viewer (or look) only reads and makes dry runs; responder (or answer) also approves or rejects \
+            allows: viewer (or look) only reads and previews recoveries; responder (or answer) also approves or rejects \
             recoveries and manages incidents, actions and reviews; admin (or act) allows every command.
             """
     )
