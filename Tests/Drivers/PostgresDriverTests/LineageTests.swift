@@ -68,6 +68,20 @@ struct LineageTests {
         #expect(verdicts(backups, wal("12211"), live: live) == expected)
     }
 
+    @Test(arguments: [
+        // The former primary returns before or after a lost repository has caught up.
+        ("1122", true, 50, 2), ("11122", true, 50, 2), ("1212", false, 50, 2), ("122", false, 50, 2),
+        // A restore has abandoned that time, or a lagging standby has missed it.
+        ("11122", false, 50, 1), ("111122", true, 102, 1),
+    ])
+    func lateWALDoesNotHideTheWritesAfterAFailover(order: String, hasPartial: Bool, target: Int, expected: Int) throws {
+        var inventory = BackupInventory(backups: [base(10)], wal: wal(order))
+        if hasPartial { inventory.wal?.noteIfPartial("000000010000000000000002.partial.gz") }
+        inventory.trace(live: Lineage(system: 1 << 32, timeline: 2, witness: .standby), recorded: nil)
+        let replay = try WALReplay(of: base(10), to: .time(Self.at(target)), in: inventory.logs[1 << 32])
+        #expect(replay?.timeline == expected)
+    }
+
     @Test func aTimelineWithoutItsHistoryIsNotIgnored() {
         var inventory = BackupInventory(backups: [base(10)], wal: wal("122"))
         inventory.wal?.histories = [:]

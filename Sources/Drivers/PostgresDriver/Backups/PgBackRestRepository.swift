@@ -92,6 +92,7 @@ struct PgBackRestRepository: BackupSource {
         for (name, time) in times {
             let file = StoredFile(key: "\(directory)/\(name)", name: name, bytes: 0, modified: time)
             wal.newestTimeline = max(wal.newestTimeline, WALFileName(name)?.timeline ?? 0)
+            wal.noteIfPartial(name)
             if let segment = WALArchive.Segment(name, segmentBytes: segmentBytes) { wal.segments[segment] = file }
             guard let timeline = WALArchive.timeline(ofHistory: name) else { continue }
             // The parser skips the lines of warnings.

@@ -12,7 +12,7 @@ struct WALReplay: Sendable {
     private let target: RecoveryTarget
     private let archive: WALArchive?
     private let wal: ArchivedWAL
-    private let timeline: Int
+    let timeline: Int
     /// Later segments are not used, so that every attempt sees the same WAL.
     private let last: WALArchive.Segment?
     /// The server that the copy is to replace, if it has readable data.
@@ -32,6 +32,7 @@ struct WALReplay: Sendable {
         if case .time(let time) = target {
             timeline = log?.timeline(among: timelines, at: time) ?? timeline
             try log?.requireKnownHistory(of: timeline, at: time, from: start.timeline)
+            timeline = log?.wal.survivor(of: timeline, at: time, among: timelines) ?? timeline
         }
         let run = log?.archive?.run(from: start, to: timeline)
         // On the newest timeline, the recovery points have shown that a target time is before any gap.

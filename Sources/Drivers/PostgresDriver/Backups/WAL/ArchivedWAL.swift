@@ -1,3 +1,4 @@
+import Domain
 import PostgreSQL
 
 /// The usable files of a WAL archive.
@@ -5,6 +6,8 @@ struct ArchivedWAL: Sendable {
     var segmentBytes: UInt64 = 16 << 20
     var segments: [WALArchive.Segment: StoredFile] = [:]
     var histories: [Int: (file: StoredFile, content: TimelineHistory)] = [:]
+    /// The names of the segments in which standbys were promoted, which they archive as `NAME.partial`.
+    var partials: Set<String> = []
     /// The highest timeline of any file, usable or not.
     var newestTimeline: Int = 0
     /// The cluster that has written it, if that is known.
@@ -19,6 +22,32 @@ struct ArchivedWAL: Sendable {
         guard !segments.isEmpty else { return nil }
         let own: [Int: TimelineHistory] = histories.filter { !strays.contains($0.key) }.mapValues(\.content)
         return WALArchive(Set(segments.keys), own, segmentBytes: segmentBytes)
+    }
+
+    mutating func noteIfPartial(_ name: String) {
+        if name.dropFirst(24).hasPrefix(".partial") { partials.insert(String(name.prefix(24))) }
+    }
+
+    /// The timeline to restore instead of `old`, which the times of its files suggest for the target.
+    ///
+    /// Those times mislead after a failover: a former primary archives its last WAL when it returns, and a lost
+    /// repository catches up then too. The new primary's timeline also has everything before the fork.
+    func survivor(of old: Int, at target: Timestamp, among timelines: [Int]) -> Int {
+        let forks: [(position: UInt64, timeline: Int)] = timelines.filter { $0 > old }.compactMap { timeline in
+            histories[timeline]?.content.end(of: old).map { ($0.bytes, timeline) }
+        }
+        let furthest: UInt64? = forks.map(\.position).max()
+        guard let (position, next) = forks.first(where: { $0.position == furthest }),
+            let promotion = histories[next]?.file.modified, segments.keys.contains(where: { $0.timeline == next })
+        else { return old }
+        let fork = WALArchive.Segment(timeline: old, number: position / segmentBytes)
+        let diverged: [Timestamp] = segments.filter { $0.key.timeline == old && $0.key >= fork }.map(\.value.modified)
+        let timely: [Timestamp] = diverged.filter { $0 <= promotion }
+        // A restore forks from WAL that is already archived, and leaves no partial segment.
+        guard timely.isEmpty || partials.contains(fork.name(segmentBytes: segmentBytes)) else { return old }
+        // The standby lagged, and the archive has the writes that it missed.
+        if timely.contains(where: { $0 <= target }), timely.contains(where: { $0 >= target }) { return old }
+        return survivor(of: next, at: target, among: timelines)
     }
 
     /// The history files, and the segments from one to another.

@@ -21,6 +21,7 @@ final class WALReader: Sendable {
         var unread: [Int: String] = [:]
         for file in files.sorted(by: { $0.name < $1.name }) {
             guard let name = WALFileName(file.name) else {
+                wal.noteIfPartial(file.name)
                 if !WALFileName.isAuxiliary(file.name) { strangers.append(file) }
                 continue
             }
