@@ -3,12 +3,14 @@
 import http.client
 import json
 import re
+import shlex
 import shutil
 from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from http.cookies import SimpleCookie
 from urllib.parse import urlencode
 
+from testbed.hosts.host import Host
 from testbed.hosts.systemd import Machine
 from testbed.paths import BUILD
 from testbed.support.answer import expect
@@ -76,8 +78,8 @@ class Application(ABC):
         finally:
             connection.close()
 
-    def write_unit(self, host: Machine, *lines: str) -> None:
-        host.run("useradd", "--system", "--create-home", self.name)
+    def write_unit(self, host: Host, *lines: str) -> None:
+        host.do(f"useradd --system --create-home {self.name}")
         unit = ["[Service]", f"User={self.name}", *lines, "Restart=always", "RestartSec=5s", "[Install]", "WantedBy=multi-user.target"]
         host.write(f"/etc/systemd/system/{self.name}.service", "\n".join([*unit, ""]))
 
@@ -90,8 +92,8 @@ class Gitea(Application):
     files: tuple[str, ...] = ("/home/gitea", "/etc/gitea")
     token = ""
 
-    def install(self, host: Machine) -> None:
-        shutil.copy(self.PROGRAM, host.root / "usr/local/bin")
+    def install(self, host: Host) -> None:
+        shutil.copy(self.PROGRAM, host.file("/usr/local/bin"))
         self.write_unit(host, "ExecStart=/usr/local/bin/gitea web --config /etc/gitea/app.ini")
         host.write("/etc/gitea/app.ini", f"""RUN_USER = gitea
 WORK_PATH = /home/gitea
@@ -114,11 +116,11 @@ ENABLED = false
 LEVEL = Warn
 logger.router.MODE =
 """)
-        host.run("chown", "-R", "gitea", "/etc/gitea")
+        host.do("chown -R gitea /etc/gitea")
 
-    def create(self, host: Machine) -> None:
+    def create(self, host: Host) -> None:
         def gitea(*words: str) -> str:
-            return host.run("runuser", "-u", "gitea", "--", "/usr/local/bin/gitea", "--config", "/etc/gitea/app.ini", *words)
+            return host.do(f"cd / && runuser -u gitea -- /usr/local/bin/gitea --config /etc/gitea/app.ini {shlex.join(words)}")
 
         gitea("migrate")
         said = gitea("admin", "user", "create", "--username", "ada", "--password", PASSWORD, "--email", "ada@example.com",
