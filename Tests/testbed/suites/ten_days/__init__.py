@@ -1,0 +1,1 @@
+"""Ten days of scheduled backups on a moved clock: deploy/ten-days."""
