@@ -24,8 +24,9 @@ class RPOMonitor:
         self.thread = threading.Thread(target=self.watch, daemon=True)
 
     def is_announced(self, storage: Storage, check: str) -> bool:
-        return any(storage.region in page.text and (check in page.text or storage.region == self.lost_region)
-                   for page in self.pager.unresolved)
+        if storage.region == self.lost_region:
+            return any(f"/region/{storage.region}" in page.key for page in self.pager.unresolved)
+        return any(page.key.endswith(f"/check/{check}") for page in self.pager.unresolved)
 
     def watch(self) -> None:
         accounted: dict[str, float] = {}

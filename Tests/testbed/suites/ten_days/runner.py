@@ -47,6 +47,9 @@ class TenDays:
         self.lifecycle = Lifecycle(cluster, [])
         self.day: int = 0
         self.epoch: int = 1
+        #: When the west had taken its first writes, the east returned, and the failback began.
+        self.failed_over: float = 0
+        self.returned: float = 0
         self.failed_back: float = 0
         self.commits: Writes = {}
         #: The number of backups of the database and of the files in each region, at the end of each day.
@@ -55,15 +58,14 @@ class TenDays:
 
     def steps(self) -> list[Callable[[], None]]:
         events: dict[int, list[Callable[[], None]]] = {
-            self.random.choice([1, 2, 3]): [partial(self.lose_repository, from_both_regions=True)],
             4: [self.fail_over],
             5: [self.rejoin],
             7: [self.expect_drill, self.fail_back],
-            self.random.choice([6, 8]): [partial(self.lose_repository, from_both_regions=False)],
+            self.random.choice([1, 2, 3, 6, 8]): [self.lose_repository],
         }
         days = [step for day in range(1, 11) for step in (self.begin_day, *events.get(day, []), self.end_day)]
         return [self.installation.start_application, self.installation.start_holdfast, self.take_first_backups, self.expect_drill,
-                *days, self.expect_no_growth, self.expect_restores, self.expect_announcements]
+                *days, self.expect_no_growth, self.expect_announcements, self.expect_restores]
 
     # The routine
 
@@ -138,19 +140,20 @@ class TenDays:
 
     # The events
 
-    def lose_repository(self, from_both_regions: bool) -> None:
+    def lose_repository(self) -> None:
+        """The standby's own check finds it either unreadable or stale."""
         storage: Storage = next(one for one in self.storages if one.host is not self.cluster.active)
-        hosts = self.servers.hosts if from_both_regions else [self.cluster.active]
+        hosts = self.random.choice([[*self.servers.hosts], [self.cluster.active]])
         self.wait_for_wal(*self.storages)
         self.wait_for_no_page()
         storage.set_reachable(False, *hosts)
         self.advance(RPO + MINUTE)
         wait_for(f"a page about the backups in {storage.region}", lambda: self.monitor.is_announced(storage, "database-backups"))
-        self.note(f"paged: {self.cluster.pager.unresolved[-1].title}")
+        self.note(f"the repository in {storage.region} was unreachable from {len(hosts)} of 2 regions, and that was paged")
         self.wait_for_wal(*(one for one in self.storages if one is not storage))
         storage.set_reachable(True, *hosts)
         self.wait_for_wal(storage)
-        self.wait_for_no_page()
+        wait_for("the page to be resolved", lambda: not self.monitor.is_announced(storage, "database-backups"))
 
     def fail_over(self) -> None:
         self.wait_until_ready()
@@ -163,6 +166,7 @@ class TenDays:
         self.east.set_reachable(False, self.west.host)
         self.monitor.lost_region = self.east.region
         self.expect_move(self.west)
+        self.failed_over = self.clock.now
         issues: Writes = self.issues()
         self.load.written_off = issues.keys() - self.production()
         expect(all(killed - issues[key][0] < RPO for key in self.load.written_off), "the failover meets the RPO")
@@ -170,6 +174,7 @@ class TenDays:
 
     def rejoin(self) -> None:
         expect(self.monitor.is_announced(self.east, "database-backups"), "a page about the lost region is still open")
+        self.returned = self.clock.now
         self.east.set_reachable(True, self.west.host)
         side_by_side(NamespaceHost.boot, self.cluster.east.hosts)
         self.lifecycle.type_on(self.east.host)
@@ -222,7 +227,8 @@ class TenDays:
         # Nearly every second of the week is one that the clock has skipped, so most targets are drawn from the others.
         busy: list[int] = sorted({int(sent) for sent, _ in self.issues().values() if sent > end - WEEK})
         targets: list[int] = [end - WEEK, end - int(self.random.random() * WEEK)]
-        for seconds in [one for one in busy if one < self.failed_back], busy:
+        for first, last in (0, end), (0, self.failed_back), (self.failed_over, self.returned):
+            seconds: list[int] = [one for one in busy if first < one < last]
             targets.append(seconds[int(self.random.random() * len(seconds))])
         self.wait_for_writes()
         self.wait_for_wal(*self.storages)
@@ -275,7 +281,8 @@ def expect_exactly(found: set[str], writes: Writes, earliest: float, latest: flo
     """The copy is of an instant between those times. A write that was in progress then may be present or not."""
     missing: list[str] = [key for key, (_, answered) in writes.items() if answered < earliest and key not in found]
     extra: list[str] = [key for key, (sent, _) in writes.items() if sent > latest and key in found]
-    expect(found and not missing and not extra, f"{what} is as of {written(earliest)}: it lacks {missing}, and has later {extra}")
+    expect(found and not missing and not extra,
+           f"{what} is as of {written(earliest)}: it lacks {len(missing)} writes {missing[:3]}, and has {len(extra)} later {extra[:3]}")
 
 
 def execute(cluster: NamespaceCluster, arguments: list[str]) -> dict[str, str]:
