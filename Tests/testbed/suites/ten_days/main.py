@@ -13,7 +13,7 @@ def main() -> int:
     parser.add_argument("ranges", nargs="*", type=seeds, metavar="SEED")
     parser.add_argument("--binaries", help=argparse.SUPPRESS)
     options: argparse.Namespace = parser.parse_intermixed_args()
-    runner = Runner(options.binaries, Path(__file__).with_name("runner.py"), "deploy/ten-days", shrinks=False)
+    runner = Runner(options.binaries, Path(__file__).with_name("runner.py"), "deploy/ten-days", shrinks=False, longest=1800)
     return runner.run({f"ten-days-{seed}": [str(seed)] for some in options.ranges or [[1]] for seed in some}, at_once=1)
 
 

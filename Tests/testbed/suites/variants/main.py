@@ -44,8 +44,8 @@ class Outcome:
 
 
 class Runner:
-    def __init__(self, binaries: str, program: Path, command: str, shrinks: bool) -> None:
-        self.binaries, self.shrinks = binaries, shrinks
+    def __init__(self, binaries: str, program: Path, command: str, shrinks: bool, longest: int = LONGEST) -> None:
+        self.binaries, self.shrinks, self.longest = binaries, shrinks, longest
         #: The program of one run, and the command that repeats a run.
         self.program, self.command = program, command
         self.processes: set[subprocess.Popen[str]] = set()
@@ -57,10 +57,10 @@ class Runner:
                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.processes.add(process)
         try:
-            said = process.communicate(timeout=LONGEST)[0]
+            said = process.communicate(timeout=self.longest)[0]
             result = json.loads(said.splitlines()[-1]) if process.returncode == 0 else {"reason": said}
         except subprocess.TimeoutExpired:
-            result = {"reason": f"the run takes longer than {LONGEST} s"}
+            result = {"reason": f"the run takes longer than {self.longest} s"}
         finally:
             process.kill()
             process.wait()
