@@ -89,7 +89,7 @@ extension CheckDefinition {
             "only_active",
             \.isOnlyForActive,
             .flag,
-            "true: ignore it in standby regions, for example if the application cannot run there",
+            "true: its failure does not make a standby region unhealthy, for example if the application cannot run there",
             default: "`false`"
         ),
         .optional("down_after", \.downAfter, .wholeNumber, "the number of consecutive failures that mark it down"),

@@ -49,6 +49,8 @@ def the_cluster_grows_and_fails_over(cluster: ShopCluster) -> None:
         host.boot()
         host.type("systemctl is-system-running --wait")
     tutorial.follow(6, 7)
+    wait_for("a backup in both regions", lambda: cluster.desk.do("holdfast recovery-points shop").count("shop.dump") >= 2)
+    wait_for("all pages to be resolved", lambda: not cluster.pager.unresolved)
     expect(cluster.servers.sql(cluster.home, "SELECT count(*), pg_is_in_recovery() FROM orders", "shop") == "10|f", "the orders are back home")
 
 
