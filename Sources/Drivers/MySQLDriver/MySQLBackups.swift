@@ -138,6 +138,9 @@ package struct MySQLBackups: BackupDriver {
                 throw PortError.worthless("the copy fails the query \(query): \(error.message)")
             }
         }
+        if let column = try? await servers.ask("rounded_columns").first?.first {
+            context.print("warning: dumps round FLOAT columns, such as \(column), to six digits; DOUBLE is exact")
+        }
         try await BackupTool.run("sync", "--file-system", "--", places.restored.path)
         details["path"] = places.production.path
         details["identity"] = places.restored.identity

@@ -43,7 +43,8 @@ connect() {
 # Binary mode disables client commands such as `system`.
 session() {
     connect "$1" "$client" --binary-mode --batch --skip-column-names --comments --local-infile=0 --skip-force \
-        --skip-reconnect --connect-timeout=10 --init-command="SET sql_mode = '', autocommit = 1, lock_wait_timeout = 30" "${@:2}"
+        --skip-reconnect --connect-timeout=10 \
+        --init-command="SET sql_mode = '', autocommit = 1, lock_wait_timeout = 30, sql_select_limit = ~0" "${@:2}"
 }
 
 sql() { session "$1" "${@:3}" <<<"$2"; }
@@ -112,8 +113,12 @@ variables() {
     [ "$(realpath -m "${directory:-/var/lib/mysql}")" != "$data" ] || echo "$found"
 }
 
-# The command line cannot cancel options such as ignore-table.
+# The command line can cancel neither the server's row limit nor options such as ignore-table.
 require_complete_dumps() {
+    local limit
+    limit=$(sql production 'SELECT @@GLOBAL.sql_select_limit FROM DUAL WHERE @@GLOBAL.sql_select_limit < ~0')
+    [ -z "$limit" ] ||
+        fail "sql_select_limit would cut each dumped table off after $limit rows; remove it from the server's options, and run SET GLOBAL sql_select_limit = DEFAULT"
     [ -n "$defaults" ] || return 0
     configured "--defaults-file=$defaults" mysqldump mariadb-dump | while read -r option _; do
         case $option in
@@ -205,6 +210,12 @@ create_copy() {
     mapfile -t options <"$work/options"
     "${install[@]}" "${options[@]}" >"$work/log" 2>&1 || fail "${install[0]}: $(grep -i error "$work/log" || tail "$work/log")"
     start_copy
+}
+
+# The server prints a FLOAT without a declared scale with six significant digits, but stores about seven.
+rounded_columns() {
+    sql copy "SELECT '=', CONCAT_WS('.', table_schema, table_name, column_name) FROM information_schema.columns
+        WHERE data_type = 'float' AND numeric_scale IS NULL AND table_schema NOT RLIKE $internal ORDER BY 2 LIMIT 1"
 }
 
 # The client would print a failed statement, with its data.
