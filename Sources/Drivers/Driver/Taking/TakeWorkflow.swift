@@ -219,9 +219,10 @@ package struct TakeWorkflow: Sendable {
         let isOwn: Bool = last.id == record.id || last.id == author.id
         author.takeovers = last.takeovers &+ (takingOver ? 1 : 0)
         if takingOver || isOwn && last.epoch <= author.epoch { return author }
-        let problem: String = isOwn ? "is of epoch \(last.epoch), not \(generation.epoch)" : "is another host's"
+        let problem: String =
+            isOwn ? "is of epoch \(last.epoch), not \(generation.epoch)" : "is another host's or plan's"
         let remedy: String =
-            "if this host now has the production data, run holdfast-agent backup take \(driver.name) --take-over"
+            "other data needs its own repository; if that same data is now in production here, run holdfast-agent backup take \(driver.name) --take-over"
         throw PortError(.rejected, "the newest backup, \(name), \(problem); \(remedy)")
     }
 
