@@ -35,7 +35,7 @@ import Testing
         try site.backUp(job)
         try site.server.execute(
             "ALTER ROLE app PASSWORD 'new'; CREATE ROLE web LOGIN PASSWORD 'new' IN ROLE app",
-            "ALTER ROLE web SET work_mem = '7MB'",
+            "ALTER ROLE web SET work_mem = '7MB'; GRANT SET ON PARAMETER log_statement TO web",
             "ALTER SYSTEM SET work_mem = '6MB'"
         )
         if isLost {
@@ -49,6 +49,7 @@ import Testing
             let work = "CREATE TABLE \(user) AS TABLE orders; SHOW work_mem"
             #expect(try site.query(work, at: "dbname=shop user=\(user) password=new") == memory)
         }
+        #expect(try site.server.execute("SELECT has_parameter_privilege('web', 'log_statement', 'SET')") == "t")
         #expect(
             try site.server.execute("SELECT current_setting('archive_mode')") == (job.contains("dump") ? "off" : "on")
         )

@@ -35,5 +35,11 @@ enum RoleScript {
             UNION ALL SELECT 3, rolname, format('ALTER ROLE %1$s RESET ALL; INSERT INTO pg_db_role_setting VALUES (0, %1$L::regrole, %2$L)',
                 setrole::regrole, setconfig) FROM pg_db_role_setting JOIN pg_authid a ON a.oid = setrole WHERE setdatabase = 0
         ) AS statements (step, rolname, statement) ORDER BY step;
+        SELECT to_regclass('pg_catalog.pg_parameter_acl') IS NOT NULL AS has_parameter_acl \gset
+        \if :has_parameter_acl
+        SELECT format('SELECT %1$L WHERE %2$L NOT IN (TABLE known) AND (strpos(%3$L, ''.'') > 0 OR %3$L IN (SELECT lower(name) FROM pg_settings)) \gexec',
+            format('GRANT %s ON PARAMETER %I TO %I %s', privilege_type, parname, rolname, CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END),
+            rolname, parname) FROM pg_parameter_acl, aclexplode(paracl) JOIN pg_authid a ON a.oid = grantee WHERE grantee <> grantor;
+        \endif
         """#
 }

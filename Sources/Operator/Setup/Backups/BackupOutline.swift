@@ -238,8 +238,8 @@ extension BackupOutline {
     private var verification: [String] {
         guard found.engine == .postgres, let database else { return [] }
         let read: String = """
-            SELECT count(query_to_xml(format('SELECT 1 FROM %s LIMIT 1', oid::regclass), false, false, '')) \
-            || ' tables can be read' FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
+            SELECT 'readable tables: ' || count(query_to_xml(format('SELECT 1 FROM %s LIMIT 1', oid::regclass), false, false, '')) \
+            FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
             """
         return found["client"] + ["-d", database, "-c", "CREATE TEMP TABLE holdfast_verify ()", "-c", read]
     }
