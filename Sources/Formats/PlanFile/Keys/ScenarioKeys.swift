@@ -30,7 +30,7 @@ extension Scenario {
             "max_downtime",
             \.maxDowntime,
             .duration,
-            "a planned move is rolled back if its target is not promoted in this time. This needs controllers, fencing, self-hosted PostgreSQL, and `at_least` in each promotion",
+            "a planned move is rolled back if its target is not promoted in this time. This needs controllers, fencing, self-hosted PostgreSQL, and `at_least` in each promotion. The failover runbook must promote the same databases, restore no backup and need no input",
             default: "1m if only `postgres.fence` and `prepares` steps precede the promotion, otherwise no limit"
         ),
         .optional(

@@ -29,9 +29,9 @@ struct InitCommand: RunnableCommand {
 
             holdfast init acme --from shop.yaml --active 10.1.0.5
 
-            With --aws it also generates CloudFormation for the hosts, their networks and their IAM roles, and prints \
-            the monthly cost. With --aws automatic, you get three controllers and the split-brain protection that the \
-            plan specifies:
+            Add --aws monitored or --aws automatic to generate CloudFormation for the hosts, networks and IAM roles, and \
+            to see the monthly cost. The first has one controller. The second has three, and the split-brain protection \
+            that the plan specifies:
 
             holdfast init acme --from shop.yaml --aws automatic
 
