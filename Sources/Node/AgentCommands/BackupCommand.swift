@@ -183,7 +183,7 @@ struct CopyOptions: ParsableArguments {
 
     @Option(
         help:
-            "The name of the restored copy. By default, restore generates one or reuses an interrupted restore's, undo takes the last one switched to, and the others take the only candidate."
+            "The name of the restored copy. If you omit it, a restore generates a name or reuses that of an interrupted restore, and an undo picks the copy last put into production. Other commands need it only if several copies qualify."
     )
     var copy: String?
 

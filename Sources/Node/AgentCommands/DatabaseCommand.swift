@@ -92,9 +92,9 @@ struct RejoinCommand: AsyncParsableCommand {
         commandName: DatabaseAction.rejoin.rawValue,
         abstract: "Makes an old primary a standby of the server that has replaced it.",
         discussion: """
-            If a self-hosted server has transactions that the new primary lacks, or that cannot be ruled out, the \
-            command replaces no data and exits with 3. It then prints a command with --keep, which saves the old data \
-            and rejoins.
+            On a self-hosted server, the command first looks for transactions that the new primary lacks. If it finds \
+            any, or cannot tell, it exits with code 3 without replacing any data. To save the old data and rejoin \
+            anyway, run the --keep command that it prints.
             """
     )
 

@@ -27,9 +27,10 @@ private struct AgentsListCommand: RunnableCommand {
         abstract: "Lists agents with their checks, leases and hooks.",
         discussion: """
             By default, a protected host accepts writes only while its agent holds a lease, a short-lived permission \
-            from a majority of the controllers. In the LEASES column, "margin 0" warns that losing one more controller \
-            would block writes. "fails open" means that the host keeps accepting writes without the controllers, as \
-            during a pause.
+            from a majority of the controllers.
+
+            The LEASES column shows "margin 0" if losing one more controller would block writes. It shows "fails open" \
+            if the host would keep accepting writes without the controllers, for example after holdfast pause.
 
             Below the table are health checks that fail, warn or cannot run, and hosts that would take too long to \
             block writes.
@@ -119,9 +120,9 @@ private struct AgentsUndrainCommand: MutatingCommand {
         discussion: """
             Holdfast expects the agent to report again, and lets its host accept writes while its region is active.
 
-            The command is refused if, while the agent was drained, you skipped the step that stops writes on an old \
-            primary in its region. If that primary is on this host, first run holdfast-agent database rejoin there. \
-            Then repeat this command with --rejoined.
+            If you skipped the step that stops writes on an old primary, that server may still be writable. Holdfast \
+            then refuses to undrain any agent in its region that was drained at the time. If the old primary is on the \
+            agent's host, first run holdfast-agent database rejoin there. Then repeat this command with --rejoined.
             """
     )
 
@@ -146,7 +147,7 @@ private struct AgentsConfirmStoppedCommand: MutatingCommand {
 
             Use it only for a host that is powered off or destroyed: one that is merely unreachable would keep \
             accepting writes after a failover. If its agent controlled writes to a managed database such as RDS, \
-            restart that database first.
+            restart that database first, to clear the write permission that the agent left there.
             """
     )
 

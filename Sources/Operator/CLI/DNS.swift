@@ -52,10 +52,12 @@ private struct DNSFallbackCommand: MutatingCommand {
         commandName: "fallback",
         abstract: "Replaces steered Route 53 records with plain ones for the active region.",
         discussion: """
-            With steered: true in the plan, Route 53 switches regions through health checks, without record changes. \
-            If that sends customers to the wrong region, this command replaces the records with plain ones that point \
-            to the active region. Holdfast also does so by itself, but that can take minutes. Changing plain \
-            records needs the Route 53 API, both now and in later failovers.
+            Use it if steered records send customers to the wrong region. With such records (steered: true in the \
+            plan), Route 53's health checks choose the region. Holdfast also falls back to plain records by itself, \
+            but that can take minutes.
+
+            The command needs the Route 53 API to be available. So do later failovers, because they must edit the \
+            plain records.
 
             To undo: holdfast dns adopt.
             """

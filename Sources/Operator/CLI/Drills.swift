@@ -87,8 +87,8 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
             it misses the RTO or the RPO. A cluster starts it only while the application is healthy and no other drill \
             or recovery of it is running.
 
-            A drill that does not move the application is cancelled if a real recovery or a change of region starts, \
-            if you freeze or pause the application, or if the active region becomes unhealthy.
+            Drills that do not move the application give way to real events. Holdfast cancels them if the active \
+            region becomes unhealthy, a recovery or a change of region starts, or you freeze or pause the application.
 
             A drill that moves the application to another region and back needs a cluster, and interrupts writes both \
             times. The command shows only the outbound move. The application returns automatically after the time set \

@@ -105,12 +105,12 @@ private struct ExecutionsAbortCommand: MutatingCommand, StandaloneCommand {
         commandName: "abort",
         abstract: "Aborts an execution: stops running steps and starts no more.",
         discussion: """
-            Aborting does not reverse a failover or switchover. The application stays in its original region only if \
-            you abort while a planned move is still running its preparatory steps (prepares: true).
+            Aborting does not reverse a failover or switchover. The exception is a planned move that is still running \
+            its preparatory steps (prepares: true): the application then stays where it is.
 
-            If you abort later, but before the runbook's activate step, no region serves customers: the agents' \
-            /active endpoint returns 503 to load balancers. In a cluster, the command then prints how to finish the \
-            move and, if possible, how to roll it back.
+            Aborting in the middle of a move can leave no region serving customers. Until the runbook's activate step \
+            has run, load balancers get 503 from the agents' /active endpoint. In a cluster, the command prints how to \
+            finish such a move and, if possible, how to roll it back.
 
             An aborted execution cannot be resumed.
             """

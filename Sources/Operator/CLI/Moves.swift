@@ -39,14 +39,16 @@ struct FailoverCommand: MoveCommand {
         commandName: "failover",
         abstract: "Moves an application away from a region that has failed.",
         discussion: """
-            Use it when the active region has failed and the application was not moved automatically. To prevent split \
-            brain, Holdfast first waits until the old region can no longer write or is confirmed to be stopped, unless \
-            the plan has fencing: none. Writes resume when the runbook has brought up the new region. Data that the \
-            new region does not have yet is lost.
+            Use it when the active region has failed and the application was not moved automatically. Any data that \
+            has not reached the new region is lost.
 
-            If the new region fails before the old primary has rejoined as a standby, you can roll back with \
-            --override old-primary, which makes the old primary writable again. holdfast status shows the whole \
-            command, and its risk.
+            To prevent split brain, Holdfast first waits until the old region can no longer write, or is confirmed to \
+            be stopped. A plan with fencing: none skips this wait. Writes resume when the runbook has brought up the \
+            new region.
+
+            If the new region fails too, you can make the old primary writable again with --override old-primary. This \
+            applies only until that server has rejoined as a standby. holdfast status shows the full command and its \
+            risk.
 
             Run it with --dry-run first: it shows the steps, the possible data loss, and any safety checks that would \
             block the move. To undo: holdfast failback, when the old region is healthy.
@@ -279,8 +281,9 @@ struct DeclareCommand: MutatingCommand {
             the last writes and has the newest data, and name it here. The command moves no data. Once all earlier \
             write permissions have expired, Holdfast allows writes in that region and points DNS at it.
 
-            During a pause, or with fencing: confirmed, a host's permission to write does not expire. In that case, \
-            first stop every host and database whose agent is not reporting, or two regions may accept writes.
+            If the application is paused or its plan has fencing: confirmed, hosts do not stop writing by themselves. \
+            In that case, first stop every host and database whose agent is not reporting. Otherwise, two regions may \
+            accept writes.
 
             If Holdfast only monitors the application (watch_only) and cannot block its writes, this just selects the \
             region to monitor.

@@ -284,10 +284,10 @@ private struct PlanRemoveCommand: MutatingCommand {
         commandName: "remove",
         abstract: "Removes the plan of an application, and keeps its history.",
         discussion: """
-            Holdfast stops checking the application and paging about it. Its hosts and DNS records stay as they are. \
-            The command is refused while a runbook is unfinished. It is also refused while a host in the active region \
-            still has a fence (Holdfast's write blocker) for the application, because without a plan that fence would \
-            block writes.
+            Holdfast stops checking the application and paging about it. Its hosts and DNS records stay as they are.
+
+            The command is refused while a runbook is unfinished, or while Holdfast still controls the application's \
+            writes on a host in the active region. Without a plan, that host would block writes.
 
             To undo: print the plan with holdfast plan history, set role: active on the region where the application \
             last ran, and apply it. Then put its DNS records back under Holdfast's control with holdfast dns adopt.

@@ -14,8 +14,8 @@ struct PlanIAMCommand: RunnableCommand {
 
             holdfast plan iam shop.yaml --agent east.yaml --agent west.yaml
 
-            If the plan uses a resource, such as a database, that an agent's file does not define, that agent gets no \
-            permissions for it. The command warns you if a step or check could fail as a result.
+            An agent gets permissions for a resource, such as a database, only if its configuration file defines that \
+            resource. The command warns you if a missing definition could make a step or check fail.
             """
     )
 

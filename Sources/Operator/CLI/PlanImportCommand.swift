@@ -14,9 +14,9 @@ struct PlanImportCommand: RunnableCommand {
         commandName: "import",
         abstract: "Turns a disaster recovery plan in Markdown into a draft that runs.",
         discussion: """
-            It writes APPLICATION.yaml, and APPLICATION.commands.yaml if the document has commands or you pass \
-            --backups. It overwrites nothing. Every imported step is manual: no command of the document runs until you \
-            enable it.
+            It writes the draft to APPLICATION.yaml. If the document contains commands, or you pass --backups, it also \
+            writes APPLICATION.commands.yaml. It overwrites nothing. Every imported step is manual: Holdfast runs none \
+            of the document's commands until you enable them.
             """
     )
 

@@ -16,9 +16,8 @@ struct ReadyCommand: StandaloneCommand {
             A cluster also runs this check by itself, and pages you if a problem lasts 5 minutes. It skips \
             applications that are unhealthy, frozen, paused or only monitored (watch_only).
 
-            When the output is about a single application, a table shows which failures its plan can recover from, and \
-            when each recovery was last tested. A failure that the plan does not cover leaves the exit code at 0, but \
-            a failed drill makes it 1.
+            For a single application, a table also shows which kinds of outage its plan covers, and when each recovery \
+            was last tested. Gaps in that coverage do not affect the exit code, but a failed drill sets it to 1.
             """
     )
 

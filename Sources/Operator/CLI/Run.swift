@@ -137,8 +137,9 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
             the restored copy. If that loss exceeds the scenario's RPO (by default the plan's), you must pass \
             --accept-loss.
 
-            You can undo only the latest restore of the same data, and only if it used a backup.switch step and the \
-            application has not changed region during or since the restore. Run the command with --dry-run first.
+            If the same data was restored several times, you can undo only the latest restore. It must have used a \
+            backup.switch step, and the application must not have changed region since it began. Run the command with \
+            --dry-run first.
             """
     )
 

@@ -21,7 +21,7 @@ struct OpenFenceCommand: AsyncParsableCommand {
             that another region is active.
 
             The override ends when the agent reaches the controllers again: writes then continue only if this region \
-            is active. A reboot also ends it, or, for a fence of kind postgres, a restart of the database server.
+            is active. It also ends when the host reboots (with kind: postgres, when the database server restarts).
             """
     )
 

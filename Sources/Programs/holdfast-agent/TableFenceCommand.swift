@@ -14,9 +14,9 @@ struct TableFenceCommand: AsyncParsableCommand {
             fences made of nftables rules, triggers on PostgreSQL tables, or both. Standbys receive the triggers \
             through replication.
 
-            A fence with kind: postgres in agent.yaml uses only the triggers. An nftables fence needs the triggers too \
-            if clients connect through the Unix socket, which bypasses the firewall. To add them to such a fence, run \
-            fence install as root on the primary's host, and leave agent.yaml unchanged.
+            With kind: postgres in agent.yaml, Holdfast blocks writes with triggers alone. With nftables, it uses the \
+            firewall, which cannot stop clients on the Unix socket. If you have such clients, add the triggers too: \
+            run fence install as root on the primary's host, and leave agent.yaml unchanged.
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
@@ -33,9 +33,9 @@ struct InstallFenceCommand: AsyncParsableCommand {
             Run it on the primary before you configure agents to use the triggers, and after each Holdfast upgrade. \
             Installing them blocks no writes.
 
-            If the host blocks writes with nftables, only Unix socket clients need the triggers, because they bypass \
-            the firewall. --database then defaults to the databases that have such clients or already have the \
-            triggers.
+            If the host blocks writes with nftables, the triggers are needed only to stop Unix socket clients, which \
+            bypass the firewall. By default, the command then acts on every database that has such clients or already \
+            has the triggers. To choose the databases yourself, use --database.
             """
     )
 
@@ -124,11 +124,13 @@ struct ConfirmPrimaryStoppedCommand: AsyncParsableCommand {
         commandName: "confirm-stopped",
         abstract: "States that this region's former primaries have stopped or restarted.",
         discussion: """
-            During a pause, or with fencing: confirmed, Holdfast's triggers in PostgreSQL allow writes indefinitely. \
-            If the database then fails over within its region, the old primary may still be writable, so Holdfast will \
-            not switch regions. Make sure that every former primary has stopped or restarted since, then run this on \
-            one agent of the region. An unreachable server may still be running, and confirming it by mistake can \
-            cause split brain.
+            Use it when Holdfast refuses to switch regions because a former primary may still be writable. This can \
+            happen if the database fails over within its region while Holdfast is paused, or while the plan has \
+            fencing: confirmed. In both cases, the old primary's permission to write never expires.
+
+            Make sure that every former primary has stopped or restarted since it was replaced. Then run this command \
+            on one agent's host in that region. An unreachable server may still be running, and confirming it by \
+            mistake can cause split brain.
             """
     )
 

@@ -23,8 +23,8 @@ struct UninstallFenceCommand: AsyncParsableCommand {
             application, copy agent.yaml, delete the fence from the original, restart the agent, and run this \
             command with --previous set to the copy.
 
-            Without --accept-split-brain-risk, a fence that is currently blocking writes is removed only if the server \
-            behind it is a standby, or nothing listens on its ports.
+            If the fence is currently blocking writes, removing it requires --accept-split-brain-risk. You can omit \
+            that flag if the server is a standby, or if nothing listens on the blocked ports.
             """
     )
 

@@ -36,8 +36,8 @@ private struct ScheduleInstallCommand: RunnableCommand {
         commandName: "install",
         abstract: "Installs and starts a systemd timer that runs what is due, every minute.",
         discussion: """
-            The timer follows later edits of the plan. Without systemd or root, the command prints a line for your \
-            crontab instead, and ends with exit code 1.
+            You need not reinstall the timer after you edit the plan. Without systemd or root, the command prints a \
+            line for your crontab instead, and ends with exit code 1.
             """
     )
 
@@ -93,10 +93,11 @@ struct ScheduleRunCommand: RunnableCommand {
         commandName: "run",
         abstract: "Takes the backups and runs the drills that are due; the timer calls it.",
         discussion: """
-            It runs only drills that leave production as it is, and stops them when you start a recovery. The plan's \
-            channels are notified once of each problem, and of its end. It prints nothing if nothing is due, and ends \
-            with exit code 1 if something that it tried has failed. The plan's backup checks run after each backup, \
-            and by default hourly.
+            It runs only drills that do not change production, and stops them if you start a recovery. It also runs \
+            the plan's backup checks: after each backup, and by default every hour.
+
+            You get one notification when a problem appears, and another when it clears. The command prints nothing if \
+            nothing is due, and exits with code 1 if any task fails.
             """
     )
 

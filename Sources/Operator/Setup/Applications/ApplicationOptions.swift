@@ -15,8 +15,8 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "standard: short timings, for automatic failover with three controllers. tolerant: the built-in timings, "
-                + "which fail over later but ride out more packet loss. By default standard where it applies, or as given to holdfast init.",
+            "standard fails over sooner, and needs a three-controller cluster that can fail over automatically. "
+                + "tolerant withstands more packet loss. The default is what you gave holdfast init, or else standard where possible.",
             valueName: "preset"
         )
     )
@@ -59,7 +59,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s. Standard timings make it at least 5s.",
+            "How long Holdfast waits for the application to restart before failing over. The default is 2m with --needs-database, otherwise 0s. With standard timings, the minimum is 5s.",
             valueName: "duration"
         )
     )

@@ -14,10 +14,11 @@ struct RemoveApplicationCommand: RunnableCommand {
         commandName: "remove-application",
         abstract: "Stops guarding an application, without interrupting its writes.",
         discussion: """
-            It needs passwordless ssh to the hosts as root. It suspends failovers, removes the application's \
-            write-blocking rules and settings from the hosts and their setup scripts, and removes its plan. The \
-            application keeps running where it is active. Its data, PostgreSQL's replication and its DNS record stay; \
-            its directories are no longer replicated, and the backups that holdfast init set up are no longer taken.
+            It needs passwordless ssh to the hosts as root. It suspends failovers, then removes the application's \
+            write-blocking rules and settings from the hosts and their setup scripts. Finally, it removes the plan.
+
+            The application keeps running where it is, and its data, PostgreSQL replication and DNS record stay in \
+            place. Holdfast stops replicating its directories, and stops taking the backups that holdfast init set up.
 
             If the command fails, fix the problem that it reports and run it again. To undo: holdfast add-application.
             """

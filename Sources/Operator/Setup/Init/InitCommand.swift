@@ -14,8 +14,8 @@ struct InitCommand: RunnableCommand {
             eu-west-1=10.3.0.5,10.3.0.6
 
             It creates a directory with a setup script (bundle) for each host, and changes nothing else. It then \
-            prints the commands that install the bundles. holdfast check says at any time which of them comes next. \
-            More hosts: holdfast add-host. More applications: holdfast add-application.
+            prints the commands that install the bundles. If you lose your place, holdfast check shows the next one. \
+            You can extend the cluster later with holdfast add-host and holdfast add-application.
 
             With --postgres and --repository, the cluster also takes backups, copies them to the other region, and \
             tests a restore every week:
@@ -23,9 +23,11 @@ struct InitCommand: RunnableCommand {
             holdfast init acme --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5 --postgres 15/main \
             --database shop --repository east=sftp:10.1.0.9:shop --repository west=sftp:10.2.0.9:shop
 
-            With --from, it adds monitoring to a plan that you have been running without a cluster, and keeps the \
-            plan's commands and history. The new cluster has one controller, does not block writes, and asks for \
-            approval before every failover. Afterwards, the plan runs only through the cluster. One server is enough:
+            With --from, it creates a cluster for a plan that you have been running without one. The plan keeps its \
+            commands and history, but from then on runs only through the cluster.
+
+            Such a cluster has one controller. It monitors the application, does not block writes, and asks for \
+            approval before every failover. One server is enough:
 
             holdfast init acme --from shop.yaml --active 10.1.0.5
 
@@ -35,16 +37,18 @@ struct InitCommand: RunnableCommand {
 
             holdfast init acme --from shop.yaml --aws automatic
 
-            With --kubernetes each region is a Kubernetes cluster, and its hosts are the addresses of two load balancers: \
-            the application's, then the controller's. It generates values for the Helm chart, Secrets and Roles:
+            With --kubernetes, it generates Helm values, Secrets and Roles for one Kubernetes cluster per region. \
+            Instead of hosts, give the addresses of two load balancers: the application's, then the controller's. The \
+            witness needs only the controller's:
 
             holdfast init shop --kubernetes --images registry.example.com/holdfast:1 --active east=10.1.0.8,10.1.0.9 \
             --standby west=10.2.0.8,10.2.0.9 --witness witness=10.3.0.9 --cnpg east=shop-east --cnpg west=shop-west
 
-            With --repository and no cluster name, it backs up only this server. It finds the database, \
-            writes a standalone plan \
-            into the current directory, and takes the first backup. Here --postgres also takes a data directory, \
-            --files adds a directory to back up, and --job names a unit to stop during a restore:
+            With --repository and no cluster name, it backs up only this server. It finds the database, writes a \
+            standalone plan into the current directory, and takes the first backup.
+
+            In this mode, you can pass a data directory to --postgres. Use --files to back up a directory as well, and \
+            --job to name a systemd unit that must be stopped during a restore:
 
             holdfast init --repository s3:s3.amazonaws.com/acme-backups/shop --files /srv/uploads --job shop
             """
@@ -245,8 +249,8 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The host of the controller outside the active and standby regions; by default the witness's first host. "
-                + "With --fencing confirmed and no witness, the standby's last host. With --aws, only a region.",
+            "Where to run the third controller, or the only one, normally outside the active and standby regions. The default is the witness's first host, "
+                + "or the standby's last host if you use --fencing confirmed without a witness. With --aws, give only a region.",
             valueName: "region=host"
         )
     )
@@ -254,7 +258,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The number of controllers: 3 (one per region) or 1. With lease fencing, losing the only one stops writes. By default 3, but 1 with --controller, --from or two sites. Not with --aws.",
+            "The number of controllers: 3 (one per region) or 1. The default is 3, or 1 with --controller, --from or only two sites. With lease fencing, writes stop if the only controller fails. Cannot be used with --aws.",
             valueName: "number"
         )
     )

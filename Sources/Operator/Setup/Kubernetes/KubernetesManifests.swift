@@ -12,8 +12,9 @@ struct RenderManifestsCommand: RunnableCommand {
         commandName: "render-manifests",
         abstract: "Regenerates the Secrets, Roles and SQL scripts of holdfast init --kubernetes.",
         discussion: """
-            It derives the Roles from the directory's plans and agents/REGION.yaml, puts the contents of files/ and \
-            the revocation lists into the Secrets, and replaces certificates that are revoked or over six months old.
+            It derives the Roles from the plans and agents/REGION.yaml in the setup directory. It updates the Secrets \
+            with the contents of files/ and the certificate revocation lists. Certificates that are revoked or over \
+            six months old are replaced.
 
             It only writes local files, and prints the commands that apply them to Kubernetes.
             """

@@ -11,10 +11,12 @@ struct ChangeAddressCommand: RunnableCommand {
         commandName: "change-address",
         abstract: "Updates the cluster after a host's IP address has changed.",
         discussion: """
-            It connects to the hosts by ssh as root, and failovers are paused while it works. It replaces the address \
-            in the files of all agents and controllers, in etcd, pg_hba.conf and PostgreSQL's settings, and in plans, \
-            DNS records and bundles. The host's agent keeps its ID. If the host is in the active region or runs the \
-            only controller, run holdfast pause before you change its address, or writes may be blocked.
+            If the host is in the active region or runs the only controller, run holdfast pause before you change its \
+            address. Otherwise, writes may be blocked.
+
+            The command connects to the hosts by ssh as root, and pauses failovers while it works. It updates the \
+            address in agent and controller files, setup scripts, plans, DNS records, etcd, pg_hba.conf and \
+            PostgreSQL's settings. The host's agent keeps its ID.
 
             If the command fails, fix the problem that it reports and run it again.
             """

@@ -9,10 +9,11 @@ struct RotateSecretCommand: RunnableCommand {
         commandName: "rotate-secret",
         abstract: "Replaces a secret on all hosts and in their bundles, without interrupting writes.",
         discussion: """
-            It connects to the hosts by ssh as root. If SECRET is postgres, it generates new passwords for the roles \
-            holdfast and rejoin, and sets them while failovers are paused. If SECRET is a file in /etc/holdfast, it \
-            replaces that file on every host that has it, and restarts the controllers one at a time if \
-            controller.yaml names it.
+            It connects to the hosts by ssh as root. If SECRET is postgres, it generates and sets new passwords for \
+            the PostgreSQL roles "holdfast" and "rejoin". Failovers are paused meanwhile.
+
+            If SECRET is a file in /etc/holdfast, the command replaces it on every host that has it. If \
+            controller.yaml refers to that file, the controllers are then restarted one at a time.
 
             If the command fails, fix the problem that it reports and run it again.
             """

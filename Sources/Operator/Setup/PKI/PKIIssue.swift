@@ -75,9 +75,11 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
         commandName: "operator",
         abstract: "Issues a certificate for an operator.",
         discussion: """
-            Give each operator their own certificate: the journal records the name in it. Its role says what it \
-            allows: viewer (or look) only reads and previews recoveries; responder (or answer) also approves or rejects \
-            recoveries and manages incidents, actions and reviews; admin (or act) allows every command.
+            Give each operator their own certificate, because the audit log identifies operators by the name in it.
+
+            The certificate also has a role. A viewer can only read, and preview recoveries. A responder can also \
+            approve or reject recoveries, and manage incidents, actions and reviews. An admin can run every command. \
+            The aliases of these three roles are look, answer and act.
             """
     )
 
