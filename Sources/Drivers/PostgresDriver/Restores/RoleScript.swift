@@ -1,7 +1,7 @@
 /// Queries that print a server's roles as a psql script for another server.
 enum RoleScript {
     /// Creates the missing roles. Existing ones keep their passwords and memberships.
-    static let missingRoles: String = "SELECT \(beginning().sqlLiteral); \(creation) SELECT 'COMMIT;';"
+    static let missingRoles: String = "SELECT \(beginning().sqlLiteral); \(creation)\nSELECT 'COMMIT;';"
 
     /// Also gives existing roles their logins. Its output must follow ``beginning(overPlaceholders:)``.
     static let rolesAndLogins: String = #"""
