@@ -22,10 +22,11 @@ struct MySQLTests {
             await host.fail("take --init", with: "after 20000 rows")
             try await sql("SET GLOBAL sql_select_limit = DEFAULT", on: host)
             try await host.succeed("take --init")
+            #expect(try await host.succeed("test").text.contains("FLOAT columns, such as shop.prices.net"))
             try await sql("UPDATE kept SET value = 'bad'; CREATE USER late@localhost", on: host)
             await host.fail("restore --copy a", with: "lacks the account late@localhost")
             try await sql("DROP USER late@localhost; DROP EVENT expire", on: host)
-            #expect(try await host.succeed("restore --copy a").text.contains("FLOAT columns, such as shop.prices.net"))
+            try await host.succeed("restore --copy a")
 
             try host.configure(withLogin)
             try await host.sh("(echo '[client]'; echo user=unknown) > login")

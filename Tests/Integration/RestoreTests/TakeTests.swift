@@ -252,7 +252,7 @@ struct TakeTests {
         _ = try await take("--init")
         try await host.succeed("restore --copy a")
         #expect(try await host.crash("switch --copy a"))
-        let remedy = "finish it with holdfast-agent backup switch main --copy a"
+        let remedy = "finish it with holdfast-agent backup switch main"
         #expect(try await judge().problems.joined().contains(remedy))
         await host.fail("take", with: remedy)
         try await host.succeed("switch --copy a")
