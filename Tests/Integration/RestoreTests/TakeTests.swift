@@ -259,6 +259,26 @@ struct TakeTests {
         #expect(try await judge().problems == [])
     }
 
+    @Test func lostMountFailsTheCheckAndExpiresNothing() async throws {
+        try configure("retention: {daily: 1}")
+        try await host.sh("mkdir data/volume; head -c 9000 /dev/urandom >data/value")
+        let complete: String
+        do {
+            let disk = try SmallDisk(at: "\(home)/data/volume", size: "1m")
+            defer { disk.remove() }
+            try await host.sh("echo 1 >data/volume/file")
+            complete = try await take("--init")
+        }
+        try await host.sh("mkdir -p data/volume")
+        for _ in 1...2 { _ = try await take() }
+        let judgement = try await judge()
+        #expect(judgement.points.map(\.backup) == [complete])
+        #expect(judgement.problems.joined().contains("the mount point volume was empty"))
+        try await host.sh("rmdir data/volume")
+        _ = try await take()
+        #expect(try await judge().problems == [])
+    }
+
     @Test func pgBackRestCopiesWithoutTakeAreRefused() async throws {
         try host.configure("{pgbackrest: {stanza: main, copies: [2]}}")
         await host.fail("take", with: "pgbackrest.copies works only with take")

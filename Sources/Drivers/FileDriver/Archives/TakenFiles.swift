@@ -22,6 +22,9 @@ struct TakenFiles: FileArchive, ResticSource {
                 guard let point = backup.point, let part = backup.parts.first else { return nil }
                 var facts = BackupFacts(point)
                 (facts.details[Self.snapshotKey], facts.root) = (part.id, part.paths.first.map { Directory(path: $0) })
+                facts.doubt = backup[Self.unmountedKey].map {
+                    "the mount point \($0) was empty; mount it again, or remove that directory"
+                }
                 return facts
             }
         )
@@ -32,6 +35,7 @@ struct TakenFiles: FileArchive, ResticSource {
         let (repository, snapshot): (ResticRepository, BackupFacts) = snapshot(of: backup)
         var facts: BackupFacts = try await repository.inspect(snapshot, checksRepository: false)
         (facts.point, facts.size) = (backup.point, backup.size)
+        facts.doubt = backup.doubt ?? facts.doubt
         return facts
     }
 
@@ -44,12 +48,31 @@ struct TakenFiles: FileArchive, ResticSource {
 
     func isStandby() -> Bool { false }
 
-    func content() throws(PortError) -> ResticContent {
+    func content() async throws(PortError) -> ResticContent {
         let directory = Directory(resolving: files.path.path)
         guard directory.exists else {
             throw PortError(.rejected, "backups.\(name).files.path: \(directory) is missing")
         }
-        return ResticContent([.directory(directory.path)])
+        return ResticContent([.directory(directory.path)], facts: try await mountFacts(of: directory))
+    }
+
+    /// A lost mount looks like deleted files, and retention would expire the last backups that have them. So each manifest
+    /// names the mounts with data, and those of its predecessor that are now empty directories.
+    private func mountFacts(of directory: Directory) async throws(PortError) -> [String: String] {
+        let backups: [ResticBackup] = try await Restic(restic).backups(of: name, within: CommandLimits.day)
+        let recorded: String = backups.last { $0.point != nil }?[Self.mountsKey] ?? ""
+        let mounted: [String] = directory.mountsBelow.map {
+            $0.pathSegments.dropFirst(directory.path.pathSegments.count).joined(separator: "/")
+        }
+        let lost: [String] = recorded.split(separator: Self.separator).map { String($0) }.filter {
+            let point = Directory(path: "\(directory.path)/\($0)")
+            return !mounted.contains($0) && point.exists && !point.hasContent
+        }
+        let expected: [String] = lost + mounted.filter { Directory(path: "\(directory.path)/\($0)").hasContent }
+        var facts: [String: String] = [:]
+        if !expected.isEmpty { facts[Self.mountsKey] = expected.joined(separator: Self.separator) }
+        facts[Self.unmountedKey] = lost.first
+        return facts
     }
 
     /// The directory may have had another path on the host that took the backup.
@@ -60,4 +83,8 @@ struct TakenFiles: FileArchive, ResticSource {
     }
 
     private static let snapshotKey: String = "snapshot"
+    private static let mountsKey: String = "mounts"
+    private static let unmountedKey: String = "unmounted"
+    /// No normalised path contains it.
+    private static let separator: String = "//"
 }
