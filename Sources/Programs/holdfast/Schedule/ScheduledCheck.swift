@@ -24,7 +24,7 @@ struct ScheduledCheck: Sendable {
             planVersion: PlanVersion(rawValue: 0),
             uses: check.uses,
             with: parameters,
-            every: max(check.every, Self.minInterval),
+            every: max(check.every, Self.interval(for: plan.objectives.rpo)),
             timeout: max(check.timeout, Self.minTimeout),
             downAfter: 1,
             upAfter: 1
@@ -43,7 +43,12 @@ struct ScheduledCheck: Sendable {
 
     func run() async -> Domain.Observation { await runner.run(assigned) }
 
-    private static let minInterval: Duration = .seconds(3600)
+    /// WAL archiving can fail between two backups, and that must be noticed within about one RPO.
+    private static func interval(for rpo: Duration?) -> Duration {
+        rpo.map { min(max($0 / 3, retryInterval), maxInterval) } ?? maxInterval
+    }
+
+    private static let maxInterval: Duration = .seconds(3600)
     private static let retryInterval: Duration = .seconds(300)
     private static let minTimeout: Duration = .seconds(1800)
 }
