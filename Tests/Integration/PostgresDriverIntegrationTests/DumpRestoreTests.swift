@@ -36,7 +36,13 @@ import Testing
 
     @Test(arguments: ["pg_dump --clean | gzip >one", "pg_dump -Fd -f one", "pg_dump -Ft | xz >one"])
     func everyFormatPassesARestoreTest(job: String) async throws {
-        try dump(job)
+        // Only large objects refer to these roles. Since PostgreSQL 17, objects 2 and 3 share an entry in the dump.
+        let objects = """
+            CREATE ROLE author; CREATE ROLE editor; CREATE ROLE reader;
+            SELECT lo_from_bytea(n, 'text') FROM generate_series(1, 3) n; ALTER LARGE OBJECT 1 OWNER TO author;
+            GRANT UPDATE ON LARGE OBJECT 1 TO editor; GRANT SELECT ON LARGE OBJECT 2, 3 TO reader
+            """
+        try dump("psql -Xq -c \(ShellText.word(objects)); \(job)")
         try await site.drill(site.backups(database: Self.name), "SELECT count(*) = 7 FROM orders")
         #expect(site.host.printed.output("comparison") == "matches production")
     }

@@ -2,8 +2,13 @@
 # load-dump FUNCTION: runs one stage of a load in the directory of the copy.
 : "${bin?}" "${file?}" "${reader?}" "${survey?}" "${filter?}" "${database?}" "${key?}" "${jobs?}" "${replaces?}" "${admin?}"
 
+# --schema-only omits the owners and privileges of large objects. Their contents are in other entries, named BLOBS.
 prepare_archive() {
-    "$bin/pg_restore" --create --schema-only --file=- "$file" | awk "$survey" >roles
+    "$bin/pg_restore" --list "$file" | sed -En '/^[0-9; ]* (BLOB|ACL - LARGE OBJECTS?) /p' >list
+    {
+        "$bin/pg_restore" --create --schema-only --file=- "$file"
+        [ ! -s list ] || "$bin/pg_restore" --use-list=list --file=- "$file"
+    } | awk "$survey" >roles
     check_locales
     [ -e foreign ] || exit 0
     create_database
