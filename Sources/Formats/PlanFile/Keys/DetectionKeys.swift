@@ -9,7 +9,7 @@ extension Detection {
             "confirm",
             \.confirm,
             .duration,
-            "how long a failure must last before it changes the region's verdict"
+            "how long a failure must last before the region is declared unhealthy"
         ) { detection, _ in
             detection.recover = Detection(confirm: detection.confirm).recover
         },
@@ -30,7 +30,7 @@ extension Detection {
             "cool_down",
             \.coolDown,
             .duration,
-            "the minimum time between failovers that a verdict triggers; an abandoned attempt may be retried sooner"
+            "the minimum time between failovers that Holdfast starts itself; an abandoned attempt may be retried sooner"
         ),
         .optional(
             "proposal_deadline",
@@ -78,7 +78,12 @@ extension CheckDefinition {
         .parameters(\.with, of: \.uses),
         .optional("every", \.every, .duration, "how often each agent runs it; some kinds have another default"),
         .optional("timeout", \.timeout, .duration, "the time limit of one run; some kinds have another default"),
-        .optional("critical", \.isCritical, .flag, "whether its failure counts for the verdict on a region"),
+        .optional(
+            "critical",
+            \.isCritical,
+            .flag,
+            "whether its failure can mark a region as unhealthy, and so trigger a failover"
+        ),
         .optional(
             "from",
             \.from,

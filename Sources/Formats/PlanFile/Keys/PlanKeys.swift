@@ -92,7 +92,7 @@ extension PlannedRegion {
             "`active` is the home region, a `standby` can take over, and a `witness` never serves",
             remedy: "write active, standby or witness"
         ),
-        .optional("endpoints", \.endpoints, .table(of: .text), "addresses by names of your own, for checks and steps"),
+        .optional("endpoints", \.endpoints, .table(of: .text), "named addresses that checks and steps can refer to"),
         .optional(
             "standby",
             \.standby,
@@ -136,7 +136,12 @@ extension Drill {
             "whether an operator must approve each scheduled run",
             default: "`true` if it moves the application"
         ),
-        .optional("rehearses", \.rehearses, .name, "the cold region that it builds beside production, as `{{target}}`"),
+        .optional(
+            "rehearses",
+            \.rehearses,
+            .name,
+            "a cold standby region to build as a test, while production keeps running; the runbook sees it as `{{target}}`"
+        ),
         namedFirst: ["every"]
     )
 }

@@ -94,14 +94,14 @@ extension Trigger {
             "verdict",
             \.verdicts,
             .choices(),
-            "the verdicts that start it: never `healthy`, and `isolated` or `unknown` only with `mode: approval`"
+            "the health states of the region that start it: never `healthy`, and `isolated` or `unknown` only with `mode: approval`"
         ),
         .optional("checks", \.checks, .list(of: .name), "for `degraded`: one of these critical checks must be down"),
         .optional(
             "for",
             \.standing,
             .duration,
-            "how long the confirmed verdict must last; `degraded` requires at least `detection.confirm`"
+            "how long that state must last once it is confirmed; `degraded` requires at least `detection.confirm`"
         ),
         .optional(
             "restart_grace",
@@ -151,7 +151,7 @@ extension Step {
             "prepares",
             \.prepares,
             .flag,
-            "whether a planned move runs it before the old region is fenced",
+            "whether a switchover or failback runs it before writes stop in the old region",
             default: "`false`"
         ),
         .optional(
