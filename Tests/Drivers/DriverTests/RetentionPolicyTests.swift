@@ -56,6 +56,11 @@ struct RetentionPolicyTests {
         #expect(try kept(unusable: Self.daily) == Self.daily)
     }
 
+    @Test func suspectBackupsStayUntilUsableOnesCoverThePeriod() throws {
+        #expect(try kept("within: 7d", of: [0, 24, 48], unusable: [0]) == [0, 24, 48])
+        #expect(try kept("within: 23h", of: [0, 24, 48], unusable: [0]) == [24, 48])
+    }
+
     @Test func jumpOfTheClockExpiresOnlyTwoDays() throws {
         #expect(try kept("within: 7d", of: Self.daily + [9000]) == Self.daily.dropFirst(4) + [9000])
     }

@@ -38,7 +38,8 @@ struct RetentionPolicy {
         if let base = base(among: points) {
             keep([base.backup] + backups.filter { $0.start >= base.time }.map(\.name), .recent)
         } else {
-            keep(backups.map(\.name), .noneUsable)
+            // A suspect backup may turn out to be sound, and the only one for the start of the period.
+            keep(backups.map(\.name), points.isEmpty ? .noneUsable : .recent)
         }
         keep(Self.newest(of: points, inEachOf: retention.daily) { $0 }, .daily)
         // 1 January 1970 was a Thursday, and weeks start on Monday.
@@ -54,6 +55,7 @@ struct RetentionPolicy {
     }
 
     /// The backup from which the start of the period is restored. The period ends with the newest usable backup.
+    /// `nil` if none is that old.
     private func base(among newestFirst: [RecoveryPoint]) -> RecoveryPoint? {
         guard let within = retention.within?.value else { return newestFirst.first }
         var covered: Duration = .zero
@@ -61,7 +63,7 @@ struct RetentionPolicy {
             covered += min(newer.time - older.time, maxGap)
             if covered - ((older.ended ?? older.time) - older.time) >= within { return older }
         }
-        return newestFirst.last
+        return nil
     }
 
     /// `period` numbers the day, week or month of a day since 1970. Periods without a backup do not count.
