@@ -18,7 +18,7 @@ struct RemoveApplicationCommand: RunnableCommand {
             write-blocking rules and settings from the hosts and their setup scripts. Finally, it removes the plan.
 
             The application keeps running where it is, and its data, PostgreSQL replication and DNS record stay in \
-            place. Holdfast stops replicating its directories, and stops taking the backups that holdfast init set up.
+            place. Holdfast stops replicating its directories, and stops the backups that were set up with the cluster.
 
             If the command fails, fix the problem that it reports and run it again. To undo: holdfast add-application.
             """
