@@ -2,7 +2,7 @@ import Domain
 import Ports
 import Runbook
 
-/// A `backup` check of the plan. Unlike an agent, each run of the schedule must read the newest backup anew, so the
+/// A `backup` check of the plan. Unlike an agent, each run of the schedule must read the newest backup again, so the
 /// check runs less often, and for longer.
 struct ScheduledCheck: Sendable {
     let backup: BackupName
