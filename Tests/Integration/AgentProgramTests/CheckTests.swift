@@ -111,8 +111,7 @@ import Testing
             for (name, first) in [
                 ("windows", "#!/usr/bin/env sh\r"), ("ancient", "#! /nowhere/ksh -e"), ("right", "#!/bin/sh\t-e"),
             ] {
-                try scratch.write(name, "\(first)\ntrue\n")
-                try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: scratch.file(name))
+                try scratch.executable(name, "\(first)\ntrue\n")
             }
             let more = """
                 hooks:

@@ -38,8 +38,7 @@ struct LocalCheckRunnerTests {
 
     @Test func scriptWithoutAFirstLineRunsInAShell() async throws {
         let scratch = try Scratch()
-        try scratch.write("lag", "echo \"$1\"\n")
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: scratch.file("lag"))
+        try scratch.executable("lag", "echo \"$1\"\n")
         let runner = LocalCheckRunner(hooks: ["lag": HookDefinition(command: [scratch.file("lag"), "all is $well"])])
         let observation = await runner.run(.sample("hook", ["hook": "lag"], id: "lag", timeout: .seconds(60)))
         #expect(observation.outcome == .passed && observation.summary == "all is $well", "\(observation)")

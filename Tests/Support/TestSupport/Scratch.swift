@@ -22,8 +22,14 @@ package final class Scratch: Sendable {
 
     /// Writes a shell script and returns its path.
     package func script(_ name: String, _ text: String) throws -> String {
+        try executable(name, "#!/bin/sh\n" + text + "\n")
+    }
+
+    /// Writes an executable file and returns its path.
+    @discardableResult
+    package func executable(_ name: String, _ text: String) throws -> String {
         // A child that another thread spawns may hold this process's files open, and then they cannot be executed (ETXTBSY).
-        try write("\(name).text", "#!/bin/sh\n" + text + "\n")
+        try write("\(name).text", text)
         _ = try Program(["/usr/bin/install", file("\(name).text"), file(name)])
         try remove("\(name).text")
         return file(name)

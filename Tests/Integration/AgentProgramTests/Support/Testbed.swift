@@ -123,11 +123,7 @@ final class Testbed: Sendable {
                 of: application
             )
         )
-        try scratch.write("holdfast-agent", Files.agentProgram(in: scratch))
-        try FileManager.default.setAttributes(
-            [.posixPermissions: 0o755],
-            ofItemAtPath: scratch.file("holdfast-agent")
-        )
+        try scratch.executable("holdfast-agent", Files.agentProgram(in: scratch))
         let program = launch(
             prefix + [
                 python, Files.script("supervisor.py"), Self.unit, directory,
