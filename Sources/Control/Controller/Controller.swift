@@ -115,6 +115,8 @@ package actor Controller {
         for effect in outcome.immediate {
             if let message, case .send(.ack(let ack), to: message.agent) = effect {
                 renewer.adopt(ack, to: message, at: now.instant)
+            } else if case .snapshotChanged = event, case .send(.ack(let ack), let agent) = effect {
+                renewer.amend(with: ack, for: agent)
             }
             dispatch(effect)
         }

@@ -13,7 +13,7 @@ final class LeaseRenewer: Sendable {
         let arrivedAt: Instant
         let answeredAt: Instant
         /// Of its shortest grant.
-        let ttl: Duration
+        var ttl: Duration
         var renewedAt: Instant
     }
 
@@ -45,6 +45,11 @@ final class LeaseRenewer: Sendable {
         var latest: [AgentID: LeaseRenewal] = [:]
         /// Those of answers that have since been replaced.
         var replaced: [LeaseRenewal] = []
+
+        mutating func replace(_ standing: Standing, of agent: AgentID) {
+            if let renewal = latest.removeValue(forKey: agent) { replaced.append(renewal) }
+            peers[agent, default: Peer()].standing = standing
+        }
     }
 
     private let state = Mutex(State())
@@ -64,11 +69,28 @@ final class LeaseRenewer: Sendable {
     func adopt(_ answer: ReportAck, to report: ReceivedMessage, at now: Instant) {
         var ack: ReportAck = answer
         ack.leases.removeAll { $0.openProposal != nil }
-        let ttl: Duration = ack.leases.reduce(LeaseRenewal.maxAge) { min($0, $1.grant?.terms.ttl ?? $0) }
-        let standing = Standing(ack: ack, arrivedAt: report.time, answeredAt: now, ttl: ttl, renewedAt: now)
+        let standing = Standing(
+            ack: ack,
+            arrivedAt: report.time,
+            answeredAt: now,
+            ttl: ack.shortestGrant,
+            renewedAt: now
+        )
+        state.withLock { $0.replace(standing, of: report.agent) }
+    }
+
+    /// Adds a second answer to the same report, which concerns only some applications. A fence that it opens must be
+    /// renewed like the others.
+    func amend(with update: ReportAck, for agent: AgentID) {
+        // An update for an overdue report has no grant, which must not end the renewals.
+        let granted: [LeaseAnswer] = update.leases.filter { $0.grant != nil && $0.openProposal == nil }
+        let updated = Set(granted.map(\.application))
         state.withLock { state in
-            if let renewal = state.latest.removeValue(forKey: report.agent) { state.replaced.append(renewal) }
-            state.peers[report.agent, default: Peer()].standing = standing
+            guard var standing = state.peers[agent]?.standing, standing.ack.process == update.process else { return }
+            standing.ack.leases.removeAll { updated.contains($0.application) }
+            standing.ack.leases += granted
+            standing.ttl = standing.ack.shortestGrant
+            state.replace(standing, of: agent)
         }
     }
 
@@ -93,6 +115,10 @@ final class LeaseRenewer: Sendable {
 }
 
 extension ReportAck {
+    fileprivate var shortestGrant: Duration {
+        leases.reduce(LeaseRenewal.maxAge) { min($0, $1.grant?.terms.ttl ?? $0) }
+    }
+
     /// Drops the applications that are moving or have moved. Grants carry the newest controller set (rule 7).
     fileprivate mutating func follow(_ snapshot: CoordinationSnapshot) {
         leases.removeAll { answer in

@@ -88,6 +88,24 @@ struct LeaseRenewerTests {
         #expect(arrive(3)?.leases.map(\.application) == ["blog"])
     }
 
+    @Test func aGrantBetweenTwoReportsIsRenewedWithTheOthers() {
+        var granted: [LeaseAnswer] = []
+        answer(1) { shop in
+            granted = [shop]
+            shop.grant = nil
+        }
+        arrive(2)
+        arrive(3)
+        renewer.amend(with: ReportAck(process: 2, number: 1, reportEvery: .seconds(1), leases: granted), for: "a1")
+        #expect(arrive(4)?.leases.map { $0.grant != nil } == [true, false])
+        renewer.amend(with: ReportAck(process: 1, number: 1, reportEvery: .seconds(1), leases: granted), for: "a1")
+        #expect(arrive(5)?.leases.map { $0.grant != nil } == [true, true])
+        granted[0].grant = nil
+        renewer.amend(with: ReportAck(process: 1, number: 1, reportEvery: .seconds(1), leases: granted), for: "a1")
+        #expect(arrive(6)?.leases.map { $0.grant != nil } == [true, true])
+        #expect(renewer.takeRenewals(before: .ticked).map(\.time) == [time(4), time(5), time(6)])
+    }
+
     @Test mutating func renewalsCarryTheNewestControllerSetAndEndAtShutdown() {
         snapshot.controllerSet = ControllerSetDescription(version: 2, members: ["c2"], outgoing: ["c1"])
         arrive(2)
