@@ -155,14 +155,37 @@ package final class FileBackups: BackupDriver {
         try await BackupTool.run("sync", "--file-system", "--", files.path)
         try await files.move(to: places.restored)
         try await places.staging.remove()
-        return RestoredCopy(
+        var restored = RestoredCopy(
             connection: places.restored.path,
             details: [
                 "path": places.production.path, "identity": identity, "switches": String(request.precedesSwitch),
                 "time": request.backup.point.time.description,
             ]
         )
+        if !(archive is TarArchives), let warning = await corruptLinks(in: places.restored) {
+            context.print("warning: \(warning)")
+            restored.warnings = [warning]
+        }
+        return restored
     }
+
+    /// Before 0.16, restic stores U+FFFD for each byte of a link's target that is not UTF-8. Returns a warning.
+    private func corruptLinks(in directory: Directory) async -> String? {
+        let words: [String] = ["find", directory.path, "-type", "l", "-lname", "*\u{FFFD}*", "-printf", #"%P\0"#]
+        let tool = BackupTool(Command(words, environment: ["LC_ALL": "C"]), within: .seconds(120))
+        let output: [UInt8]
+        do throws(PortError) { output = try await tool.output(atMost: Self.maxLinkListSize) } catch {
+            return "the symbolic links cannot be checked: \(error.message)"
+        }
+        let found: [String] = output.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+        let links: [String] = found.filter { !ignored.covers($0.pathSegments) }.map(\.asShown).sorted()
+        guard !links.isEmpty else { return nil }
+        let remedy: String = "a target that is not UTF-8 needs restic 0.16 or later"
+        return "restic may have corrupted the symbolic links \(links.excerpt(separator: ", ")): \(remedy)"
+    }
+
+    /// Thousands of names, of which a warning shows three.
+    private static let maxLinkListSize: Int = 1 << 20
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
         try await copy.passesRehearsal(in: context) { () async throws(PortError) -> Void in

@@ -1,6 +1,7 @@
 import ConfigurationFile
 import Domain
 import Foundation
+import Host
 import Ports
 import TestSupport
 import Testing
@@ -93,6 +94,44 @@ import Testing
         }
         for _ in 1...2 { try await take(backups) }
         #expect(try await types(in: backups) == "FDFD")
+    }
+
+    @Test(arguments: [1, 2]) func damagedFullBackupFailsItsDifferentialAndIsReplaced(number: Int) async throws {
+        let (east, damaged) = (try region(1, within: .seconds(86_400)), try region(number, within: nil))
+        try await take(east, isFirst: true)
+        try site.shell("truncate -s 100 repo\(number)/backup/main/*F/bundle/1")
+        await site.expectRefusal("verify has found damage") { try await take(east) }
+        #expect(try await types(in: damaged) == "")
+        try await take(east)
+        #expect(try await types(in: damaged) == "F")
+        _ = try await site.restore(damaged, query: "SELECT count(*) = 100 FROM orders")
+    }
+
+    @Test func drillThatEndsDuringABackupIsRecorded() async throws {
+        let backups = try region(1, within: nil, fullEvery: .zero)
+        try await take(backups, isFirst: true)
+        let taker = try #require(backups.taker)
+        let first: String = try #require(try await site.points(of: backups).first).backup
+        // The lock that a running backup holds. Its name depends on the version.
+        try site.shell("touch lock/main-backup.lock lock/main-backup-1.lock")
+        var locks: [FileLock] = []
+        for name in ["main-backup", "main-backup-1"] {
+            if let lock = try FileLock.take("\(site.path("backups"))/lock/\(name).lock", .exclusive) {
+                locks.append(lock)
+            }
+        }
+        try await RestoreTest(of: backups, context: site.host.context()).run()
+        for lock in locks { lock.release() }
+        let before: [TakenBackup] = try await taker.inventory()
+        try #require(before.first?.isVerified == false)
+
+        try await take(backups)
+        #expect(try await types(in: backups) == "FF")
+        _ = try await BackupSet(backups, in: site.host.directories).judge(by: BackupLimits(), within: .seconds(120))
+            .get()
+        let inventory: [TakenBackup] = try await taker.inventory()
+        let verified: [String] = inventory.filter(\.isVerified).map(\.name)
+        #expect(verified == [first])
     }
 
     @Test func unconfirmedBackupAndAnotherServerGiveNoRecoveryPoint() async throws {

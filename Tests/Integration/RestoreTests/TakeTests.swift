@@ -1,10 +1,11 @@
 import AgentState
 import Domain
-import Driver
 import DriverFactory
 import Host
 import TestSupport
 import Testing
+
+@testable import Driver
 
 /// Backups that Holdfast takes, with the real restic (safety contract, 3.16).
 struct TakeTests {
@@ -133,6 +134,39 @@ struct TakeTests {
         try configure("", in: "west")
         let copy = try #require(try await host.succeed("restore")["connection"])
         try await host.sh("cmp data/large \(copy)/large")
+    }
+
+    @Test func corruptDataInACopyFailsUntilItIsReplaced() async throws {
+        try configure("allow_local: true, copies: [\(repository("west"))]")
+        try await host.sh("head -c 100000 /dev/urandom >data/large")
+        _ = try await take("--init")
+        let pack = try await host.sh("cd west/data; ls -S */* | head -n 1")
+        try await host.sh("printf XXXX | dd of=west/data/\(pack) bs=1 seek=500 conv=notrunc")
+        // Skips to the day of that pack, which restic chooses by the first byte of its name.
+        let byte: Int = try #require(Int(pack.prefix(2), radix: 16))
+        let records = BackupRecords(of: "main", in: host.directories)
+        var record: TakeRecord = records.take
+        #expect(record.readSubset == 1)
+        record.readSubset = byte % RepositoryCheck.subsets
+        record.readAt = SystemTime().wall + .seconds(-86_400)
+        try records.store(record)
+
+        let finding = "has found damage in \(home)/west"
+        for _ in 1...2 { await host.fail("take", with: finding) }
+        let judgement = try await judge()
+        #expect(judgement.points.count == 3 && judgement.problems.joined().contains(finding))
+        try await host.sh("mv west damaged")
+        _ = try await take("--init")
+    }
+
+    @Test func symbolicLinkIsRestoredExactlyOrReported() async throws {
+        try configure("")
+        try await host.sh(#"ln -s "$(printf 'a\377')" data/latin; ln -s "$(printf '\303\244')" data/unicode"#)
+        _ = try await take("--init")
+        let copy = try #require(try await host.succeed("restore")["connection"])
+        let targets = try await host.sh("readlink data/latin \(copy)/latin | uniq | wc -l")
+        let summary = try #require(try await host.succeed("test")["summary"])
+        #expect(summary.contains("corrupted the symbolic links latin:") == (targets == "2"))
     }
 
     @Test func initExplainsWhyARepositoryCannotBeOpened() async throws {

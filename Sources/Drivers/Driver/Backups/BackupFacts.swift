@@ -46,6 +46,8 @@ package struct BackupFacts: Hashable, Sendable {
     package var problem: String?
     /// The names of the earlier backups whose files its restore reads.
     package var dependencies: [String] = []
+    /// Whether its repository can lose the mark of ``BackupTaker/markVerified(_:)``, and has none for it.
+    package var lacksVerifiedMark: Bool = false
     /// What its driver needs to restore it.
     package var details: [String: String] = [:]
 

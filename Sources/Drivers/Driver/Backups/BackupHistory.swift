@@ -40,6 +40,8 @@ struct BackupHistory: Hashable, Codable, Sendable {
     var outdated: String?
     /// What the last ``RepositoryCheck`` has found.
     var damage: Damage?
+    /// The last taken backup to pass a drill on this host.
+    var verified: String?
 
     func size(of backup: BackupFacts) -> Size? {
         let (key, name): (Key, BackupFileName?) = (backup.key, backup.file?.name)

@@ -69,8 +69,25 @@ package struct BackupSet: Sendable {
             $0.minSizePercent = limits.size
             $0.recordSizes(in: catalog)
         }
-        judgement.notes += [failure, unchecked, unsaved].compactMap { $0.map { "backups \(driver.name): \($0)" } }
+        let unmarked: String? = await renewMark(of: history.verified, in: listing, until: deadline)
+        judgement.notes += [failure, unchecked, unsaved, unmarked].compactMap {
+            $0.map { "backups \(driver.name): \($0)" }
+        }
         return .success(judgement)
+    }
+
+    /// A running pgBackRest backup locks out the mark of a drill on its own host, and overwrites that of another host.
+    ///
+    /// - Returns: why the mark is still missing.
+    private func renewMark(of verified: String?, in listing: BackupListing, until deadline: Instant) async -> String? {
+        guard let verified, let taker = driver.taker, records?.isReadOnly == false,
+            listing.backups.contains(where: { $0.name == verified && $0.lacksVerifiedMark })
+        else { return nil }
+        let rest: Duration = max(deadline - clock.instant, .zero)
+        do throws(PortError) { try await taker.markVerified(verified, within: rest) } catch {
+            return "the repository has not yet recorded the drill of \(verified): \(error.message)"
+        }
+        return nil
     }
 
     private var takeFailure: String? {

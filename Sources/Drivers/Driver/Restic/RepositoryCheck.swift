@@ -57,6 +57,18 @@ actor RepositoryCheck {
         return reason
     }
 
+    /// Also downloads and verifies one of the ``subsets`` of the data, counted from 1. It records nothing.
+    ///
+    /// - Throws: if there is damage, or if it could not find out.
+    func read(subset: Int) async throws(PortError) {
+        let option: String = "--read-data-subset=\(subset)/\(Self.subsets)"
+        // The second run rules out a concurrent prune.
+        for _ in 1...2 {
+            if try await findDamage(usesCache: false, options: [option]) == nil { return }
+        }
+        throw PortError(.unavailable, "restic check \(option) has found damage in \(restic); repair or replace it")
+    }
+
     private func runAndReschedule() async {
         let start: Instant = clock.instant
         var pause: Duration = Self.retryInterval
@@ -73,8 +85,8 @@ actor RepositoryCheck {
     }
 
     /// An exclusive lock would block the other region's backups.
-    private func findDamage(usesCache: Bool) async throws(PortError) -> String? {
-        let command: Command = restic.command(["check", "--quiet"] + (usesCache ? ["--with-cache"] : []))
+    private func findDamage(usesCache: Bool, options: [String] = []) async throws(PortError) -> String? {
+        let command: Command = restic.command(["check", "--quiet"] + options + (usesCache ? ["--with-cache"] : []))
         var tool: BackupTool = BackupTool(command, named: "restic check").limitingResticRetries
         let isUnreachable: @Sendable (String) -> Bool = tool.isHopeless
         // Older versions would go on to retry each tree of a lost pack for a minute.
@@ -92,6 +104,8 @@ actor RepositoryCheck {
         text.contains(#/pack [0-9a-f]+: (does not exist|unexpected file size)/#)
     }
 
+    /// At one a day, a repository is downloaded about once a month.
+    static let subsets: Int = 30
     private static let interval: Duration = .seconds(900)
     private static let retryInterval: Duration = .seconds(60)
 }

@@ -17,6 +17,7 @@ package struct ResticTaker: BackupTaker {
     }
 
     package var checkedRepository: Restic? { own.definition.check == false ? nil : own }
+    package var checkedCopies: [Restic] { copies.filter { $0.definition.check != false } }
 
     package func isOffSite() async -> Bool? {
         await DedicatedThread.run {

@@ -55,16 +55,15 @@ package struct RestoreTest: Sendable {
         }
         if let failure { throw failure }
         do throws(PortError) { try await markVerified(request.backup.name) } catch {
-            outputs["summary"]? += "; warning: retention will not know that it has passed: \(error.message)"
+            outputs["summary"]? += "; warning: on other hosts, retention will not know of it yet: \(error.message)"
         }
         context.output(outputs)
     }
 
     private func markVerified(_ backup: String) async throws(PortError) {
         guard let taker = driver.taker else { return }
-        let timeout = Precondition(every: .seconds(120)) { () throws(PortError) in
-            throw PortError(.unavailable, "timed out")
-        }
-        try await timeout.hold { () async throws(PortError) in try await taker.markVerified(backup) }
+        let failure: String? = await BackupSet(driver, in: context.directories).record { $0.verified = backup }
+        if let failure { context.print("warning: \(failure)") }
+        try await taker.markVerified(backup, within: .seconds(120))
     }
 }

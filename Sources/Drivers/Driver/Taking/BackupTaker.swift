@@ -10,6 +10,9 @@ package protocol BackupTaker: Sendable {
     /// The set's own repository, if `restic check` should watch it.
     var checkedRepository: Restic? { get }
 
+    /// The other repositories whose data `restic check` should read.
+    var checkedCopies: [Restic] { get }
+
     /// Whether a repository would survive the loss of this host; `nil` if that is unknown.
     func isOffSite() async -> Bool?
 
@@ -39,6 +42,13 @@ package protocol BackupTaker: Sendable {
     func expire(_ backups: [String], withMaintenance: Bool, _ context: StepContext) async throws(PortError) -> Bool
 
     typealias Confirmation = @Sendable () throws(PortError) -> Void
+}
+
+extension BackupTaker {
+    func markVerified(_ backup: String, within limit: Duration) async throws(PortError) {
+        let timeout = Precondition(every: limit) { () throws(PortError) in throw PortError(.unavailable, "timed out") }
+        try await timeout.hold { () async throws(PortError) in try await self.markVerified(backup) }
+    }
 }
 
 /// Who takes a backup. It is stored with the backup, so that a predecessor cannot add stale data after it.

@@ -20,6 +20,9 @@ struct TakeRecord: Hashable, Codable, Sendable {
     var maintainedAt: Timestamp?
     /// Since when a locked repository has prevented retention.
     var postponedAt: Timestamp?
+    /// The last subset of the copies' data that was read without an error, and when.
+    var readSubset: Int?
+    var readAt: Timestamp?
 }
 
 /// Changes whenever other data goes into production: with a move, a switch or an undo.

@@ -173,6 +173,19 @@ package struct TakeWorkflow: Sendable {
         if let first = failures.first { throw first }
     }
 
+    /// A copy may never be drilled, so one subset of its data is read each day. A damaged one stays due until it passes.
+    private func readCopies(_ generation: DataGeneration, _ record: inout TakeRecord) async throws(PortError) {
+        let now: Timestamp = clock.wall
+        if let last = record.readAt, last <= now, now - last < CommandLimits.day * 0.9 { return }
+        let subset: Int = (record.readSubset ?? 0) % RepositoryCheck.subsets + 1
+        for repository in taker.checkedCopies {
+            try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) -> Void in
+                try await RepositoryCheck(of: repository, records: nil).read(subset: subset)
+            }
+        }
+        (record.readSubset, record.readAt) = (subset, now)
+    }
+
     /// Copies and retention.
     private func keepUp(
         as author: BackupAuthor,
@@ -183,6 +196,7 @@ package struct TakeWorkflow: Sendable {
         async throws(PortError)
     {
         try await copyAndCheck(as: author, generation)
+        try await readCopies(generation, &record)
         let now: Timestamp = clock.wall
         record.maintainedAt = min(record.maintainedAt ?? now, now)
         let interval: Duration = min(
@@ -266,6 +280,9 @@ package struct TakeWorkflow: Sendable {
         for index in backups.indices where backups[index].author != nil && backups[index].isListed {
             if !listed.contains(backups[index].name) { backups[index].isCopied = false }
         }
+        // The repository may not have that mark yet.
+        let verified: String? = records.history.verified
+        for index in backups.indices where backups[index].name == verified { backups[index].isVerified = true }
         let restoring: Set<String> = Set(try ledger.records().filter { $0.phase == .restoring }.map(\.point.backup))
         let kept: [String: RetentionPolicy.Reason] = policy.reasonsToKeep(
             backups,

@@ -50,6 +50,7 @@ struct Backup: Hashable, Sendable {
     /// Whether a manifest has recorded the times of this dump, and whether a script with the roles comes with it.
     var hasExactTimes: Bool = false
     var hasRoles: Bool = false
+    var lacksVerifiedMark: Bool = false
 
     /// Whether nothing speaks against it.
     var isOfProduction: Bool { doubt == nil && (origin == .production || origin == .unknown) }

@@ -10,6 +10,8 @@ struct PgBackRestBackup: Sendable {
         case epoch = "holdfast-epoch"
         case takeovers = "holdfast-takeovers"
         case verified = "holdfast-verified"
+        /// On a full backup that has failed `pgbackrest verify`.
+        case damaged = "holdfast-damaged"
 
         /// An empty value removes it.
         func option(_ value: String) -> String { "--annotation=\(rawValue)=\(value)" }

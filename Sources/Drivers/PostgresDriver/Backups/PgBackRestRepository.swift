@@ -76,6 +76,24 @@ struct PgBackRestRepository: BackupSource {
         _ = try await BackupTool(process, named: "pgbackrest \(command)", errorCodes: [50: .rejected]).output(atMost: 0)
     }
 
+    /// Reads all files of a backup. Old versions, such as 2.45, ignore `--set` and read the whole stanza.
+    ///
+    /// - Throws: if it could not find out.
+    func isDamaged(_ label: String) async throws(PortError) -> Bool {
+        let words: [String] = program + ["verify", "--set=\(label)", "--output=text", "--verbose"]
+        let tool = BackupTool(OwnerPrograms(user: user).command(words), named: "pgbackrest verify")
+        // Its exit code is 0 either way. A line with the numbers of errors follows that of the backup.
+        let lines: [String] = try await tool.reduce(into: [String]()) { lines, line in
+            if lines.count == 1 || lines.isEmpty && line.contains("backup: \(label), ") { lines.append(line.trimmed) }
+            return false
+        }
+        let status: String = lines.first ?? "it is not in the report"
+        if status.contains("status: valid") { return false }
+        if status.contains("status: manifest missing") { return true }
+        if lines.last?.contains(#/(missing|invalid): [1-9]/#) == true { return true }
+        throw PortError(.unavailable, "pgbackrest verify cannot read \(label) (\(status)); check repo\(number)")
+    }
+
     private func inventory(until deadline: Instant) async throws(BackupFault) -> BackupInventory {
         let (stanzas, warning): ([Stanza], String?) = try await decoded(["info"], until: deadline)
         guard let stanza = stanzas.first else { return BackupInventory(backups: []) }
@@ -100,6 +118,9 @@ struct PgBackRestRepository: BackupSource {
             wal.histories[timeline] = (file, TimelineHistory(String(decoding: text, as: UTF8.self)))
         }
         var inventory = BackupInventory(backups: [], wal: wal, notes: warning.map { ["pgBackRest warns: \($0)"] } ?? [])
+        let damaged: [String] = sets.filter { $0.annotation?[PgBackRestBackup.Annotation.damaged.rawValue] != nil }.map(
+            \.label
+        )
         for set in sets {
             guard var backup = set.backup(segmentBytes: segmentBytes) else { continue }
             // Unlike pg_basebackup, pgBackRest keeps the WAL that makes a backup consistent only in the archive.
@@ -112,7 +133,12 @@ struct PgBackRestRepository: BackupSource {
             backup.system = stanza.db?.first { $0.id == current.database.id }?.system
             backup.dependencies = set.reference ?? []
             backup.author = PgBackRestBackup.author(in: set.annotation ?? [:])
+            backup.lacksVerifiedMark = set.annotation?[PgBackRestBackup.Annotation.verified.rawValue] == nil
             if set.error == true { backup.problem = "\(set.label) has page checksum errors: see pgbackrest info --set" }
+            // A label begins with that of its full backup.
+            if let full = damaged.first(where: { set.label.hasPrefix($0) }) {
+                backup.doubt = "pgbackrest verify has found damage in \(full)"
+            }
             inventory.backups.append(backup)
         }
         return inventory

@@ -31,6 +31,7 @@ struct PgBackRestTaker: BackupTaker {
     }
 
     var checkedRepository: Restic? { nil }
+    var checkedCopies: [Restic] { [] }
 
     func isOffSite() async -> Bool? {
         guard let settings = try? await PgBackRestSettings.read(for: own) else { return nil }
@@ -57,6 +58,7 @@ struct PgBackRestTaker: BackupTaker {
         let label: String = try await backUp(into: own, after: try await own.backups(), usable: usable)
         try confirm()
         try await sign(label, in: own, as: author)
+        try await verifyBase(of: label, in: own)
         return label
     }
 
@@ -68,6 +70,8 @@ struct PgBackRestTaker: BackupTaker {
                 let present: [PgBackRestBackup] = try await repository.backups(within: Self.copyListingLimit)
                 if present.contains(where: { isComplete($0) && $0.start > newest.start }) { continue }
                 let label: String = try await backUp(into: repository, after: present, usable: nil)
+                // Before it is signed, so that a retry takes another.
+                try await verifyBase(of: label, in: repository)
                 if let interruption = context.interruption { throw interruption }
                 try await sign(label, in: repository, as: author)
                 context.print("took \(name(of: label, in: repository))")
@@ -84,6 +88,19 @@ struct PgBackRestTaker: BackupTaker {
         try await own.run("annotate", ["--set=\(backup)", Annotation.verified.option("yes")])
     }
 
+    /// pgBackRest takes a differential backup without reading its full backup. Reading that first would delay the
+    /// backup that follows a failover.
+    private func verifyBase(of label: String, in repository: PgBackRestRepository) async throws(PortError) {
+        let full = String(label.prefix { $0 != "_" })
+        guard full != label, try await repository.isDamaged(full) else { return }
+        try await repository.run("annotate", ["--set=\(full)", Annotation.damaged.option("yes")])
+        let remedy: String = "check its storage, and take another backup, which will be a full one"
+        throw PortError(
+            .unavailable,
+            "pgbackrest verify has found damage in \(name(of: full, in: repository)); \(remedy)"
+        )
+    }
+
     /// Returns the label. `usable` is `nil` if the repository's recovery points are unknown.
     private func backUp(into repository: PgBackRestRepository, after present: [PgBackRestBackup], usable: [String]?)
         async throws(PortError) -> String
@@ -91,7 +108,7 @@ struct PgBackRestTaker: BackupTaker {
         let target: Target = try await provenTarget()
         var type: String = "full"
         // Another job would expire ours together with its own full backup.
-        if let full = present.last(where: { $0.chain.count == 1 }), isComplete(full) {
+        if let full = present.last(where: { $0.chain.count == 1 }), isComplete(full), full[.damaged] == nil {
             // The margin keeps a run that starts a little early from postponing it.
             let isDue: Bool = target.now - full.start >= own.definition.fullInterval * 0.95
             // A differential backup may have failed to restore because of a file of its full backup.

@@ -151,7 +151,7 @@ struct DatabaseProfile: Sendable {
         """
 
     /// Planning a query may evaluate the expressions of indexes and statistics, and so run users' functions as the superuser.
-    private static let tablesWithCode: String = """
+    static let tablesWithCode: String = """
         SELECT relation FROM (SELECT indexrelid, indrelid FROM pg_index UNION ALL SELECT oid, stxrelid FROM pg_statistic_ext) e (objid, relation)
             JOIN pg_depend USING (objid)
         WHERE refclassid IN ('pg_proc'::regclass, 'pg_operator'::regclass) AND (refclassid, refobjid) NOT IN (TABLE members)

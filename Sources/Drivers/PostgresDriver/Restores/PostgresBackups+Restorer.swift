@@ -95,7 +95,11 @@ extension PostgresBackups: Restorer {
         let warnings: [String] = await restoredAccess()?.carryOver(to: copy, &state, context) ?? []
         let json: Data = (try? JSONEncoder().encode(state)) ?? Data()
         var details: [String: String] = [Detail.access: String(decoding: json, as: UTF8.self)]
-        guard backup.dump == nil else { return (details, warnings) }
+        if backup.dump != nil {
+            guard context.origin?.isInPlace != false else { return (details, warnings) }
+            let omitted: [String] = await ExtensionRows.warnings(about: session, of: self, request)
+            return (details, omitted + warnings)
+        }
         // The local data of a move's target is stale, and a failover does not wait for an operator.
         let server: ProductionServer? = context.origin?.isInPlace == false ? nil : try? production()
         details[Detail.emptied] = await MissingData.emptiedTables(in: session, of: server, request).joined(
