@@ -14,7 +14,7 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
     package init(path: String) { self.path = "/" + path.pathSegments.joined(separator: "/") }
 
     /// Resolves `..` by name, without touching a disk.
-    init(normalizing path: String) {
+    package init(normalizing path: String) {
         var segments: [Substring] = []
         for segment in path.pathSegments {
             if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
@@ -36,8 +36,8 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String { path }
-    var parent: Directory { Directory(path: path.pathSegments.dropLast().joined(separator: "/")) }
-    var nearestExisting: Directory { exists || path == "/" ? self : parent.nearestExisting }
+    package var parent: Directory { Directory(path: path.pathSegments.dropLast().joined(separator: "/")) }
+    package var nearestExisting: Directory { exists || path == "/" ? self : parent.nearestExisting }
 
     /// Whether the other is this one, or below it.
     package func contains(_ other: Directory) -> Bool { other.path.pathSegments.starts(with: path.pathSegments) }
@@ -61,7 +61,7 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
         return (try? FileManager.default.contentsOfDirectory(atPath: path))?.isEmpty == false
     }
 
-    var mountsBelow: Set<String> { Set(mountPoints).subtracting([path]) }
+    package var mountsBelow: Set<String> { Set(mountPoints).subtracting([path]) }
 
     /// At or below it.
     private var mountPoints: [String] { Mount.all().map(\.point).filter { contains(Directory(path: $0)) } }
@@ -108,15 +108,19 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// `nil` if it cannot be measured.
-    func usedBytes() async -> UInt64? {
+    package func usedBytes() async -> UInt64? {
         let command = Command(["du", "--summarize", "--block-size=1", "--", path])
         guard let output = try? await BackupTool(command).output(atMost: 20) else { return nil }
         return UInt64(String(decoding: output, as: UTF8.self).prefix(while: \.isNumber))
     }
 
     /// Creates it with the owner and mode of the model, if that exists.
-    func create(like model: Directory) throws(PortError) {
+    package func create(like model: Directory) throws(PortError) {
         guard mkdir(path, 0o755) == 0 else { throw failure(errno, "cannot be created") }
+        try copyOwnerAndMode(of: model)
+    }
+
+    package func copyOwnerAndMode(of model: Directory) throws(PortError) {
         guard model.identity != nil, let status = model.status else { return }
         let file: Int32 = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
         guard file >= 0 else { throw failure(errno, "cannot be opened") }

@@ -288,7 +288,3 @@ private struct PathQuery {
         throw .worthless("the restored files fail a query of the plan: \(pattern) is missing or empty")
     }
 }
-
-extension String {
-    var escapedForGlob: String { backslashing("\\*?[") }
-}

@@ -112,18 +112,6 @@ struct MySQLServers: Sendable {
     static let optionalKinds: [String] = ["events", "routines"]
 }
 
-extension BackupTool {
-    /// The tab-separated fields of the lines that begin with `=`. No row is empty.
-    func rows() async throws(PortError) -> [[String]] {
-        try await reduce(into: [[String]]()) { (rows: inout [[String]], line: String) -> Bool in
-            let fields: [String] = line.fields(separatedBy: "\t")
-            guard fields.count > 1, fields[0] == "=" else { return false }
-            rows.append(Array(fields.dropFirst()))
-            return true
-        }
-    }
-}
-
 extension Directory {
     /// Whether a server has locked this data directory; `nil` if this user cannot find out.
     var hasRunningServer: Bool? {

@@ -100,6 +100,18 @@ package struct BackupTool: Sendable {
     ]
 }
 
+extension BackupTool {
+    /// The tab-separated fields of the lines that begin with `=`. No row is empty.
+    package func rows() async throws(PortError) -> [[String]] {
+        try await reduce(into: [[String]]()) { (rows: inout [[String]], line: String) -> Bool in
+            let fields: [String] = line.fields(separatedBy: "\t")
+            guard fields.count > 1, fields[0] == "=" else { return false }
+            rows.append(Array(fields.dropFirst()))
+            return true
+        }
+    }
+}
+
 extension PortError {
     /// No tool has an exit code for it. pgBackRest may notice only that its WAL does not arrive.
     var suggestsFullStorage: Bool {

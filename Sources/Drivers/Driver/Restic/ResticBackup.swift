@@ -22,6 +22,7 @@ package struct ResticBackup: Sendable {
 
     enum Role: String, CaseIterable {
         case part = "holdfast-data"
+        case firstPass = "holdfast-first-pass"
         case manifest = "holdfast-manifest"
         case verified = "holdfast-verified"
     }
@@ -68,7 +69,9 @@ package struct ResticBackup: Sendable {
 
     /// What `other`, the same backup in another repository, lacks.
     func snapshots(missingFrom other: ResticBackup?) -> [Snapshot] {
-        snapshots.filter { own in other?.snapshots.contains { $0.role == own.role && $0.paths == own.paths } != true }
+        snapshots.filter { own in
+            own.role != .firstPass && other?.snapshots.contains { $0.role == own.role && $0.paths == own.paths } != true
+        }
     }
 
     /// The options that make a new snapshot one of this backup.
@@ -83,7 +86,9 @@ package struct ResticBackup: Sendable {
         let complete: Set<String> = Set(
             all.filter { $0.contains(Role.manifest.rawValue) }.joined().filter { $0.hasPrefix("backup=") }
         )
-        return { $0.contains(Role.part.rawValue) && complete.isDisjoint(with: $0) }
+        return {
+            $0.contains(Role.firstPass.rawValue) || $0.contains(Role.part.rawValue) && complete.isDisjoint(with: $0)
+        }
     }
 
     fileprivate static func filter(for set: BackupName) -> String { "--tag=holdfast-set=\(set)" }

@@ -10,6 +10,12 @@ package protocol ResticSource: Sendable {
     /// As ``BackupTaker/isStandby()``.
     func isStandby() async throws(PortError) -> Bool
     func content() async throws(PortError) -> ResticContent
+    /// As ``BackupTaker/resumeProduction(_:)``.
+    func resumeProduction(_ context: StepContext) async throws(PortError)
+}
+
+extension ResticSource {
+    package func resumeProduction(_: StepContext) async throws(PortError) {}
 }
 
 /// What goes into one backup.
@@ -17,21 +23,69 @@ package struct ResticContent: Sendable {
     package enum Part: Sendable {
         /// An absolute path without symbolic links.
         case directory(String)
+        /// Several such paths, also of files.
+        case paths([String], excluding: [String])
         /// The standard output of a program, under that file name. It passes neither this process nor the local disk.
         case output(of: Command, named: String)
 
-        fileprivate var identity: [UInt]? {
-            var status: stat = stat()
-            guard case .directory(let path) = self, stat(path, &status) == 0 else { return nil }
-            return [status.st_dev, status.st_ino]
+        fileprivate var sources: [String] {
+            switch self {
+            case .directory(let path): [path]
+            case .paths(let paths, _): paths
+            case .output: []
+            }
+        }
+
+        fileprivate var identity: [[UInt]] {
+            sources.map { path in
+                var status: stat = stat()
+                return stat(path, &status) == 0 ? [status.st_dev, status.st_ino] : []
+            }
         }
     }
 
-    let parts: [Part]
-    /// For the manifest, such as the version of the dump program.
-    let facts: [String: String]
+    /// Saves the parts, and returns facts for the manifest, such as the version of the dump program.
+    package typealias Procedure = @Sendable (ResticWriter, StepContext) async throws(PortError) -> [String: String]
 
-    package init(_ parts: [Part], facts: [String: String] = [:]) { (self.parts, self.facts) = (parts, facts) }
+    let write: Procedure
+
+    package init(writing write: @escaping Procedure) { self.write = write }
+
+    package init(_ parts: [Part], facts: [String: String] = [:]) {
+        write = { (writer, _) async throws(PortError) in
+            for part in parts { try await writer.save(part) }
+            return facts
+        }
+    }
+}
+
+/// Saves the parts of one backup.
+package actor ResticWriter {
+    private let restic: Restic
+    private let backup: ResticBackup
+    private let set: BackupName
+    private(set) var parts: Int = 0
+    private(set) var bytes: UInt64 = 0
+
+    init(of backup: ResticBackup, in set: BackupName, to restic: Restic) {
+        (self.restic, self.backup, self.set) = (restic, backup, set)
+    }
+
+    /// Only data counts towards the size by which a shrunken backup is recognised.
+    ///
+    /// - Returns: its size.
+    @discardableResult
+    package func save(_ part: ResticContent.Part, isData: Bool = true) async throws(PortError) -> UInt64 {
+        let size: UInt64 = try await restic.save(part, tags: backup.tags(for: .part, of: set))
+        parts += 1
+        if isData { bytes &+= size }
+        return size
+    }
+
+    /// Uploads files that are still changing, so that saving them takes less time. This snapshot is never restored.
+    package func upload(_ part: ResticContent.Part) async throws(PortError) {
+        _ = try await restic.save(part, tags: backup.tags(for: .firstPass, of: set))
+    }
 }
 
 extension Restic {
@@ -39,7 +93,7 @@ extension Restic {
     func save(_ part: ResticContent.Part, tags: [String]) async throws(PortError) -> UInt64 {
         let tool = BackupTool(try command(saving: part, tags), named: "backup to \(self)", errorCodes: [3: .rejected])
             .limitingResticRetries
-        let identity: [UInt]? = part.identity
+        let identity: [[UInt]] = part.identity
         return try await clearingStaleLocks(patience: Self.lockPatience) { () async throws(PortError) -> UInt64 in
             let shared: Mutex<SaveReport> = Mutex(SaveReport())
             do throws(PortError) {
@@ -47,7 +101,7 @@ extension Restic {
             } catch {
                 let report: SaveReport = shared.withLock { $0 }
                 // A file that is deleted during the backup is not missing from it.
-                guard case .directory = part, error.code == .rejected, report.errors > 0,
+                guard !part.sources.isEmpty, error.code == .rejected, report.errors > 0,
                     report.errors == report.vanished
                 else { throw error }
             }
@@ -55,9 +109,10 @@ extension Restic {
             guard let bytes = report.bytes else {
                 throw PortError(.unavailable, "restic has not confirmed the snapshot")
             }
-            guard case .directory(let path) = part else { return bytes }
+            guard !part.sources.isEmpty else { return bytes }
             // restic takes that for files that were deleted.
             guard part.identity == identity else {
+                let path: String = part.sources.joined(separator: " or ")
                 throw PortError(.rejected, "\(path) was moved or unmounted during the backup")
             }
             return Self.size(files: report.files, bytes: bytes)
@@ -73,6 +128,8 @@ extension Restic {
         var command: Command = command(["backup", "--json", "--quiet"] + tags, locks: true)
         switch part {
         case .directory(let path): command.arguments.append(path)
+        case .paths(let paths, let excluded):
+            command.arguments += excluded.map { "--exclude=\($0.escapedForGlob)" } + paths
         case .output(let program, let file):
             var source: [String] = Self.hiding(command.environment) + ["--chdir=/"]
             if let user = program.user {
@@ -88,6 +145,10 @@ extension Restic {
         }
         return command
     }
+}
+
+extension String {
+    package var escapedForGlob: String { backslashing("\\*?[") }
 }
 
 /// The output of `restic backup --json`.

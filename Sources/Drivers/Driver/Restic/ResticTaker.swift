@@ -28,6 +28,10 @@ package struct ResticTaker: BackupTaker {
 
     package func isStandby() async throws(PortError) -> Bool { try await source.isStandby() }
 
+    package func resumeProduction(_ context: StepContext) async throws(PortError) {
+        try await source.resumeProduction(context)
+    }
+
     package func createRepositories(_ context: StepContext) async throws(PortError) {
         for repository in [own] + copies {
             do throws(PortError) { _ = try await repository.backups(of: name, within: Self.listingLimit) } catch {
@@ -69,16 +73,16 @@ package struct ResticTaker: BackupTaker {
         }
     }
 
-    package func take(as author: BackupAuthor, _: StepContext, confirm: Confirmation) async throws(PortError) -> String
+    package func take(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation) async throws(PortError)
+        -> String
     {
         let start: Timestamp = SystemTime().wall
         let label: String = "\(name)-\(start.description.filter { $0 != "-" && $0 != ":" })"
         let backup = ResticBackup(name: label, start: start, snapshots: [])
-        let content: ResticContent = try await source.content()
-        var bytes: UInt64 = 0
-        for part in content.parts { bytes &+= try await own.save(part, tags: backup.tags(for: .part, of: name)) }
-        var facts: [String: String] = content.facts
-        (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(content.parts.count)", "\(bytes)")
+        let writer = ResticWriter(of: backup, in: name, to: own)
+        var facts: [String: String] = try await source.content().write(writer, context)
+        let (parts, bytes): (Int, UInt64) = await (writer.parts, writer.bytes)
+        (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(parts)", "\(bytes)")
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
         try confirm()
         try await mark(backup, as: .manifest, facts: facts)

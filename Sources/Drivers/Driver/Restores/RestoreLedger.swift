@@ -137,7 +137,7 @@ package struct RestoreLedger: Sendable {
 
 extension AgentDirectories {
     /// The ledgers and locks of restores.
-    var restores: String { "\(state)/restores" }
+    package var restores: String { "\(state)/restores" }
 }
 
 extension [RestoreRecord] {

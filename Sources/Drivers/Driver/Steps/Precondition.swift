@@ -1,16 +1,16 @@
 import Ports
 
 /// A condition that must last as long as some work.
-struct Precondition: Sendable {
+package struct Precondition: Sendable {
     private let interval: Duration
     private let require: @Sendable () throws(PortError) -> Void
 
-    init(every interval: Duration, _ require: @escaping @Sendable () throws(PortError) -> Void) {
+    package init(every interval: Duration, _ require: @escaping @Sendable () throws(PortError) -> Void) {
         (self.interval, self.require) = (interval, require)
     }
 
     /// Does the work, and cancels it when the condition fails.
-    func hold<Value: Sendable>(during work: @escaping @Sendable () async throws(PortError) -> Value)
+    package func hold<Value: Sendable>(during work: @escaping @Sendable () async throws(PortError) -> Value)
         async throws(PortError) -> Value
     {
         try await withTaskGroup(of: Result<Value, PortError>.self) { group in

@@ -19,6 +19,9 @@ package protocol BackupTaker: Sendable {
     /// Whether the data on this host is a replica, which may lag. It throws if that cannot be found out.
     func isStandby() async throws(PortError) -> Bool
 
+    /// Starts what an interrupted backup has left stopped. It needs no repository.
+    func resumeProduction(_ context: StepContext) async throws(PortError)
+
     /// Creates the repositories that do not exist.
     func createRepositories(_ context: StepContext) async throws(PortError)
 
@@ -45,6 +48,8 @@ package protocol BackupTaker: Sendable {
 }
 
 extension BackupTaker {
+    package func resumeProduction(_: StepContext) async throws(PortError) {}
+
     func markVerified(_ backup: String, within limit: Duration) async throws(PortError) {
         let timeout = Precondition(every: limit) { () throws(PortError) in throw PortError(.unavailable, "timed out") }
         try await timeout.hold { () async throws(PortError) in try await self.markVerified(backup) }

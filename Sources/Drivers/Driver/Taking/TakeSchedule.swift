@@ -25,6 +25,11 @@ struct TakeRecord: Hashable, Codable, Sendable {
     var readAt: Timestamp?
 }
 
+extension AgentDirectories {
+    /// Exists while a backup has stopped services.
+    package func stoppedServices(of backup: BackupName) -> String { "\(restores)/\(backup).stopped" }
+}
+
 /// Changes whenever other data goes into production: with a move, a switch or an undo.
 struct DataGeneration: Hashable, Codable, Sendable {
     var epoch: UInt64
@@ -46,6 +51,7 @@ package struct TakeSchedule: Sendable {
     /// Whether `backup take --if-due` has work: a backup, or the rest of an attempt that has failed.
     package func isDue(at now: Timestamp) -> Bool {
         guard definition.every != nil, let generation = try? generation() else { return false }
+        if TextFile.read(directories.stoppedServices(of: name)) != nil { return true }
         let record: TakeRecord = records.take
         guard let retry = record.retryAt else { return needsBackup(record, of: generation, at: now) }
         guard record.attempted == generation else { return true }

@@ -50,6 +50,7 @@ package struct TakeWorkflow: Sendable {
         record.attempts += 1
         try records.store(record)
         do throws(PortError) {
+            try await taker.resumeProduction(context)
             if try await taker.isStandby() {
                 (record.attempts, record.failure) = (0, nil)
             } else {
