@@ -223,13 +223,20 @@ let drivers: [Target] = [
         ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports"],
         small
     ),
+    // Whole applications of Docker Compose.
+    library(
+        "Drivers/ComposeDriver",
+        ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports", "SQLite"],
+        small
+    ),
     // Backups of any other store, behind an operator's program.
     library("Drivers/CommandDriver", ["AgentFile", "Domain", "Driver", "Host", "Ports"], small),
     // Chooses the driver for a database or a set of backups.
     library(
         "Drivers/DriverFactory",
         [
-            "AgentFile", "CloudNativePGDriver", "CommandDriver", "Domain", "Driver", "FileDriver", "HTTP",
+            "AgentFile", "CloudNativePGDriver", "CommandDriver", "ComposeDriver", "Domain", "Driver", "FileDriver",
+            "HTTP",
             "MySQLDriver", "PostgresDriver", "RDSDriver",
         ],
         small
@@ -284,7 +291,8 @@ let node: [Target] = [
     library(
         "Node/AgentCommands",
         [
-            "AgentFile", "AgentProtocol", "AgentState", "Checks", "CommandSyntax", "ConfigurationFile", "Domain",
+            "AgentFile", "AgentProtocol", "AgentState", "Checks", "CommandSyntax", "ComposeDriver", "ConfigurationFile",
+            "Domain",
             "Driver",
             "DriverFactory", "Evidence", "Fences", "FileDriver", "Hooks", "Host", "LineTransport", "ParameterDriver",
             "Ports",
@@ -476,6 +484,7 @@ let unitSuites: [Target] = [
         ["LineTransport", "NetworkFixtures", "TransportFixtures", nioEmbedded],
         exclude: ["python_agent.py"]
     ),
+    suite("Drivers/ComposeDriverTests", ["ComposeDriver", "TestSupport"]),
     suite("Drivers/DriverTests", ["Driver", "TestSupport"]),
     suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures", "NetworkFixtures"]),
     suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),

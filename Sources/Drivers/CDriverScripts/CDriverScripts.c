@@ -8,6 +8,15 @@ const char *const script_abandon_timelines = (const char[]){
 const char *const script_clean_replica = (const char[]){
 #embed "Files/clean-replica.sh" suffix(, 0)
 };
+const char *const script_compose_mysql = (const char[]){
+#embed "Files/compose-mysql.sh" suffix(, 0)
+};
+const char *const script_compose_postgres = (const char[]){
+#embed "Files/compose-postgres.sh" suffix(, 0)
+};
+const char *const script_compose_resume = (const char[]){
+#embed "Files/compose-resume.sh" suffix(, 0)
+};
 const char *const script_copy_old_data = (const char[]){
 #embed "Files/copy-old-data.sh" suffix(, 0)
 };

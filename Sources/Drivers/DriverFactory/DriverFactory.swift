@@ -1,6 +1,7 @@
 import AgentFile
 import CloudNativePGDriver
 import CommandDriver
+import ComposeDriver
 import Domain
 import Driver
 import FileDriver
@@ -43,6 +44,7 @@ extension BackupDefinition {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         if let driver = FileBackups(self, named: name, protecting: paths, environment: environment) { return driver }
         if let driver = MySQLBackups(self, named: name, protecting: paths, environment: environment) { return driver }
+        if let driver = ComposeBackups(self, named: name, protecting: paths, environment: environment) { return driver }
         if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }
         let replaced: ConfiguredDatabase? = restore?.replaces.flatMap { name in

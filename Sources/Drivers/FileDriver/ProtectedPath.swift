@@ -4,15 +4,17 @@ import Ports
 
 /// A file or directory that Holdfast needs during and after a switch, which therefore must not replace it.
 package struct ProtectedPath: Sendable {
-    private let path: String
+    package let path: String
     package let purpose: String
     private let remedy: String
+    /// Whether it is a standalone plan or its commands file, which a recovery on an empty host needs.
+    package let isPlanFile: Bool
     /// Set for the directory of a set of backups. Two sets may share one, but neither may contain the other.
     private(set) var production: Directory?
 
     /// `path` is absolute. `purpose` is a setting or a noun.
-    package init(_ path: String, _ purpose: String, remedy: String = "move it elsewhere") {
-        (self.path, self.purpose, self.remedy) = (path, purpose, remedy)
+    package init(_ path: String, _ purpose: String, remedy: String = "move it elsewhere", isPlanFile: Bool = false) {
+        (self.path, self.purpose, self.remedy, self.isPlanFile) = (path, purpose, remedy, isPlanFile)
     }
 
     package init(production path: String, _ setting: String) {

@@ -27,6 +27,8 @@ package struct BackupDefinition: Sendable, Codable {
     package var restore: RestoreDefinition?
     /// Set if `directory` or `restic` has dumps of MariaDB or MySQL.
     package var mysql: MySQLDefinition?
+    /// Set if `restic` has a whole Docker Compose application.
+    package var compose: ComposeDefinition?
     /// Patterns of the tables or directories that a restored copy may lack (glob(7)).
     package var ignore: [String]?
     /// Set if Holdfast takes these backups itself.
@@ -38,7 +40,9 @@ package struct BackupDefinition: Sendable, Codable {
 extension BackupDefinition {
     /// The steps that these settings allow.
     package var actions: [BackupAction] {
-        guard rds != nil || files != nil || command != nil || restore != nil || mysql != nil else { return [.test] }
+        guard rds != nil || files != nil || command != nil || restore != nil || mysql != nil || compose != nil else {
+            return [.test]
+        }
         let switches: Bool = restore.map { $0.replaces != nil } ?? command?.switches ?? true
         return switches ? BackupAction.allCases : [.test, .restore, .discard]
     }
@@ -63,6 +67,12 @@ extension BackupDefinition {
                 throw PortError(.rejected, "\(key).mysql needs directory or restic, without log, member and restore")
             }
             try mysql.validate(at: "\(key).mysql")
+        }
+        if let compose {
+            guard restic != nil, mysql == nil, restore == nil else {
+                throw PortError(.rejected, "\(key).compose needs restic, without mysql and restore")
+            }
+            try compose.validate(at: "\(key).compose")
         }
         if pgbackrest != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
@@ -105,7 +115,7 @@ extension BackupDefinition {
         if restic != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): Holdfast finds its own dumps in restic; remove names and log")
         }
-        if restic != nil, mysql == nil, restore?.database == nil {
+        if restic != nil, compose == nil, mysql == nil, restore?.database == nil {
             throw PortError(.rejected, "\(key).restore.database is missing: name the database in the dumps")
         }
         if take == nil, pgbackrest?.copies?.isEmpty == false {
@@ -115,7 +125,7 @@ extension BackupDefinition {
         guard restic != nil || files?.restic != nil || pgbackrest != nil else {
             throw PortError(.rejected, "\(key).take works only with restic, files.restic or pgbackrest")
         }
-        if take.every != nil, files == nil, mysql == nil, restore?.replaces == nil {
+        if take.every != nil, files == nil, compose == nil, mysql == nil, restore?.replaces == nil {
             throw PortError(.rejected, "\(key).restore.replaces is missing: name the entry under databases to back up")
         }
         if let data = files?.path.path.pathSegments,

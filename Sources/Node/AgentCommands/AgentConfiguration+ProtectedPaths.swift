@@ -9,7 +9,10 @@ extension AgentConfiguration {
     /// The state, the configuration, credentials, backups and databases: what no switch of a directory may replace.
     /// Hooks, parameters and replicated directories belong to the application, and may be restored with it.
     package func protectedPaths(in path: String) -> [ProtectedPath] {
-        guard shared.own.backups?.values.contains(where: { $0.files != nil || $0.mysql != nil }) == true else {
+        guard
+            shared.own.backups?.values.contains(where: { $0.files != nil || $0.mysql != nil || $0.compose != nil })
+                == true
+        else {
             return []
         }
         let standalone: StandaloneFiles? = FileManager.default.contents(atPath: StandaloneFiles.path(beside: path))
@@ -52,8 +55,13 @@ package struct StandaloneFiles: Codable {
 
     fileprivate var protectedPaths: [ProtectedPath] {
         [
-            ProtectedPath(plan, "the plan", remedy: "move it elsewhere with its commands file and .holdfast"),
-            ProtectedPath(commands, "the commands file"),
+            ProtectedPath(
+                plan,
+                "the plan",
+                remedy: "move it elsewhere with its commands file and .holdfast",
+                isPlanFile: true
+            ),
+            ProtectedPath(commands, "the commands file", isPlanFile: true),
             ProtectedPath(state, "the journal", remedy: "move it elsewhere and pass --state-dir"),
         ]
     }
@@ -81,6 +89,7 @@ private struct PathSettings: Decodable {
 
     private static func isProtected(_ keys: [String]) -> Bool {
         guard let section = keys.first, let key = keys.last else { return false }
+        if section == "backups", keys.dropFirst(2).first == "compose" { return false }
         if section == "backups" || section == "databases" { return !exempt.contains(key) }
         return credentials.contains(key)
     }

@@ -1,0 +1,84 @@
+#!/bin/sh
+# compose-mysql FUNCTION [ARGUMENT...]: runs in a container of the application's own MariaDB or MySQL image.
+# Each line of a result begins with "=" and has tab-separated fields.
+set -eu
+PATH=$PATH:/usr/sbin
+unset MYSQL_HOST
+if command -v mariadbd >/dev/null; then
+    server=mariadbd client=mariadb dumper=mariadb-dump
+else
+    server=mysqld client=mysql dumper=mysqldump
+fi
+secret=${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-}}
+export MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-}}"
+[ -z "$secret" ] || MYSQL_PWD=$(cat "$secret")
+# Option files could make a dump incomplete, so the socket is looked up.
+MYSQL_UNIX_PORT=$(sed -n 's|.* \(/.*/\(mysqld\?\|mariadb\)\.sock\)$|\1|p' /proc/net/unix | head -n 1)
+export MYSQL_UNIX_PORT
+own="table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
+
+connect() {
+    program=$1
+    shift
+    $program --no-defaults --user=root --default-character-set=utf8mb4 --max-allowed-packet=1G "$@"
+}
+
+sql() { connect $client --binary-mode --batch --skip-column-names --comments --connect-timeout=10 "$@"; }
+obstacle() { echo "SELECT '=', 'obstacle', '$1' FROM DUAL WHERE $2;"; }
+
+# Prints the arguments for `load`, and whatever a dump would not bring back.
+probe() {
+    command -v $dumper >/dev/null || printf '=\tobstacle\tthe image has no %s\n' $dumper
+    sql <<END
+SELECT '=', 'settings', CONCAT('--lower-case-table-names=', @@lower_case_table_names), CONCAT('--innodb-page-size=', @@innodb_page_size),
+    CONCAT('--innodb-data-file-path=', @@innodb_data_file_path), CONCAT('--innodb-strict-mode=', @@innodb_strict_mode + 0);
+$(obstacle 'it is older than MariaDB 10.5 or MySQL 8' "'$server' = 'mysqld' AND @@version NOT RLIKE '^[89][.]'")
+$(obstacle 'sql_select_limit would truncate a dump' '@@GLOBAL.sql_select_limit < ~0')
+$(obstacle 'it has files outside its data directory' \
+        "CONCAT_WS('', @@innodb_data_home_dir, @@innodb_log_group_home_dir, @@innodb_undo_directory) NOT RLIKE '^([.]/)*\$'")
+$(obstacle 'a dump would round its FLOAT columns' \
+        "EXISTS (SELECT 1 FROM information_schema.columns WHERE $own AND data_type = 'float' AND numeric_scale IS NULL)")
+$(obstacle 'not all of its tables are plain InnoDB' "EXISTS (SELECT 1 FROM information_schema.tables WHERE $own
+        AND (table_type NOT IN ('BASE TABLE', 'VIEW') OR engine <> 'InnoDB' OR create_options RLIKE 'ENCRYPT|DIRECTORY'))")
+$(obstacle 'it loads plugins' 'EXISTS (SELECT 1 FROM mysql.plugin)')
+END
+}
+
+dump() {
+    [ $server = mariadbd ] || set -- --set-gtid-purged=OFF
+    connect $dumper --all-databases --routines --events --triggers --hex-blob --single-transaction --skip-add-locks "$@"
+}
+
+# Prints each table with its rows, up to a limit.
+count() {
+    queries=$(sql --raw --execute "SELECT CONCAT('SELECT ''='', ', QUOTE(CONCAT(table_schema, '.', table_name)),
+        ', count(*) FROM (SELECT 1 FROM \`', REPLACE(table_schema, '\`', '\`\`'), '\`.\`', REPLACE(table_name, '\`', '\`\`'),
+        '\` LIMIT 10000) r;') FROM information_schema.tables WHERE $own AND table_type = 'BASE TABLE' ORDER BY 1 LIMIT 5000")
+    printf '%s\n' "SET sql_mode = '', lock_wait_timeout = 5;" "$queries" | sql
+}
+
+# load DIRECTORY SERVER-OPTION...: creates a server from the dump on standard input, and counts its rows.
+load() {
+    data=$1 MYSQL_PWD='' MYSQL_UNIX_PORT=/tmp/load.sock
+    shift
+    set -- --no-defaults --datadir="$data" "$@"
+    [ "$(id -u)" != 0 ] || set -- "$@" --user=root
+    if [ $server = mariadbd ]; then
+        mariadb-install-db "$@" --auth-root-authentication-method=normal --skip-test-db --skip-name-resolve
+    else
+        mysqld "$@" --initialize-insecure
+    fi >/tmp/log 2>&1 </dev/null || { cat /tmp/log; exit 1; }
+    $server "$@" --socket=$MYSQL_UNIX_PORT --pid-file=/tmp/load.pid --skip-networking --skip-log-bin --event-scheduler=OFF \
+        --loose-mysqlx=OFF --secure-file-priv=/tmp --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=0 >/tmp/log 2>&1 &
+    until sql --execute 'DO 0' 2>/dev/null </dev/null; do
+        kill -0 $! || { cat /tmp/log; exit 1; }
+        sleep 0.2
+    done
+    # The client would print a failed statement, with its data. The dump's accounts take effect at the next start.
+    sql >/dev/null 2>/tmp/errors || { grep '^ERROR' /tmp/errors; exit 1; }
+    count
+    kill $!
+    wait $!
+}
+
+"$@"

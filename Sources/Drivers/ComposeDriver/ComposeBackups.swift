@@ -1,0 +1,133 @@
+import AgentFile
+import Domain
+import Driver
+import FileDriver
+import Host
+import Ports
+
+/// Backups of a whole Docker Compose application: its files, volumes, databases and images.
+package struct ComposeBackups: BackupDriver {
+    package let taker: (any BackupTaker)?
+    private let site: ComposeSite
+    private let restic: Restic
+    private let environment: [String: String]
+
+    package var name: BackupName { site.name }
+
+    /// `nil` if the definition has no `compose`.
+    package init?(
+        _ definition: BackupDefinition,
+        named name: BackupName,
+        protecting paths: [ProtectedPath],
+        environment: [String: String]
+    ) {
+        guard let compose = definition.compose, let restic = definition.restic.map(Restic.init) else { return nil }
+        let site = ComposeSite(
+            name: name,
+            definition: compose,
+            docker: Docker(environment: environment),
+            protected: paths
+        )
+        taker = definition.take.map { ResticTaker($0, named: name, of: ComposeSource(site: site), into: restic) }
+        (self.site, self.restic, self.environment) = (site, restic, environment)
+    }
+
+    // MARK: Facts
+
+    package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        let backups: [ResticBackup] = try await restic.backups(of: name, within: request.limit)
+        let points: [RecoveryPoint] = backups.filter { $0[StoredBackup.projectKey] != nil }.compactMap(\.point)
+        return BackupListing(points.map { BackupFacts($0, condition: .intact) })
+    }
+
+    /// A listed backup is complete, and the taker checks the repository.
+    package func inspect(_ backup: BackupFacts, checksRepository _: Bool) -> BackupFacts { backup }
+
+    package func restoreDefect() async -> String? {
+        let programs: [String] =
+            ["docker", "nsenter", "flock"] + (site.definition.checks?.isEmpty == false ? ["curl"] : [])
+        var defect: String? =
+            restic.defect(in: environment) ?? programs.lazy.compactMap { Command([$0]).defect(in: environment) }.first
+        do throws(PortError) {
+            _ = try await site.docker.engine()
+            try await site.docker.run(["compose", "version"], within: .seconds(30))
+        } catch {
+            defect = defect ?? error.message
+        }
+        return defect.map { "\(site.setting): \($0)" }
+    }
+
+    package func profileProduction() async throws(PortError) -> DataProfile? {
+        guard try await LiveProject(site.definition, site.docker).containers.contains(where: \.isRunning) else {
+            return nil
+        }
+        return try await Discovery(of: site).profile()
+    }
+
+    package func profile(of _: RestoredCopy, _ context: StepContext) throws(PortError) -> DataProfile? {
+        try copy(context).record().profile
+    }
+
+    // MARK: Restores
+
+    package func restore(_ request: RestoreRequest, _ context: StepContext) async throws(PortError) -> RestoredCopy {
+        guard
+            let backup = try await restic.backups(of: name, within: Docker.patience).first(where: {
+                $0.name == request.backup.name
+            })
+        else { throw PortError(.rejected, "\(request.backup.name) is no longer in \(restic)") }
+        try await copy(context).discard(isKnown: false)
+        let record: ApplicationCopy.Record
+        do throws(PortError) {
+            record = try await copy(context).restore(StoredBackup(restic: restic, backup: backup))
+        } catch {
+            throw error.blamingBackup(inDrill: context.isTest)
+        }
+        var warnings: [String] = record.manifest.warnings
+        let untested: [String] = IsolatedModel(record.manifest, untested: site.definition.untested ?? []).untested
+        if !untested.isEmpty { warnings.insert("not tested: \(untested.joined(separator: ", "))", at: 0) }
+        if request.queries.isEmpty, site.definition.checks?.contains(where: { $0.contains != nil }) != true {
+            warnings.append("nothing has read its data: add a page with contains to \(site.setting).checks")
+        }
+        var restored = RestoredCopy(
+            connection: record.staging.areas.map { "\($0)/\(Staging.Tree.copy)" }.joined(separator: ", ")
+        )
+        restored.warnings = warnings
+        return restored
+    }
+
+    package func doubts(about _: RestoredCopy, _ request: RestoreRequest, _ context: StepContext) async -> [String] {
+        do throws(PortError) { try await ApplicationSwitch(to: copy(context)).preflight() } catch {
+            return ["the switch would fail: \(error.message)"]
+        }
+        do throws(PortError) {
+            try await IsolatedRun(copy: copy(context), record: copy(context).record()).verify(request)
+        } catch {
+            return ["the restored application fails in isolation: \(error.message)"]
+        }
+        return []
+    }
+
+    package func rehearseSwitch(to _: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
+        try await ApplicationSwitch(to: copy(context)).rehearse()
+        return true
+    }
+
+    package func switchOver(to restored: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String:
+        String]
+    {
+        var exchange: ApplicationSwitch = try ApplicationSwitch(to: copy(context))
+        return try await exchange.switchOver(isLenient: restored.hasAcceptedDoubts == true)
+    }
+
+    package func undoSwitch(to _: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+        var exchange: ApplicationSwitch = try ApplicationSwitch(to: copy(context))
+        return try await exchange.undo()
+    }
+
+    package func discard(_ restored: RestoredCopy?, _ context: StepContext) async throws(PortError) {
+        try await copy(context).discard(isKnown: restored != nil)
+    }
+
+    private func copy(_ context: StepContext) -> ApplicationCopy { ApplicationCopy(site: site, context: context) }
+}

@@ -1,0 +1,49 @@
+import Domain
+import Driver
+import FileDriver
+import Host
+import Ports
+
+extension Manifest {
+    /// Counts the files of each store at its `place`. `tables` has the rows of each dumped database, by service.
+    func profile(tables: [String: [[String]]], at place: (Directory) -> Directory) async throws(PortError)
+        -> DataProfile
+    {
+        var profile = DataProfile(at: SystemTime().wall, counting: "rows or files", [:])
+        for (service, rows) in tables {
+            for row in rows where row.count == 2 {
+                profile.items["\(service):\(row[0])"] = DataProfile.Item(count: UInt64(row[1]))
+            }
+        }
+        let skipped: [String] = (omitted + dumps.map(\.data)).flatMap {
+            ["-o", "-path", place($0).path.escapedForGlob]
+        }
+        for store in savedStores where store.isDirectory && !dumps.contains(where: { store.path == $0.data }) {
+            let search: [String] = [place(store.path).path, "(", "-name", Staging.name] + skipped + [")"]
+            let script: String = #"find "$@" -prune -o -type f -printf . 2>/dev/null | head -c \#(Self.maxCounted)"#
+            let tool = BackupTool(Command(["sh", "-c", script, "find"] + search), named: "find", within: .seconds(100))
+            profile.items[store.label] = DataProfile.Item(
+                count: UInt64(try await tool.output(atMost: Self.maxCounted).count)
+            )
+        }
+        return profile
+    }
+
+    /// As for the rows of a table.
+    private static let maxCounted: Int = 10_000
+}
+
+extension Discovery {
+    func profile() async throws(PortError) -> DataProfile {
+        var tables: [String: [[String]]] = [:]
+        for dump in manifest.dumps {
+            tables[dump.service] = try await dump.engine.ask(["count"], in: container(of: dump), project.docker)
+        }
+        return try await manifest.profile(tables: tables) { $0 }
+    }
+
+    func container(of dump: Dump) throws(PortError) -> Container {
+        if let container = project.containers(of: dump.service).first(where: \.isRunning) { return container }
+        throw PortError(.unavailable, "\(dump.service) is not running")
+    }
+}

@@ -1,0 +1,242 @@
+import AgentFile
+import Domain
+import Driver
+import FileDriver
+import Host
+import Ports
+
+/// Decides what a backup contains, and how each store is saved. It runs for every backup, so a new mount is included.
+struct Discovery: Sendable {
+    let project: LiveProject
+    private(set) var manifest: Manifest
+    private let site: ComposeSite
+    private let engine: Docker.Engine
+    private var deployment: Deployment { manifest.deployment }
+
+    init(of site: ComposeSite) async throws(PortError) {
+        self.site = site
+        engine = try await site.docker.engine()
+        project = try await LiveProject(site.definition, site.docker)
+        guard project.containers.contains(where: { $0.isRunning && !$0.isOneOff }) else {
+            throw PortError(
+                .rejected,
+                "no container of a project in \(project.directory) is running; run docker compose up --detach there"
+            )
+        }
+        let model: JSON = try await project.model()
+        manifest = Manifest(architecture: engine.architecture, deployment: try await project.deployment(model))
+        try findStores(environmentFiles: await project.serviceEnvironmentFiles())
+        try requireCoverage(of: model)
+        groupByFileSystem()
+        for service in deployment.services { try await chooseMethod(for: service) }
+        for file in site.protected where file.isPlanFile { manifest.planFiles[file.path] = TextFile.read(file.path) }
+        manifest.warnings = deployment.externalData.map { "not covered: \($0)" }
+        for container in project.containers where container.isRunning && container.isOneOff {
+            manifest.warnings.append("\(container.name) was not stopped, so the backup may be inconsistent")
+        }
+        if !site.definition.stopsServices {
+            manifest.warnings.append("no service was stopped, so the backup may be inconsistent")
+        }
+    }
+
+    private mutating func findStores(environmentFiles: [String]) throws(PortError) {
+        let excluded: [Directory] = site.excludedPaths(in: deployment)
+        guard !deployment.directory.isWithin(excluded + site.ownPaths) else {
+            throw PortError(
+                .rejected,
+                "the project directory cannot be excluded, or be one of Holdfast's own; exclude paths below it"
+            )
+        }
+        for service in deployment.services {
+            for mount in service.mounts where manifest.store(of: mount) == nil {
+                let label: String = deployment.label(of: mount, in: service)
+                var store = Manifest.Store(label: label, path: mount.source, isDirectory: !mount.source.isFile)
+                store.omission = mount.source.isWithin(excluded) ? .excluded : try omission(of: mount, label)
+                manifest.stores.append(store)
+            }
+        }
+        for file in deployment.files + deployment.environmentFiles + environmentFiles + [".env"] {
+            let path = Directory(resolving: file.hasPrefix("/") ? file : "\(deployment.directory)/\(file)")
+            guard path.isFile, !path.isWithin(excluded + site.ownPaths),
+                !manifest.stores.contains(where: { $0.path == path })
+            else { continue }
+            manifest.stores.append(Manifest.Store(label: deployment.label(of: path), path: path, isDirectory: false))
+        }
+        let saved: [Directory] = manifest.savedStores.map(\.path) + [deployment.directory]
+        let others: [Directory] = manifest.stores.filter { $0.omission != nil }.map(\.path)
+        // A service that mounts / must not exclude everything.
+        manifest.omitted = (excluded + site.ownPaths + others).filter { !saved.contains(where: $0.contains) }.outermost
+    }
+
+    private func omission(of mount: Deployment.Mount, _ label: String) throws(PortError) -> Manifest.Store.Omission? {
+        let path: Directory = mount.source
+        if let volume = mount.volume.flatMap({ deployment.volumes[$0] }), !volume.isBind {
+            if volume.options["type"] == "tmpfs" { return .temporary }
+            guard volume.driver == "local", volume.options["type"] == nil else {
+                let kind: String = volume.options["type"] ?? "the plugin \(volume.driver)"
+                throw PortError(
+                    .rejected,
+                    "the volume \(label) uses \(kind), and only local volumes are supported; exclude it"
+                )
+            }
+        } else if path.isOfHost || mount.link?.isOfHost == true || path.contains(engine.root.appending("containers"))
+            || path == engine.root.appending("volumes")
+        {
+            return path.isFile || path.isWithin(Directory.staticHostData) ? .hostFile : .hostAccess
+        }
+        if path.isWithin(site.ownPaths) { return .holdfast }
+        guard path.exists else {
+            throw PortError(.rejected, "\(path), the source of \(label), is missing; restore or exclude it")
+        }
+        return path.isDirectory || path.isFile ? nil : .hostAccess
+    }
+
+    /// Refuses a project of which data or services would silently be left out.
+    private func requireCoverage(of model: JSON) throws(PortError) {
+        let declared: [String: JSON] = model.entries("services")
+        for container in project.containers
+        where container.isRunning && !container.isOneOff && declared[container.service] == nil {
+            throw PortError(
+                .rejected,
+                "the container \(container.name) is not in \(deployment.files.excerpt(separator: ", ")); add its service, or remove it"
+            )
+        }
+        for (name, service) in declared.sorted(by: { $0.key < $1.key }) {
+            let own: [Container] = project.containers(of: name)
+            if own.isEmpty, service["profiles"] == nil, (service["scale"] ?? service[["deploy", "replicas"]]) != 0 {
+                throw PortError(
+                    .rejected,
+                    "the service \(name) has no container; start it, or give it a profile if it is not in use"
+                )
+            }
+            for mount in own.flatMap({ $0.json.items("Mounts") }) {
+                let label: String = "\(name):\(mount.text("Destination"))"
+                guard let volume = deployment.volumes[mount.text("Name")], volume.path.hasContent,
+                    !manifest.stores.contains(where: { $0.path == volume.path }),
+                    site.definition.exclude?.contains(label) != true
+                else { continue }
+                throw PortError(
+                    .rejected,
+                    "each replica has its own volume at \(label), which is not supported; exclude it"
+                )
+            }
+        }
+        for kind in ["secrets", "configs"] {
+            guard let name = model.entries(kind).filter({ $0.value["environment"] != nil }).keys.min() else { continue }
+            throw PortError(
+                .rejected,
+                "\(kind).\(name) comes from a variable, which Compose does not reveal; use file instead"
+            )
+        }
+        for name in (site.definition.coldCopy ?? []) + (site.definition.untested ?? []) where declared[name] == nil {
+            throw PortError(
+                .rejected,
+                "\(site.setting): there is no service \(name); \(name.remedy(among: declared.keys.sorted()))"
+            )
+        }
+    }
+
+    /// A restore stages each path on its own file system.
+    private mutating func groupByFileSystem() {
+        let outer: [Directory] = (manifest.savedStores.map(\.path) + [deployment.directory]).outermost
+        let mounted: [Directory] = outer.flatMap(\.mountsBelow).map { Directory(path: $0) }.filter {
+            $0.isDirectory && !$0.isWithin(manifest.omitted + [engine.root]) && !$0.path.contains("/\(Staging.name)/")
+        }
+        let groups: [String: [Directory]] = Dictionary(grouping: outer + mounted, by: \.fileSystem)
+        manifest.snapshots = groups.sorted { $0.key < $1.key }.map { Manifest.Snapshot(paths: $0.value) }
+    }
+
+    /// A copy of a stopped server is always exact, so it is used wherever a dump may not be.
+    private mutating func chooseMethod(for service: Deployment.Service) async throws(PortError) {
+        guard let container = project.containers(of: service.name).first(where: \.isRunning),
+            let process = container.mainProcess, let kind = Dump.Engine(program: process.program)
+        else { return }
+        let inner = Directory(path: process.directory)
+        guard let mount = service.mounts.last(where: { Directory(path: $0.target).contains(inner) }) else {
+            throw PortError(
+                .rejected,
+                "\(service.name) keeps its database in \(inner), which is not on a volume; move it to one"
+            )
+        }
+        let top: Directory = mount.source.appending(service.declaration(of: mount)?.text("volume", "subpath") ?? "")
+        let data: Directory = inner.moving(Directory(path: mount.target), to: top)
+        guard !data.isWithin(manifest.omitted) else { return }
+        var obstacle: String? = site.definition.coldCopy?.contains(service.name) == true ? "cold_copy names it" : nil
+        if service.mounts.contains(where: { $0.target != mount.target && inner.contains(Directory(path: $0.target)) }) {
+            obstacle = "it has mounts inside its data directory"
+        }
+        if obstacle == nil {
+            let rows: [[String]] = (try? await kind.ask(["probe", inner.path], in: container, site.docker)) ?? []
+            obstacle = rows.first { $0[0] == "obstacle" }?.last
+            if obstacle == nil, let settings = rows.first(where: { $0[0] == "settings" })?.dropFirst() {
+                return manifest.dumps.append(
+                    Dump(service: service.name, engine: kind, data: data, settings: Array(settings))
+                )
+            }
+        }
+        let reason: String = obstacle ?? "its variables do not allow a login as the superuser"
+        guard site.definition.stopsServices else {
+            throw PortError(
+                .rejected,
+                "\(service.name) must be stopped for a backup, because \(reason); remove \(site.setting).stop"
+            )
+        }
+        manifest.coldCopies[service.name] = reason
+    }
+}
+
+extension Directory {
+    /// Whether it belongs to the operating system, so that a restore must not replace it.
+    fileprivate var isOfHost: Bool {
+        if Directory(path: "/run/media").contains(self) { return false }
+        return isWithin(Self.hostInterfaces + Self.staticHostData) || Self.hostDirectories.contains(path)
+    }
+
+    fileprivate static let staticHostData: [Directory] = [
+        "/etc/localtime", "/etc/timezone", "/etc/passwd", "/etc/group", "/etc/shadow", "/etc/hosts", "/etc/hostname",
+        "/etc/resolv.conf", "/etc/machine-id", "/etc/os-release", "/etc/ssl/certs/ca-certificates.crt",
+        "/etc/pki/ca-trust",
+        "/usr/share/zoneinfo", "/usr/share/fonts", "/usr/share/ca-certificates",
+    ].map { Directory(path: $0) }
+
+    private static let hostInterfaces: [Directory] = [
+        "/proc", "/sys", "/dev", "/run", "/var/run", "/boot", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/lib64",
+        "/var/log/journal",
+        "/var/log/syslog", "/var/log/auth.log", "/etc/ssh", "/root/.ssh", "/tmp/.X11-unix",
+    ].map { Directory(path: $0) }
+
+    /// An application may have its own directory below these.
+    private static let hostDirectories: Set<String> = [
+        "/", "/etc", "/etc/ssl", "/etc/ssl/certs", "/usr", "/var", "/var/lib", "/var/log", "/tmp", "/var/tmp", "/root",
+    ]
+}
+
+extension Deployment {
+    /// The variables that seem to name a database or a bucket outside the project.
+    var externalData: [String] {
+        let own: [String] = services.flatMap(\.hostNames) + ["localhost", "127.0.0.1"]
+        return services.flatMap { service in
+            service.model.entries("environment").filter { key, json in
+                let value: String = json.string ?? ""
+                if key.uppercased().contains("BUCKET") { return !value.isEmpty }
+                var host: Substring? = value.firstMatch(
+                    of: #/(?:postgres|mysql|mariadb|mongodb)[\w+]*://(?:.*@)?([\w.-]+)/#
+                )?.1
+                if key.uppercased().contains(
+                    #/(DB|DATABASE|POSTGRES(QL)?|PG|MYSQL|MONGO)_*(CONNECTION_*)?HOST(NAME)?$/#
+                ) {
+                    host = value.prefixMatch(of: #/[\w.-]+/#)?.0
+                }
+                return host.map { !own.contains(String($0)) } ?? false
+            }.keys.sorted().map { "the data that \($0) of \(service.name) names" }
+        }
+    }
+}
+
+extension Deployment.Service {
+    /// The names by which other services may reach it.
+    var hostNames: [String] {
+        let aliases: [String] = model.entries("networks").values.flatMap { $0.strings("aliases") }
+        return Set([name, model.text("container_name"), model.text("hostname")] + aliases).subtracting([""]).sorted()
+    }
+}

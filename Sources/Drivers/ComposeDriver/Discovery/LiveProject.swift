@@ -1,0 +1,154 @@
+import AgentFile
+import Domain
+import Driver
+import FileDriver
+import Ports
+
+/// The containers of a project, and what Compose and the engine say about them. It never parses a Compose file.
+struct LiveProject: Sendable {
+    let docker: Docker
+    let directory: Directory
+    /// Including those of `docker compose run`.
+    let containers: [Container]
+
+    init(_ definition: ComposeDefinition, _ docker: Docker) async throws(PortError) {
+        let directory = Directory(resolving: definition.directory.path)
+        (self.docker, self.directory) = (docker, directory)
+        containers = try await docker.containers(labelled: Container.directoryLabel).filter {
+            $0.directory == directory && $0.project == definition.project ?? $0.project
+        }
+        let names: [String] = containers.map(\.project).unique
+        guard names.count < 2 else {
+            throw PortError(
+                .rejected,
+                "\(directory) has the projects \(names.joined(separator: " and ")); choose one with compose.project"
+            )
+        }
+    }
+
+    func containers(of service: String) -> [Container] { containers.filter { $0.service == service && !$0.isOneOff } }
+
+    /// Compose's resolved model of the files from which the containers were created.
+    func model(_ options: [String] = []) async throws(PortError) -> JSON {
+        var arguments: [String] = ["compose", "--project-directory=\(directory)", "--project-name=\(name)"]
+        arguments += files.map { "--file=\($0)" } + environmentFiles.map { "--env-file=\($0)" }
+        func ask(_ profiles: [String]) async throws(PortError) -> String {
+            try await docker.run(
+                arguments + profiles + ["config", "--format=json"] + options,
+                variables: ["PWD=\(directory)"]
+            )
+        }
+        let text: String
+        // A profile that is not in use may lack its env_file.
+        do throws(PortError) { text = try await ask(["--profile=*"]) } catch {
+            do throws(PortError) { text = try await ask([]) } catch {
+                throw PortError(
+                    .rejected,
+                    "\(error.message); the project must be valid without the variables of a shell, so put those in .env"
+                )
+            }
+        }
+        return try JSON(printed: text.replacing("$$", with: "$"))
+    }
+
+    /// The resolved model has only the contents of each `env_file`.
+    func serviceEnvironmentFiles() async -> [String] {
+        var unresolved: JSON? = try? await model(["--no-env-resolution"])
+        if unresolved == nil { unresolved = try? await model(["--no-interpolate"]) }
+        return (unresolved?.entries("services") ?? [:]).values.flatMap { $0.items("env_file") }.map {
+            $0.string ?? $0.text("path")
+        }
+    }
+
+    /// `paused` has the IDs of the containers that a backup has stopped.
+    func deployment(_ model: JSON, paused: String = "") async throws(PortError) -> Deployment {
+        var deployment = Deployment(name: name, directory: directory, model: model, services: [])
+        (deployment.files, deployment.environmentFiles) = (files, environmentFiles)
+        deployment.model.set("services", nil)
+        let used: [String] = containers.filter { !$0.isOneOff }.flatMap { $0.json.items("Mounts") }.compactMap {
+            $0["Name"]?.string
+        }
+        for volume in try await docker.inspect("volume", used.unique) {
+            deployment.volumes[volume.text("Name")] = Deployment.Volume(volume)
+        }
+        for (name, declared) in model.entries("services").sorted(by: { $0.key < $1.key }) {
+            let own: [Container] = containers(of: name)
+            guard let container = own.first(where: \.isRunning) ?? own.first else { continue }
+            var service = Deployment.Service(container, declared, volumes: deployment.volumes)
+            service.isIdle = service.isIdle && !paused.contains(container.id)
+            if own.count > 1, declared[["deploy", "replicas"]] == nil {
+                service.model.set("scale", .integer(own.count))
+            }
+            deployment.services.append(service)
+        }
+        return deployment
+    }
+
+    private var name: String { containers.first?.project ?? "" }
+    private var files: [String] { listed(Deployment.filesLabel, or: "com.docker.compose.project.config_files") }
+
+    private var environmentFiles: [String] {
+        listed(Deployment.environmentFilesLabel, or: "com.docker.compose.project.environment_file")
+    }
+
+    /// Compose recreates only what has changed, so the newest container knows the last command line.
+    private func listed(_ own: String, or standard: String) -> [String] {
+        guard
+            let newest = containers.filter({ !$0.isOneOff }).max(by: {
+                $0.json.text("Created") < $1.json.text("Created")
+            })
+        else { return [] }
+        let paths: [Substring] = newest.label(newest.label(Deployment.filesLabel).isEmpty ? standard : own).split(
+            separator: ","
+        )
+        return paths.map { $0.hasPrefix("/") ? String($0) : "\(directory)/\($0)" }
+    }
+}
+
+extension Deployment.Volume {
+    init(_ json: JSON) {
+        func make(at path: String) -> Self {
+            let (options, labels): ([String: JSON], [String: JSON]) = (json.entries("Options"), json.entries("Labels"))
+            return Self(
+                path: Directory(resolving: path),
+                driver: json.text("Driver"),
+                options: options.compactMapValues(\.string),
+                labels: labels.compactMapValues(\.string)
+            )
+        }
+        let plain: Self = make(at: json.text("Mountpoint"))
+        self = plain.isBind ? make(at: json.text("Options", "device")) : plain
+    }
+}
+
+extension Deployment.Service {
+    fileprivate init(_ container: Container, _ declared: JSON, volumes: [String: Deployment.Volume]) {
+        self.init(name: container.service, model: declared, image: container.json.text("Image"), mounts: [])
+        // They may have come from a shell, or the files may have changed since.
+        let variables: [String: String] = container.variables
+        for key in declared.entries("environment").keys { model.set("environment", key, variables[key].map(JSON.text)) }
+        for found in container.json.items("Mounts") where ["bind", "volume"].contains(found.text("Type")) {
+            let (written, volume): (Directory, String?) = (Directory(path: found.text("Source")), found["Name"]?.string)
+            let source: Directory = volume.flatMap { volumes[$0]?.path } ?? Directory(resolving: written.path)
+            var mount = Deployment.Mount(source: source, target: found.text("Destination"))
+            (mount.isReadOnly, mount.volume) = (found["RW"] == false, volume)
+            if volume == nil, written != source { mount.link = written }
+            mounts.append(mount)
+        }
+        mounts.sort { $0.target < $1.target }
+        // A service that has crashed must not be left out of drills.
+        let isEssential: Bool =
+            declared["profiles"] == nil && (container.exitCode != 0 || declared["ports"] != nil || restarts)
+        isIdle = !container.isRunning && !isEssential
+        isDatabase = container.mainProcess.flatMap { Dump.Engine(program: $0.program) } != nil
+        // The host's own listeners would count too.
+        if declared["network_mode"] == nil { listeningPorts = container.listeningPorts }
+    }
+
+    private var restarts: Bool { ["always", "unless-stopped"].contains(model.text("restart")) }
+
+    /// The entry of `volumes` for a mount.
+    func declaration(of mount: Deployment.Mount) -> JSON? {
+        model.items("volumes").first { Directory(path: $0.text("target")) == Directory(path: mount.target) }
+    }
+}

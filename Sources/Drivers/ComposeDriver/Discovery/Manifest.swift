@@ -1,0 +1,51 @@
+import Domain
+import FileDriver
+
+/// What one backup of an application contains. Backups store it as `application.json`: only add optional fields.
+struct Manifest: Codable, Sendable {
+    /// A mount or a configuration file.
+    struct Store: Codable, Sendable {
+        enum Omission: String, Codable, Sendable {
+            case excluded, holdfast, temporary
+            /// Such as /etc/localtime, without which a service still runs.
+            case hostFile
+            /// A socket, a device or a system directory.
+            case hostAccess
+        }
+
+        let label: String
+        let path: Directory
+        let isDirectory: Bool
+        var omission: Omission?
+    }
+
+    /// The paths on one file system.
+    struct Snapshot: Codable, Sendable {
+        let paths: [Directory]
+        var bytes: UInt64 = 0
+    }
+
+    var format: Int = Self.newestFormat
+    let architecture: String
+    var deployment: Deployment
+    var stores: [Store] = []
+    var snapshots: [Snapshot] = []
+    /// Neither backed up nor replaced.
+    var omitted: [Directory] = []
+    var dumps: [Dump] = []
+    /// Why a database is stopped and copied instead, by service.
+    var coldCopies: [String: String] = [:]
+    /// The text of a standalone plan and of its commands file, by path.
+    var planFiles: [String: String] = [:]
+    var warnings: [String] = []
+
+    var savedStores: [Store] { stores.filter { $0.omission == nil } }
+    var images: [String] { deployment.services.map(\.image).unique }
+
+    func store(of mount: Deployment.Mount) -> Store? { stores.first { $0.path == mount.source } }
+
+    static func fileName(ofImage id: String) -> String { "image-\(id.trimmingPrefix("sha256:").prefix(24)).tar" }
+
+    static let fileName: String = "application.json"
+    static let newestFormat: Int = 1
+}

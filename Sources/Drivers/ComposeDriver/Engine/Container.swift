@@ -1,0 +1,64 @@
+import Domain
+import FileDriver
+import FoundationEssentials
+import Host
+
+/// A container, as `docker inspect` and its own /proc show it.
+struct Container: Sendable {
+    let json: JSON
+
+    var id: String { json.text("Id") }
+    var name: String { String(json.text("Name").trimmingPrefix("/")) }
+    var project: String { label(Self.projectLabel) }
+    var service: String { label("com.docker.compose.service") }
+    var directory: Directory { Directory(resolving: label(Self.directoryLabel)) }
+    /// Started by `docker compose run`.
+    var isOneOff: Bool { label("com.docker.compose.oneoff") == "True" }
+    var status: String { json.text("State", "Status") }
+    /// Also while it is paused or restarting.
+    var isRunning: Bool { json[["State", "Running"]] == true }
+    var exitCode: Int { json[["State", "ExitCode"]]?.int ?? 0 }
+    var pid: Int { json[["State", "Pid"]]?.int ?? 0 }
+    var startedAt: String { json.text("State", "StartedAt") }
+
+    func label(_ key: String) -> String { json.text("Config", "Labels", key) }
+
+    var variables: [String: String] {
+        json.strings("Config", "Env").reduce(into: [:]) { variables, entry in
+            guard let sign = entry.utf8.firstIndex(of: UInt8(ascii: "=")) else { return }
+            variables[String(entry[..<sign])] = String(decoding: entry.utf8[sign...].dropFirst(), as: UTF8.self)
+        }
+    }
+
+    /// The exposed TCP ports that have a listener.
+    var listeningPorts: [Int] {
+        let rows: [[Substring]] = ["tcp", "tcp6"].flatMap { table in
+            (TextFile.read("/proc/\(pid)/net/\(table)") ?? "").split(separator: "\n").map { $0.split(separator: " ") }
+        }
+        let ports: Set<Int> = Set(
+            rows.filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
+        )
+        return ports.filter { json[["Config", "ExposedPorts", "\($0)/tcp"]] != nil }.sorted()
+    }
+
+    /// Its first process that is no init, with its working directory inside the container.
+    var mainProcess: (program: String, directory: String)? {
+        let table = Directory(path: "/proc/\(pid)/root/proc")
+        for process in ((try? table.entries()) ?? []).compactMap({ Int($0) }).sorted() {
+            guard let program = TextFile.read("\(table)/\(process)/comm")?.trimmed else { continue }
+            if ["docker-init", "tini", "dumb-init"].contains(program) { continue }
+            return (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(table)/\(process)/cwd")).map {
+                (program, $0)
+            }
+        }
+        return nil
+    }
+
+    /// Runs a program of this host in its network namespace.
+    func inNetwork(_ arguments: [String]) -> Command {
+        Command(["nsenter", "--net", "--target=\(pid)", "--"] + arguments)
+    }
+
+    static let projectLabel: String = "com.docker.compose.project"
+    static let directoryLabel: String = "com.docker.compose.project.working_dir"
+}

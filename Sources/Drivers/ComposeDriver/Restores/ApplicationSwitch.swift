@@ -1,0 +1,263 @@
+import Domain
+import Driver
+import FileDriver
+import Host
+import Ports
+
+/// Puts a copy into production, or the original back. No container exists while data moves, so that not even a reboot
+/// starts the application on half of it.
+struct ApplicationSwitch: Sendable {
+    private let copy: ApplicationCopy
+    private var record: ApplicationCopy.Record
+    private var site: ComposeSite { copy.site }
+    private var docker: Docker { copy.site.docker }
+
+    init(to copy: ApplicationCopy) throws(PortError) { (self.copy, record) = (copy, try copy.record()) }
+
+    /// Throws why a switch would fail, or would harm another application. It changes nothing.
+    func preflight() async throws(PortError) {
+        let (deployment, staging): (Deployment, Staging) = (record.manifest.deployment, record.staging)
+        if let obstacle = staging.obstacle { throw PortError(.rejected, obstacle) }
+        let replaced: [Directory] = staging.replaced.map(staging.production(of:))
+        try await site.requireNoConflict(with: deployment, replacing: replaced, except: staging.preserved)
+        for mount in deployment.services.flatMap(\.mounts) where record.manifest.store(of: mount)?.omission == nil {
+            guard let link = mount.link, link.hasContent, !link.parent.isWithin(replaced),
+                Directory(resolving: link.path) != staging.production(of: mount.source)
+            else { continue }
+            throw PortError(
+                .rejected,
+                "\(link) no longer leads to \(mount.source), as it did in the backup; move it away"
+            )
+        }
+        let present: [String] = try await docker.lines(["volume", "ls", "--quiet"]).filter {
+            deployment.volumes[$0] != nil
+        }
+        for json in try await docker.inspect("volume", present) {
+            guard let saved = deployment.volumes[json.text("Name")]?.path, saved.isWithin(staging.replaced),
+                Deployment.Volume(json).path != staging.production(of: saved)
+            else { continue }
+            throw PortError(
+                .rejected,
+                "the volume \(json.text("Name")) has moved since the backup; save its data, and remove it"
+            )
+        }
+        _ = try await docker.inspect("image", record.manifest.images)
+        try await project(deployment, images: [:], place: staging.production(of:)).compose(["config", "--quiet"])
+    }
+
+    /// Moves the copy to an empty host's place and back.
+    func rehearse() async throws(PortError) {
+        let staging: Staging = record.staging.rehearsal
+        try await staging.moveIn(from: .copy)
+        try await staging.completeProject()
+        try await staging.moveOut(to: .copy)
+    }
+
+    /// If `isLenient`, an application that does not work causes only a warning.
+    mutating func switchOver(isLenient: Bool) async throws(PortError) -> [String: String] {
+        let (deployment, staging): (Deployment, Staging) = (record.manifest.deployment, record.staging)
+        if record.before == nil {
+            try await copy.tearDown()
+            try await preflight()
+            try requireInactiveData()
+            record.before = try await current()
+            try copy.store(record)
+        }
+        try await createVolumes(of: deployment)
+        try await activate(.copy)
+        if record.before?.hadFiles == false { try await staging.completeProject() }
+        for mount in deployment.services.flatMap(\.mounts) where record.manifest.store(of: mount)?.omission == nil {
+            guard let link = mount.link, !link.exists else { continue }
+            try link.parent.createAll(like: Directory(path: "/"))
+            try await BackupTool.run("ln", "--symbolic", "--no-target-directory", "--", mount.source.path, link.path)
+        }
+        do throws(PortError) {
+            try await start(deployment, place: staging.production(of:)).awaitChecks(site.definition.checks ?? [])
+        } catch {
+            guard isLenient, copy.context.interruption == nil else { throw error }
+            return outputs(keeping: .original, "the copy is in production, but does not work: \(error.message)")
+        }
+        return outputs(keeping: .original)
+    }
+
+    /// The original may be what was broken, so the undo is complete even if that does not start.
+    mutating func undo() async throws(PortError) -> [String: String] {
+        guard let before = record.before else { return outputs(keeping: .copy) }
+        if let deployment = before.deployment { try await createVolumes(of: deployment) }
+        try await activate(.original)
+        guard let deployment = before.deployment else {
+            return outputs(
+                keeping: .copy,
+                "the original data is back; as before the switch, the project has no containers"
+            )
+        }
+        do throws(PortError) { _ = try await start(deployment) { $0 } } catch {
+            if let interruption = copy.context.interruption { throw interruption }
+            return outputs(
+                keeping: .copy,
+                "the original data is back, but the application does not work: \(error.message)"
+            )
+        }
+        return outputs(keeping: .copy)
+    }
+
+    private func outputs(keeping tree: Staging.Tree, _ summary: String? = nil) -> [String: String] {
+        let kept: [Directory] = record.staging.areas.map { $0.appending(tree.rawValue) }.filter(\.exists)
+        return ["kept": kept.map(\.path).joined(separator: ", "), "summary": summary].compactMapValues(\.self)
+    }
+
+    private func current() async throws(PortError) -> ApplicationCopy.Before {
+        let (live, restored): (LiveProject, Deployment) = (
+            try await LiveProject(site.definition, docker), record.manifest.deployment
+        )
+        let hadFiles: Bool = restored.files.allSatisfy { Directory(path: $0).exists }
+        guard !live.containers.isEmpty else { return ApplicationCopy.Before(deployment: nil, hadFiles: hadFiles) }
+        // The Compose file may be what was lost.
+        var fallback: JSON = restored.model
+        for service in restored.services { fallback.set("services", service.name, service.model) }
+        let paused: String = ServicePause(site, in: copy.context.directories).stopped
+        let deployment: Deployment = try await live.deployment((try? await live.model()) ?? fallback, paused: paused)
+        return ApplicationCopy.Before(deployment: deployment, hadFiles: hadFiles)
+    }
+
+    private func requireInactiveData() throws(PortError) {
+        guard let missing = record.inactive.first(where: { !$0.exists }) else { return }
+        throw PortError(.rejected, "\(missing) has been removed; put it back, or restore a backup")
+    }
+
+    private mutating func activate(_ tree: Staging.Tree) async throws(PortError) {
+        if record.active != tree { try requireInactiveData() }
+        try await removeContainers()
+        let context: StepContext = copy.context
+        try await context.mutate { () async throws(PortError) in
+            if record.active != tree {
+                try await record.staging.moveOut(to: record.active)
+                (record.active, record.inactive) = (tree, record.staging.contents(of: record.active))
+                try copy.store(record)
+            }
+            try await record.staging.moveIn(from: tree)
+        }
+    }
+
+    /// Their volumes stay, and so does the end of their logs.
+    private func removeContainers() async throws(PortError) {
+        let containers: [Container] = try await LiveProject(site.definition, docker).containers
+        guard !containers.isEmpty else { return }
+        copy.context.print("stopping the application")
+        let databases: [String] = record.manifest.deployment.services.filter(\.isDatabase).map(\.name)
+        for isDatabase in [false, true] {
+            let ids: [String] = containers.filter { databases.contains($0.service) == isDatabase }.map(\.id)
+            if !ids.isEmpty { try await docker.run(["stop"] + ids) }
+        }
+        for container in containers {
+            let logs: [String] = docker.command(["logs", "--timestamps", "--tail=10000", container.id]).arguments
+            let command = Command(["sh", "-c", #""$@" >>"$0" 2>&1"#, "\(copy.directory)/\(container.name).log"] + logs)
+            _ = await command.outputLines(within: .seconds(10))
+        }
+        try await docker.run(["rm", "--force"] + containers.map(\.id))
+    }
+
+    private func createVolumes(of deployment: Deployment) async throws(PortError) {
+        let present: [String] = try await docker.lines(["volume", "ls", "--quiet"])
+        for (name, volume) in deployment.volumes.sorted(by: { $0.key < $1.key }) where !present.contains(name) {
+            let options: [String] =
+                volume.options.map { "--opt=\($0)=\($1)" } + volume.labels.map { "--label=\($0)=\($1)" }
+            try await docker.run(["volume", "create", "--driver=\(volume.driver)"] + options + ["--", name])
+        }
+    }
+
+    private func start(_ deployment: Deployment, place: (Directory) -> Directory) async throws(PortError)
+        -> GeneratedProject
+    {
+        copy.context.print("starting the application")
+        let networks: [String] = try await docker.lines(["network", "ls", "--format={{.Name}}"])
+        for network in deployment.model.entries("networks").values where network["external"] == true {
+            if !networks.contains(network.text("name")) {
+                try await docker.run(["network", "create", "--", network.text("name")])
+            }
+        }
+        // Other projects may use a tag, so one that exists is not moved.
+        var names: [String: String] = [:]
+        for service in deployment.services {
+            let name: String = service.model["image"]?.string ?? "\(deployment.name)-\(service.name)"
+            let tagged: String? = await docker.imageID(name)
+            if tagged == nil {
+                // A digest cannot be assigned.
+                guard !name.contains("sha256:") else { continue }
+                try await docker.run(["tag", service.image, name])
+            } else if tagged != service.image {
+                copy.context.print(
+                    "warning: \(service.name) runs the recorded image; docker compose up would replace it with today's \(name)"
+                )
+                continue
+            }
+            names[service.name] = name
+        }
+        let project: GeneratedProject = try project(deployment, images: names, place: place)
+        try await project.compose(["create"])
+        try await project.start()
+        return project
+    }
+
+    private func project(_ deployment: Deployment, images: [String: String], place: (Directory) -> Directory)
+        throws(PortError)
+        -> GeneratedProject
+    {
+        let model: JSON = deployment.productionModel(images: images, place: place)
+        return try GeneratedProject(
+            model,
+            in: deployment.directory,
+            starting: deployment.services.filter { !$0.isIdle },
+            for: copy
+        )
+    }
+}
+
+extension ComposeSite {
+    /// Refuses to take data or names away from containers that belong to something else.
+    func requireNoConflict(with deployment: Deployment, replacing paths: [Directory], except preserved: [Directory])
+        async throws(PortError)
+    {
+        let directory = Directory(resolving: definition.directory.path)
+        let names: [String] = deployment.services.map { $0.model.text("container_name") }
+        let published: [JSON] = deployment.services.filter { !$0.isIdle }.flatMap { $0.model.items("ports") }
+        for other in try await docker.containers() where other.label(ApplicationCopy.labelKey).isEmpty {
+            if other.directory == directory, other.project == definition.project ?? other.project { continue }
+            if names.contains(other.name)
+                || other.project == deployment.name && !other.label(Container.directoryLabel).isEmpty
+            {
+                throw PortError(
+                    .rejected,
+                    "the container \(other.name) is not from \(directory), but uses its names; remove it"
+                )
+            }
+            guard other.isRunning else { continue }
+            if let port = published.first(where: other.occupies) {
+                throw PortError(.rejected, "the container \(other.name) uses port \(port.text("published")); stop it")
+            }
+            for mount in other.json.items("Mounts") {
+                let source: Directory = Directory(
+                    resolving: deployment.volumes[mount.text("Name")]?.path.path ?? mount.text("Source")
+                )
+                guard source.isWithin(paths), !source.isWithin(preserved) else { continue }
+                throw PortError(
+                    .rejected,
+                    "the container \(other.name) also uses \(source); stop it, or add that to \(setting).exclude"
+                )
+            }
+        }
+    }
+}
+
+extension Container {
+    /// `port` is an entry of a service's `ports`.
+    fileprivate func occupies(_ port: JSON) -> Bool {
+        let own: [JSON] = json.entries("NetworkSettings", "Ports").filter { $0.key.hasSuffix(port.text("protocol")) }
+            .values.flatMap(\.elements)
+        return own.contains { binding in
+            let addresses: Set<String> = [binding.text("HostIp"), port.text("host_ip")]
+            return binding.text("HostPort") == port.text("published")
+                && (addresses.count == 1 || !addresses.isDisjoint(with: ["", "0.0.0.0"]))
+        }
+    }
+}

@@ -1,0 +1,60 @@
+import Domain
+import FileDriver
+
+extension Deployment {
+    /// A Compose file that creates the recorded containers, and reads no other file.
+    ///
+    /// - Parameters:
+    ///   - images: by service, a tag of its recorded image. Otherwise the ID is used.
+    ///   - place: where a recorded path is on this host.
+    /// - Returns: the file.
+    func productionModel(images: [String: String], place: (Directory) -> Directory) -> JSON {
+        var result: JSON = model
+        result.set("name", .text(name))
+        let secrets: [Directory] = ["secrets", "configs"].flatMap { model.entries($0).values }.compactMap {
+            $0["file"]?.string.map { Directory(resolving: $0) }
+        }
+        for service in services {
+            var own: JSON = service.model(among: services.filter { !$0.isIdle })
+            for key in ["build", "develop", "env_file", "label_file", "profiles", "volumes_from"] { own.set(key, nil) }
+            own.set("image", .text(images[service.name] ?? service.image))
+            own.set("labels", Self.filesLabel, .text(files.joined(separator: ",")))
+            own.set("labels", Self.environmentFilesLabel, .text(environmentFiles.joined(separator: ",")))
+            var mounts: [JSON] = own.items("volumes")
+            for mount in service.mounts
+            where service.declaration(of: mount) != nil || !secrets.contains(place(mount.source)) {
+                var entry: JSON = service.declaration(of: mount) ?? ["target": .text(mount.target)]
+                entry.set("read_only", .boolean(mount.isReadOnly))
+                entry.set("type", mount.volume == nil ? "bind" : "volume")
+                entry.set(
+                    "source",
+                    .text(mount.volume.map { key(ofVolume: $0) ?? $0 } ?? (mount.link ?? place(mount.source)).path)
+                )
+                // Compose hands an anonymous volume on to the containers that it creates later.
+                if let volume = mount.volume {
+                    result.set("volumes", key(ofVolume: volume) ?? volume, ["name": .text(volume), "external": true])
+                }
+                mounts.append(entry)
+            }
+            own.set("volumes", .list(mounts))
+            result.set("services", service.name, own)
+        }
+        return result
+    }
+}
+
+extension Deployment.Service {
+    /// Its model without persistent mounts, and without dependencies on services that are not started.
+    func model(among started: [Deployment.Service]) -> JSON {
+        let names: [String] = started.map(\.name)
+        var own: JSON = model
+        own.set("pull_policy", "never")
+        own.set("volumes", .list(model.items("volumes").filter { $0["type"] == "tmpfs" }))
+        own.set("depends_on", .object(model.entries("depends_on").filter { names.contains($0.key) }))
+        own.set(
+            "links",
+            .list(model.strings("links").filter { names.contains(String($0.prefix { $0 != ":" })) }.map(JSON.text))
+        )
+        return own
+    }
+}

@@ -1,0 +1,58 @@
+import Domain
+import Driver
+import FileDriver
+import FoundationEssentials
+import Host
+import Ports
+
+/// Reads one backup of an application from restic.
+struct StoredBackup: Sendable {
+    let restic: Restic
+    let backup: ResticBackup
+
+    func manifest() async throws(PortError) -> Manifest {
+        let (reader, variables): (String, [String: String]) = try restic.reader(of: Manifest.fileName, in: backup)
+        let command = Command(["sh", "-c", reader], environment: variables)
+        let text: String = try await command.standardOutput(named: "restic dump", within: Docker.patience)
+        guard let manifest = try? JSONDecoder().decode(Manifest.self, from: Data(text.utf8)),
+            manifest.format <= Manifest.newestFormat
+        else {
+            throw PortError(.rejected, "\(backup.name) has a format that this version cannot read; upgrade Holdfast")
+        }
+        return manifest
+    }
+
+    func pipe(_ file: String, into program: Command) throws(PortError) -> BackupTool {
+        let (reader, variables): (String, [String: String]) = try restic.reader(of: file, in: backup)
+        let words: [String] = ["bash", "-o", "pipefail", "-c", "\(reader) | \"$@\"", "bash"] + program.arguments
+        return BackupTool(
+            Command(words, environment: variables),
+            named: "loading \(file)",
+            errorCodes: [1: .rejected, 3: .rejected]
+        )
+    }
+
+    /// - Returns: its ID, which depends on the engine's image store.
+    func loadImage(_ id: String, into docker: Docker) async throws(PortError) -> String {
+        let tool: BackupTool = try pipe(Manifest.fileName(ofImage: id), into: docker.command(["load", "--quiet"]))
+        let output = String(decoding: try await tool.output(atMost: 1 << 16), as: UTF8.self)
+        return output.firstMatch(of: #/image ID: (sha256:[0-9a-f]{64})/#).map { String($0.1) } ?? id
+    }
+
+    /// Restores some of a snapshot's paths below the target. This host's cache would hide damaged metadata.
+    func extract(_ paths: [Directory], of snapshot: Manifest.Snapshot, into target: Directory, cache: Directory)
+        async throws(PortError)
+    {
+        guard let part = backup.parts.first(where: { Set($0.paths) == Set(snapshot.paths.map(\.path)) }) else {
+            throw PortError(.damaged, "it has no snapshot of \(snapshot.paths.map(\.path).excerpt())")
+        }
+        let filters: [String] = paths == snapshot.paths ? [] : paths.map { "--include=\($0.path.escapedForGlob)" }
+        let command: Command = restic.command(
+            ["restore", part.id, "--target=\(target)", "--cache-dir=\(cache)"] + filters
+        )
+        _ = try await BackupTool(command, errorCodes: [1: .rejected]).output(atMost: 0)
+    }
+
+    /// The fact that has the project's name.
+    static let projectKey: String = "compose"
+}

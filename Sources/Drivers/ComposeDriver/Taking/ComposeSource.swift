@@ -1,0 +1,84 @@
+import Domain
+import Driver
+import FileDriver
+import Host
+import Ports
+
+/// Takes a backup of a whole application. Its dumps and files agree, because nothing but the databases runs meanwhile.
+struct ComposeSource: ResticSource {
+    let site: ComposeSite
+
+    func isStandby() -> Bool { false }
+
+    func resumeProduction(_ context: StepContext) async throws(PortError) {
+        try await ServicePause(site, in: context.directories).resume()
+    }
+
+    func content() -> ResticContent {
+        ResticContent { (writer, context) async throws(PortError) in try await write(to: writer, context) }
+    }
+
+    private func write(to writer: ResticWriter, _ context: StepContext) async throws(PortError) -> [String: String] {
+        let found: Discovery = try await Discovery(of: site)
+        // A recovery needs no registry, and restic stores each layer once.
+        for image in found.manifest.images {
+            let name: String = Manifest.fileName(ofImage: image)
+            try await writer.save(.output(of: site.docker.command(["save", image]), named: name), isData: false)
+        }
+        var writers: [[Container]] = []
+        if site.definition.stopsServices {
+            for snapshot in found.manifest.snapshots { try await writer.upload(part(snapshot, of: found.manifest)) }
+            writers = try await self.writers(of: found)
+        }
+        let start: Instant = SystemTime().instant
+        let pause = ServicePause(site, in: context.directories)
+        let manifest: Manifest = try await pause.hold(writers) { () async throws(PortError) in
+            try await save(found, to: writer)
+        }
+        if !writers.joined().isEmpty { context.output("downtime", (SystemTime().instant - start).rough) }
+        let file: Directory = site.state(in: context.directories).appending(Manifest.fileName)
+        try file.write(manifest)
+        try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)
+        for warning in manifest.warnings { context.print("warning: \(warning)") }
+        return [StoredBackup.projectKey: manifest.deployment.name]
+    }
+
+    /// The first pass may have taken hours.
+    private func writers(of found: Discovery) async throws(PortError) -> [[Container]] {
+        let now: LiveProject = try await LiveProject(site.definition, site.docker)
+        guard
+            now.containers.filter({ !$0.isOneOff }).map(\.id)
+                == found.project.containers.filter({ !$0.isOneOff }).map(\.id)
+        else {
+            throw PortError(.unavailable, "the application was redeployed during the backup; try again")
+        }
+        let dumped: [String] = found.manifest.dumps.map(\.service)
+        return found.manifest.deployment.tiers.map { tier in
+            tier.filter { !dumped.contains($0.name) }.flatMap { now.containers(of: $0.name) }.filter(\.isRunning)
+        }
+    }
+
+    private func save(_ found: Discovery, to writer: ResticWriter) async throws(PortError) -> Manifest {
+        var manifest: Manifest = found.manifest
+        for dump in manifest.dumps {
+            let command: Command = site.docker.command(
+                ["exec", try found.container(of: dump).id, "sh"] + dump.engine.script(["dump"])
+            )
+            try await writer.save(.output(of: command, named: dump.fileName))
+        }
+        for (index, snapshot) in manifest.snapshots.enumerated() {
+            manifest.snapshots[index].bytes = try await writer.save(part(snapshot, of: found.manifest))
+        }
+        return manifest
+    }
+
+    private func part(_ snapshot: Manifest.Snapshot, of manifest: Manifest) throws(PortError) -> ResticContent.Part {
+        var excluded: [Directory] =
+            manifest.omitted + manifest.snapshots.flatMap(\.paths).filter { !snapshot.paths.contains($0) }
+        for dump in manifest.dumps { excluded += try dump.replacedEntries(in: dump.data) }
+        return .paths(
+            snapshot.paths.map(\.path),
+            excluding: excluded.filter { $0.isWithin(snapshot.paths) }.map(\.path) + [Staging.name]
+        )
+    }
+}
