@@ -1,0 +1,38 @@
+"""What a scenario is given: any number of blank servers on one network, with no route to anywhere else."""
+
+from pathlib import Path
+
+from testbed.compose.engine import Engine
+from testbed.support.programs import run
+
+#: Where the servers reach the scenario's own listeners, such as a bucket or a mail relay.
+GATEWAY = "192.0.2.1"
+
+
+class Servers:
+    """Must be created in private network and mount namespaces."""
+
+    def __init__(self, binaries: str, directory: Path) -> None:
+        self.binaries, self.directory = Path(binaries), directory
+        self.engines: list[Engine] = []
+        self.addresses: dict[str, str] = {}
+        run("ip", "-batch", "-", input=f"link set lo up\nlink add servers up type bridge\naddress add {GATEWAY}/24 dev servers\n")
+
+    def add(self, name: str) -> Engine:
+        """Starts a server that has no image and no project."""
+        number = 10 + len(self.engines)
+        address = self.addresses[name] = f"192.0.2.{number}"
+        network = self.directory / f"{name}.network"
+        network.touch()
+        run("unshare", f"--net={network}", "true")
+        run("ip", "link", "add", f"server{number}", "up", "master", "servers", "type", "veth", "peer", "eth0", "netns", network)
+        run("nsenter", f"--net={network}", "ip", "-batch", "-",
+            input=f"link set eth0 up\naddress add {address}/24 dev eth0\nroute add default via {GATEWAY}\n")
+        engine = Engine(self.directory / name, network, self.binaries)
+        self.engines.append(engine)
+        engine.start()
+        return engine
+
+    def conclude(self) -> None:
+        for engine in self.engines:
+            engine.kill()
