@@ -332,8 +332,10 @@ package struct LeaseHolder: Sendable {
 
     private mutating func noteOpened(until deadline: Instant?, at now: Instant) -> [Effect] {
         guard fenceState == .opening || fenceState == .open else { return [] }
-        guard permittedUntil(at: now) != nil else { return fence(unplanned: .leaseExpired, at: now) }
+        guard let end = permittedUntil(at: now) else { return fence(unplanned: .leaseExpired, at: now) }
         guard let deadline else { return fence(unplanned: .renewalFailed, at: now) }
+        // A slow disk has delayed the first opening beyond its deadline, but the lease has been renewed meanwhile.
+        if deadline <= now, confirmedUntil == .boot { return lift(until: end, at: now) }
         (fenceState, confirmedUntil) = (.open, deadline)
         if deadline == requestedUntil { isChangingMode = false }
         closings.noteOpen(at: now)

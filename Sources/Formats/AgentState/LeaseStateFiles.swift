@@ -78,6 +78,8 @@ final class HighestSeenFile: Sendable {
     private let directories: AgentDirectories
     /// Locked for as long as the disk takes.
     private let state = Mutex(State())
+    /// What callers are waiting to have stored.
+    private let waiting = Mutex<[HighestSeen]>([])
     private let ownNumber = Mutex<ProcessNumber?>(nil)
 
     init(_ directories: AgentDirectories) { self.directories = directories }
@@ -118,13 +120,17 @@ final class HighestSeenFile: Sendable {
         return contents?.seen.first { $0.application == application }?.epoch ?? 0
     }
 
-    /// Stores it where it is higher than the stored one.
+    /// Stores it where it is higher than the stored one. Hundreds of applications may move together, so one write serves
+    /// all callers that are waiting.
     func raise(to seen: HighestSeen) throws(PortError) {
+        waiting.withLock { $0.append(seen) }
+        defer { waiting.withLock { $0.removeAll { $0 == seen } } }
         let result: Result<Void, PortError> = state.withLock { state in
             guard state.locks != nil else { return .failure(.notRecalled) }
             var raised = state.contents
             raised.raise(to: seen)
             guard raised.seen != state.contents.seen else { return .success(()) }
+            for other in waiting.withLock({ $0 }) { raised.raise(to: other) }
             do throws(PortError) {
                 try SealedFile.write(raised, to: directories.seenFile)
             } catch {

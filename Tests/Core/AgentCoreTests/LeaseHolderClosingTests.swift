@@ -23,6 +23,18 @@ struct LeaseHolderClosingTests {
         #expect(closings(bench, at: 17)?.lasted == .seconds(4))
     }
 
+    @Test func anOpeningThatOutlastsItsDeadlineIsRepeatedUnderTheRenewedLease() {
+        var bench = LeaseHolderBench.fenced()
+        for second in [10.0, 12.0] {
+            bench.report(at: second)
+            for controller in Sample.controllers { bench.grant(by: controller, at: second) }
+        }
+        var expired = bench
+        #expect(bench.leaseHolder.handle(.fenceOpened(until: .at(13)), at: .at(14)).actions == [.open(until: .at(15))])
+        #expect(!bench.leaseHolder.isActive(at: .at(14)) && bench.leaseHolder.unplannedClosings == 0)
+        #expect(expired.leaseHolder.handle(.fenceOpened(until: .at(13)), at: .at(15)).actions == [.close])
+    }
+
     @Test func aRenewalThatTheFenceHasNotConfirmedIsNotActive() {
         var bench = LeaseHolderBench.open()
         bench.takesRenewals = false

@@ -204,6 +204,19 @@ struct LeaseStateFilesTests {
         }
     }
 
+    @Test func concurrentEpochsAreAllStored() async throws {
+        let (memory, directories) = (memory(), directories)
+        _ = try await memory.recall()
+        try await withThrowingDiscardingTaskGroup { group in
+            for number in 1...30 {
+                group.addTask {
+                    try await memory.remember(HighestSeen(application: ApplicationID("app-\(number)"), epoch: 7))
+                }
+            }
+        }
+        for number in 1...30 { #expect(try directories.highestEpoch(of: ApplicationID("app-\(number)")) == 7) }
+    }
+
     @Test func unwritableDiskIsReportedAndChangesNothing() async throws {
         let memory = memory()
         _ = try await memory.recall()
