@@ -335,7 +335,10 @@ let operatorTools: [Target] = [
     // The connection to the controllers, the environment, styled text, failures and output.
     library(
         "Operator/Client",
-        ["CommandSyntax", "Cryptography", "Domain", "OperatorAPI", "Ports", "Runbook", "TimeZones", "YAML", arguments],
+        [
+            "AgentFile", "CommandSyntax", "Cryptography", "Domain", "OperatorAPI", "Ports", "Runbook", "TimeZones",
+            "YAML", arguments,
+        ],
         small
     ),
     // Documents, IAM policies, and the renderings that the console and the CLI share.
@@ -414,7 +417,8 @@ let programs: [Target] = [
     program(
         "holdfast",
         [
-            "Agent", "AgentCommands", "AgentFile", "AgentState", "CLI", "CPriority", "Client", "ConfigurationFile",
+            "Agent", "AgentCommands", "AgentFile", "AgentState", "CLI", "CPriority", "Client", "ComposeDriver",
+            "ConfigurationFile",
             "Controller", "DNSProviders", "Decision", "Domain", "HTTP", "Hooks", "Host", "JournalFormat",
             "LineTransport", "Notifiers", "OperatorAPI", "PlanFile", "Ports", "PostgreSQL", "Program", "Runbook",
             "StoreEtcd", "StoreSQLite", "TLS", arguments, logging, nio, signals,

@@ -60,6 +60,8 @@ package struct CommandLineTool: Sendable {
         do throws(CommandFailure) {
             if let command = command as? any StandaloneCommand, let file = try command.planFile(in: environment) {
                 try await StandaloneSession.run(command, on: file, opening: openEngine, in: environment)
+            } else if let recover = command as? RecoverCommand {
+                try await recover.run(opening: openEngine, in: environment)
             } else if let schedule = command as? ScheduleRunCommand {
                 try await schedule.run(opening: openEngine, in: environment)
             } else {

@@ -34,6 +34,7 @@ struct HoldfastCommand: ParsableCommand {
                 name: "Act",
                 subcommands: [
                     FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
+                    RecoverCommand.self,
                     ApproveCommand.self, RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self,
                     PauseCommand.self, ResumeCommand.self,
                 ]
@@ -76,6 +77,7 @@ extension HoldfastCommand {
         "switchover": "Move it between healthy regions",
         "failback": "Move it back to its home region",
         "run": "Run a scenario, such as a restore of an application's data",
+        "recover": "Rebuild a Compose application on a blank server",
         "approve": "Answer yes to a runbook's question",
         "reject": "Answer no",
         "incidents": "List, acknowledge or resolve incidents",
@@ -102,7 +104,7 @@ extension HoldfastCommand {
 
             GET STARTED:
               holdfast init                       Set up a cluster, then: holdfast check
-              holdfast init --repository REPO     Back up this server's database
+              holdfast init --repository REPO     Back up a database or a Compose project
               holdfast ready PLAN.yaml            Check a plan here, without a cluster
               holdfast drill run PLAN.yaml DRILL  Rehearse that plan
 

@@ -59,7 +59,7 @@ private struct ScheduleInstallCommand: RunnableCommand {
             environment.warn("no one is notified of failures; add communications.channels to \(options.file)")
         }
         let timer: SystemdTimer = SystemdTimer(of: plan.application, paths, on: try environment.requireHost())
-        try await timer.install(searchPath: environment.variables["PATH"] ?? "/usr/sbin:/usr/bin")
+        try await timer.install(variables: environment.variables)
         let message: String = "\(timer.name).timer is running; for its log: journalctl -u \(timer.name)"
         try output.confirm(OperatorAnswer(.done, message), in: environment)
     }

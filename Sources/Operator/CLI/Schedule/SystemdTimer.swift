@@ -1,6 +1,7 @@
 import Client
 import Cryptography
 import Domain
+import Setup
 
 /// The systemd units that call `holdfast schedule run` for one plan.
 struct SystemdTimer {
@@ -14,14 +15,18 @@ struct SystemdTimer {
         self.host = host
     }
 
-    func install(searchPath: String) async throws(CommandFailure) {
-        let start: [String] = ["/usr/bin/env", "--chdir", paths.directory, "PATH=\(searchPath)", host.program]
-        let words: [String] = start + ["schedule", "run", paths.plan] + paths.stateOptions
+    func install(variables: [String: String]) async throws(CommandFailure) {
+        var start: [String] = [
+            "/usr/bin/env", "--chdir", paths.directory, "PATH=\(variables["PATH"] ?? "/usr/sbin:/usr/bin")",
+        ]
+        for key in ServerBackups.dockerVariables { if let value = variables[key] { start.append("\(key)=\(value)") } }
+        let words: [String] = start + [host.program, "schedule", "run", paths.plan] + paths.stateOptions
         guard !words.joined().contains(where: \.isNewline) else {
             throw CommandFailure(.usage, "a timer cannot use a path with a line break; rename it")
         }
-        guard Self.hasSystemd, host.isRoot else {
-            let cause: String = Self.hasSystemd ? "only root can install a timer" : "this host does not run systemd"
+        guard ServerBackups.hasSystemd, host.isRoot else {
+            let cause: String =
+                ServerBackups.hasSystemd ? "only root can install a timer" : "this host does not run systemd"
             let line: String = words.map(ShellText.word).joined(separator: " ").escaping(["%": #"\%"#])
             throw CommandFailure(
                 .failed,
@@ -68,7 +73,7 @@ struct SystemdTimer {
             [Unit]
             Description=Holdfast backups and drills
             Wants=network-online.target
-            After=network-online.target postgresql.service mariadb.service mysql.service
+            After=network-online.target postgresql.service mariadb.service mysql.service docker.service
 
             [Service]
             Type=oneshot
@@ -107,7 +112,5 @@ struct SystemdTimer {
 
     private func file(_ kind: String) -> String { "/etc/systemd/system/\(name).\(kind)" }
 
-    /// As in sd_booted(3).
-    private static var hasSystemd: Bool { TextFile.exists("/run/systemd/system") }
     private static let mark: String = "# The schedule of "
 }

@@ -6,10 +6,12 @@ struct Prompts {
     private let environment: CommandEnvironment
 
     /// `nil` if there is no one to ask.
-    init?(_ session: StandaloneSession) {
-        guard session.environment.terminal.isInteractive, session.output.output == .text else { return nil }
-        environment = session.environment
+    init?(in environment: CommandEnvironment, _ output: OutputOptions) {
+        guard environment.terminal.isInteractive, output.output == .text else { return nil }
+        self.environment = environment
     }
+
+    init?(_ session: StandaloneSession) { self.init(in: session.environment, session.output) }
 
     func line(_ prompt: String) async throws(CommandFailure) -> String {
         environment.terminal.write(StyledText("\(prompt): ", .accent).rendered(inColour: environment.isOutputColoured))

@@ -34,7 +34,7 @@ extension CommandEnvironment {
     }
 
     /// Spaces at its ends are part of it.
-    private func hiddenLine(for input: ScenarioInput) async throws(CommandFailure) -> String {
+    package func hiddenLine(for input: ScenarioInput) async throws(CommandFailure) -> String {
         terminal.setEcho(false)
         defer {
             terminal.setEcho(true)

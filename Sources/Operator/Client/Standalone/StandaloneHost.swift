@@ -1,3 +1,4 @@
+import AgentFile
 import Domain
 import OperatorAPI
 import Ports
@@ -15,6 +16,12 @@ package protocol StandaloneHost: Sendable {
 
     /// Takes the password out of a PostgreSQL connection string, so that the rest can be an argument.
     func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?)
+
+    /// What a backup of a running Compose application would contain.
+    func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey
+
+    /// The Compose application whose backups a repository has.
+    func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication
 
     /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
     func runSchedule(

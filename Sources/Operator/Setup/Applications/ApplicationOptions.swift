@@ -45,7 +45,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The port and path of the application's health check; by default 80/.",
+            "The port and path of the application's health check; by default 80/. With Compose: the URL that drills request, or none; by default a published port that answers.",
             valueName: "port/path"
         )
     )

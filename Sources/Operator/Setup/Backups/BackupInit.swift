@@ -1,3 +1,4 @@
+import AgentFile
 import Client
 import Cryptography
 import Domain
@@ -15,6 +16,10 @@ struct BackupInit {
         var keep: [String]
         var next: [String]
         var warnings: [String]
+        /// Only with Compose.
+        var contents: [ComposeSurvey.Item]?
+        var downtime: String?
+        var recover: String?
     }
 
     let command: InitCommand
@@ -23,11 +28,20 @@ struct BackupInit {
 
     func run() async throws(CommandFailure) {
         try command.validateServerBackups()
-        let settings: BackupSettings = try BackupSettings(command.backups)
+        let settings: BackupSettings = try BackupSettings(
+            command.backups,
+            stopsServices: command.composeDirectory != nil
+        )
         try settings.validate(repository: repository)
         let host: any StandaloneHost = try environment.requireHost()
         let found: FoundDatabase = try await FoundDatabase.find(for: command, on: host)
-        let outline: BackupOutline = try BackupOutline(command, settings, found)
+        var project: FoundProject? = try await FoundProject.find(for: command, on: host)
+        if command.docker.dryRun || command.output.output == .text {
+            try project?.show(as: command.output, in: environment)
+        }
+        if command.docker.dryRun { return }
+        try await project?.chooseCheck(web: command.answers.settings.web, text: command.docker.contains, interview)
+        let outline: BackupOutline = try BackupOutline(command, settings, found, project)
         guard !TextFile.exists(outline.paths.moved) else {
             throw CommandFailure(
                 .refused,
@@ -35,10 +49,11 @@ struct BackupInit {
             )
         }
         let files: [BackupOutline.File] = try outline.files(for: repository, variables: environment.variables)
-        for file in files where TextFile.exists(file.path) && (try? TextFile.read(file.path)) != file.text {
+        for file in files where file.conflicts {
             let remedy: String = "move it away, or choose another --application or --dir"
             throw CommandFailure(.refused, "\(file.path) exists with other contents; \(remedy)")
         }
+        if project != nil, interview.isAsking { try await confirm(settings) }
         // Until there is a backup, a failure removes them, so that the command can be repeated with other options.
         var provisional: [String] = []
         defer { for path in provisional { try? FileManager.default.removeItem(atPath: path) } }
@@ -51,14 +66,22 @@ struct BackupInit {
             provisional.append(file.path)
         }
         try await prepare(outline, found, on: host)
+        let backups = try ServerBackups(outline.paths, in: environment)
+        var downtime: String?
         for set in outline.sets {
-            try await take(set, outline, on: host)
+            progress("taking the backup \(set)")
+            let remedy: String = "correct that, and run this command again; it uses the password in \(password)"
+            downtime = try await backups.take(set, in: BackupOutline.region, option: "--init", remedy: remedy)
             provisional = []
         }
+        if let downtime { progress("downtime: \(downtime)") }
+        let isScheduled: Bool = project == nil ? false : await backups.installTimer()
         let logins: [String?] = [outline.path("s3"), command.backups.dsnFile, command.backups.mysqlDefaultsFile]
-        var kept: [String] = [password] + files.map(\.path)
+        var kept: [String] = [password]
+        // The backup of a Compose application includes its plan.
+        kept += files.map(\.path).filter { project == nil || !$0.hasSuffix(".yaml") }
         for case let path? in logins where TextFile.exists(path) { kept.append(path.asAbsolutePath) }
-        try report(outline, found, keeping: kept.unique)
+        try report(outline, found, keeping: kept.unique, downtime: downtime, isScheduled: isScheduled)
     }
 
     private func create(_ path: String, _ text: String) throws(CommandFailure) {
@@ -78,37 +101,61 @@ struct BackupInit {
         for role in change["role"] { progress("created the PostgreSQL role \(role), a member of pg_monitor") }
     }
 
-    private func take(_ set: String, _ outline: BackupOutline, on host: any StandaloneHost) async throws(CommandFailure)
-    {
-        progress("taking the backup \(set)")
-        // The timer will not have this shell's variables either.
-        var words: [String] = ["env", "-i"]
-        for name in ["PATH", "HOME", "LD_LIBRARY_PATH"] {
-            if let value = environment.variables[name] { words.append("\(name)=\(value)") }
+    private var interview: Interview {
+        Interview(
+            environment: environment,
+            isAsking: environment.terminal.isInteractive && command.output.output == .text
+        )
+    }
+
+    private func confirm(_ settings: BackupSettings) async throws(CommandFailure) {
+        environment.terminal.write("Take a backup now, and then \(settings.schedule)? [yes/no]: ")
+        let answer: String = await environment.typedLine() ?? ""
+        guard ["y", "yes"].contains(answer.lowercased()) else {
+            throw CommandFailure(.failed, "stopped: nothing was written")
         }
-        words += [host.program, "agent", "backup", "take", set, "--init"]
-        words += ["--config", outline.paths.agentFile(of: BackupOutline.region)]
-        let answer: HostAnswer = await host.run(words, input: "")
-        guard !answer.hasSucceeded else { return }
-        let reason: String = answer.lines.suffix(5).joined(separator: "\n")
-        let remedy: String =
-            "correct that, and run this command again; it uses the password in \(outline.path("password"))"
-        throw CommandFailure(.failed, "the backup \(set) failed:\n\(reason)\n\(remedy)")
+    }
+
+    private func cautions(_ outline: BackupOutline, _ project: FoundProject) -> [String] {
+        // As text, those of the survey have been shown already.
+        var warnings: [String] = command.output.output == .text ? [] : project.survey.warnings
+        if project.definition.checks?.first?.contains == nil {
+            warnings.append(
+                "drills read no page with your data: add a url with contains to compose.checks in \(outline.paths.commands)"
+            )
+        }
+        let parts: [Substring] = outline.paths.directory.split(separator: "/")
+        if parts.indices.contains(where: { TextFile.exists("/\(parts[...$0].joined(separator: "/"))/.git") }) {
+            let secrets: [String] = ["password", "s3", "alerts.url"].filter { TextFile.exists(outline.path($0)) }
+            let names: String = secrets.map { "\(outline.application).\($0)" }.joined(separator: ", ")
+            warnings.append(
+                "this git checkout now holds secrets: add \(names) and .holdfast to .gitignore and .dockerignore"
+            )
+        }
+        return warnings
     }
 
     private func progress(_ text: String) { if command.output.output == .text { environment.print(StyledText(text)) } }
 
-    private func report(_ outline: BackupOutline, _ found: FoundDatabase, keeping kept: [String]) throws(CommandFailure)
-    {
+    private func report(
+        _ outline: BackupOutline,
+        _ found: FoundDatabase,
+        keeping kept: [String],
+        downtime: String?,
+        isScheduled: Bool
+    ) throws(CommandFailure) {
         let plan: String = command.dir == nil ? outline.paths.planName : ShellText.word(outline.paths.plan)
-        let next: [String] = ["holdfast drill run \(plan) \(BackupOutline.drill)", "holdfast schedule install \(plan)"]
-        var warnings: [String] =
-            found.engine == nil ? ["no running database was found, so only files are backed up"] : []
+        var next: [String] = ["holdfast drill run \(plan) \(BackupOutline.drill)"]
+        if !isScheduled { next.append("holdfast schedule install \(plan)") }
+        var warnings: [String] = outline.project.map { cautions(outline, $0) } ?? []
+        if outline.project == nil, found.engine == nil {
+            warnings.append("no running database was found, so only files are backed up")
+        }
         let others: [String] = found.databases.filter { $0 != outline.database }
         if outline.database != nil, !others.isEmpty {
             warnings.append("these databases are not backed up: \(others.joined(separator: ", "))")
         }
-        if command.answers.settings.job.isEmpty { warnings.append(BackupSettings.noJobWarning) }
+        if outline.project == nil, command.answers.settings.job.isEmpty { warnings.append(BackupSettings.noJobWarning) }
         if command.answers.settings.alerts == nil {
             warnings.append("no one is paged if a backup fails: fill in communications at the end of \(plan)")
         }
@@ -118,15 +165,30 @@ struct BackupInit {
             StyledText("Keep copies of these files off this server. \(BackupSettings.keepNotice)"),
         ]
         lines += kept.map { StyledText("  \($0)") }
-        lines.append(StyledText("Next, test a restore, then schedule a backup every \(outline.settings.every.text):"))
+        let schedule: String = outline.settings.schedule
+        let heading: String =
+            isScheduled
+            ? "A timer takes a backup \(schedule). Next, test a restore:"
+            : "Next, test a restore, then schedule a backup \(schedule):"
+        lines.append(StyledText(heading))
         lines += next.map { StyledText("  \($0)", .strong) }
-        let view: Report = Report(
+        var view: Report = Report(
             plan: outline.paths.plan,
             backups: outline.sets,
             keep: kept,
             next: next,
             warnings: warnings
         )
+        if let project = outline.project {
+            let masked: String = repository.replacing(#/://[^:@]*:.*@/#, with: "://USER:PASSWORD@")
+            let recover: String =
+                "holdfast recover \(ShellText.word(masked)) --password-file \(outline.application).password"
+            (view.contents, view.downtime, view.recover) = (project.survey.items, downtime, recover)
+            let access: String =
+                repository.hasPrefix("s3:") ? "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" : "access to the repository"
+            lines.append(StyledText("Keep this command too. It recovers on a blank server that has \(access):"))
+            lines.append(StyledText("  \(recover)", .strong))
+        }
         try command.output.show(view, in: environment, as: lines)
         if command.output.output == .text { warnings.forEach(environment.warn) }
     }

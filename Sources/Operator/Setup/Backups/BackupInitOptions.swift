@@ -23,7 +23,7 @@ struct BackupInitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "With --repository: how much data a restore may lose; by default 15m.",
+            "With --repository: how much data a restore may lose; by default 15m, or 25h with Compose.",
             valueName: "duration"
         )
     )
@@ -105,11 +105,12 @@ extension InitCommand {
 
     private var clusterOption: String? {
         let own: ApplicationOptions = answers.settings
+        let web: String? = composeDirectory == nil ? own.web : nil
         let values: KeyValuePairs<String, String?> = [
             "from": from, "state-dir": stateDir, "agent": stack.agent.first, "network": stack.network.first,
             "active": answers.active, "standby": answers.standby.first, "witness": answers.witness.first,
             "controller": answers.controller, "controllers": answers.controllers, "operator": answers.operator,
-            "fencing": own.fencing, "timings": own.timings, "writes": own.writes, "web": own.web,
+            "fencing": own.fencing, "timings": own.timings, "writes": own.writes, "web": web,
             "start-time": own.startTime, "take-over": own.takeOver, "dns": own.dns, "dns-server": own.dnsServer,
             "dns-zone": own.dnsZone, "dns-key": own.dnsKey, "files-exclude": own.filesExclude.first,
             "password-file": backups.passwordFile,

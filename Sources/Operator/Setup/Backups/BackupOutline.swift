@@ -1,3 +1,4 @@
+import AgentFile
 import Client
 import Domain
 import FoundationEssentials
@@ -7,6 +8,8 @@ struct BackupOutline {
     struct File {
         let path: String
         let text: String
+
+        var conflicts: Bool { TextFile.exists(path) && (try? TextFile.read(path)) != text }
     }
 
     let application: ApplicationID
@@ -16,6 +19,7 @@ struct BackupOutline {
     let database: String?
     /// By the names of their backups.
     let directories: [(name: String, path: String)]
+    let project: FoundProject?
     private let units: [String]
     private let webhook: AlertWebhook?
     private let options: BackupInitOptions
@@ -24,11 +28,20 @@ struct BackupOutline {
     static let region: RegionID = "home"
     static let drill: String = "weekly"
 
-    init(_ command: InitCommand, _ settings: BackupSettings, _ found: FoundDatabase) throws(CommandFailure) {
+    init(_ command: InitCommand, _ settings: BackupSettings, _ found: FoundDatabase, _ project: FoundProject?)
+        throws(CommandFailure)
+    {
         let answers: ApplicationOptions = command.answers.settings
-        let database: String? = try Self.database(for: command, found)
+        let database: String? = try project == nil ? Self.database(for: command, found) : nil
         let only: String? = found.databases.count == 1 ? found.databases.first : nil
-        let name: String = command.answers.application ?? Self.name(after: database ?? only ?? "server")
+        let subject: String? = project?.survey.project ?? database
+        var name: String = command.answers.application ?? Self.name(after: subject ?? only ?? "server")
+        if project?.reserves(name) == true {
+            guard command.answers.application == nil else {
+                throw CommandFailure(.usage, "--application: \(name).yaml names a Compose file; choose another name")
+            }
+            name += "-app"
+        }
         guard ApplicationID(name).isWellFormed else {
             throw CommandFailure(.usage, "--application: write a name of letters, digits and hyphens")
         }
@@ -41,11 +54,14 @@ struct BackupOutline {
         webhook = url.map { AlertWebhook(url: $0) }
         application = ApplicationID(name)
         options = command.backups
-        self.settings = settings
+        (self.settings, self.project) = (settings, project)
         (self.paths, self.database, self.units, self.found) = (paths, database, units, found)
     }
 
-    var sets: [String] { (found.engine == nil ? [] : ["main"]) + directories.map { $0.name } }
+    var sets: [String] {
+        guard project == nil else { return [FoundProject.backup] }
+        return (found.engine == nil ? [] : ["main"]) + directories.map { $0.name }
+    }
 
     /// A file beside the plan.
     func path(_ suffix: String) -> String { "\(paths.directory)/\(application).\(suffix)" }
@@ -109,18 +125,9 @@ struct BackupOutline {
 extension BackupOutline {
     /// All but the password. `variables` are those of the operator's shell.
     func files(for repository: String, variables: [String: String]) throws(CommandFailure) -> [File] {
-        var files: [File] = []
-        var environment: [String: String] = [:]
-        if repository.hasPrefix("s3:") {
-            environment["AWS_DEFAULT_REGION"] = BackupSettings.awsRegion(in: variables)
-            if let text = try BackupSettings.credentials(in: variables) {
-                files.append(File(path: path("s3"), text: text))
-            }
-            let isOwn: Bool = !files.isEmpty || TextFile.exists(path("s3"))
-            let key: String = BackupSettings.credentialsVariable
-            environment[key] = isOwn ? path("s3") : variables[key]?.asAbsolutePath
-            environment["AWS_PROFILE"] = isOwn ? "default" : variables["AWS_PROFILE"]
-        }
+        let storage = try StorageAccess(to: repository, keptIn: path("s3"), variables: variables)
+        var files: [File] = storage.files
+        let environment: [String: String] = storage.environment
         if let webhook, webhook.isSecret { files.append(File(path: path("alerts.url"), text: "\(webhook.url)\n")) }
         if options.dsnFile == nil, let login = found["login"].first {
             files.append(File(path: path("dsn"), text: "\(login)\n"))
@@ -129,6 +136,10 @@ extension BackupOutline {
             "restic:", "  repository: \(FlowYAML.quoted(repository))", "  password_file: \(application).password",
         ]
         if !environment.isEmpty { restic.append("  environment: \(FlowYAML.mapping(environment))") }
+        if let project {
+            restic =
+                project.lines(excluding: environment[BackupSettings.credentialsVariable].map { [$0] } ?? []) + restic
+        }
         files.append(File(path: paths.commands, text: commands(restic).joined(separator: "\n") + "\n"))
         return files + [File(path: paths.plan, text: planText)]
     }
@@ -178,7 +189,8 @@ extension BackupOutline {
             "\(verb)-\(set)",
             "backup.\(verb)",
             with: "region: \(Self.region), backup: \(set)\(extra)",
-            needs: needs
+            needs: needs,
+            more: project != nil && verb != "restore" ? ["verifies: true"] : []
         )
     }
 
@@ -190,8 +202,8 @@ extension BackupOutline {
     private func commands(_ restic: [String]) -> [String] {
         let take: String = "    take: \(FlowYAML.mapping(adding: settings.take))"
         var lines: [String] = ["backups:"]
-        if found.engine != nil {
-            lines += ["  main:", "    \(source)"]
+        if found.engine != nil || project != nil {
+            lines += project != nil ? ["  \(FoundProject.backup):"] : ["  main:", "    \(source)"]
             lines += restic.map { "    \($0)" }
             lines.append(take)
         }

@@ -5,25 +5,34 @@ import Domain
 struct BackupSettings: Hashable, Sendable {
     let rpo: Duration
     private let allowsLocal: Bool
+    private let isNightly: Bool
 
     static let credentialsVariable: String = "AWS_SHARED_CREDENTIALS_FILE"
+    private static let nightlyRPO: Duration = .seconds(25 * 3600)
     static let keepNotice: String = "Without the password, no backup can be read."
     static let noJobWarning: String = "no --job names the application's unit, so stop it yourself before a real restore"
 
-    init(_ options: BackupInitOptions) throws(CommandFailure) {
-        let objective: Duration = options.rpo?.duration ?? .seconds(900)
+    init(_ options: BackupInitOptions, stopsServices: Bool = false) throws(CommandFailure) {
+        let objective: Duration = options.rpo?.duration ?? (stopsServices ? Self.nightlyRPO : .seconds(900))
         guard objective >= .seconds(300), objective <= .seconds(604_800) else {
             throw CommandFailure(.usage, "--rpo: write a duration from 5m to 7d")
         }
         (rpo, allowsLocal) = (objective, options.allowLocal)
+        isNightly = stopsServices && objective >= Self.nightlyRPO
     }
 
     /// Leaves a third of the RPO for taking the backup, and for a retry.
     var every: Duration { .seconds(rpo.components.seconds / 90 * 60) }
 
+    var schedule: String { isNightly ? "every day at 03:00 UTC" : "every \(every.text)" }
+
     /// The entries of `take`.
     var take: [String] {
-        ["every: \(every.text)", "retention: {within: 7d}"] + (allowsLocal ? ["allow_local: true"] : [])
+        let nightly: [String] = [
+            "every: 1d", #"window: "03:00-04:00""#, "retention: {within: 7d, weekly: 4, monthly: 6}",
+        ]
+        let entries: [String] = isNightly ? nightly : ["every: \(every.text)", "retention: {within: 7d}"]
+        return entries + (allowsLocal ? ["allow_local: true"] : [])
     }
 
     func validate(repository: String) throws(CommandFailure) {
@@ -49,6 +58,25 @@ struct BackupSettings: Hashable, Sendable {
 
     static func awsRegion(in variables: [String: String]) -> String? {
         variables["AWS_DEFAULT_REGION"] ?? variables["AWS_REGION"]
+    }
+}
+
+/// How a standalone plan reaches its repository without the variables of the operator's shell.
+struct StorageAccess {
+    private(set) var files: [BackupOutline.File] = []
+    /// For restic.
+    private(set) var environment: [String: String] = [:]
+
+    init(to repository: String, keptIn path: String, variables: [String: String]) throws(CommandFailure) {
+        guard repository.hasPrefix("s3:") else { return }
+        environment["AWS_DEFAULT_REGION"] = BackupSettings.awsRegion(in: variables)
+        if let text = try BackupSettings.credentials(in: variables) {
+            files = [BackupOutline.File(path: path, text: text)]
+        }
+        let isOwn: Bool = !files.isEmpty || TextFile.exists(path)
+        let key: String = BackupSettings.credentialsVariable
+        environment[key] = isOwn ? path : variables[key]?.asAbsolutePath
+        environment["AWS_PROFILE"] = isOwn ? "default" : variables["AWS_PROFILE"]
     }
 }
 

@@ -8,6 +8,8 @@ struct FoundDatabase {
 
     private let lines: [String]
 
+    static let absent = FoundDatabase(lines: [])
+
     /// `nil` if no server is running.
     var engine: Engine? { self["engine"].first.flatMap { Engine(rawValue: $0) } }
 
@@ -35,6 +37,7 @@ struct FoundDatabase {
     static func find(for command: InitCommand, on host: any StandaloneHost) async throws(CommandFailure)
         -> FoundDatabase
     {
+        guard command.composeDirectory == nil else { return absent }
         let options: BackupInitOptions = command.backups
         if let server = command.answers.settings.postgres {
             let isCluster: Bool = server.wholeMatch(of: #/[0-9]+(/[^/]+)?/#) != nil

@@ -51,6 +51,12 @@ struct InitCommand: RunnableCommand {
             --job to name a systemd unit that must be stopped during a restore:
 
             holdfast init --repository s3:s3.amazonaws.com/acme-backups/shop --files /srv/uploads --job shop
+
+            Beside a Compose file, or with --compose, it backs up the whole application: databases, volumes, files and \
+            images. It shows what it has found, takes the first backup, and installs the timer. Each backup stops the \
+            services briefly. Name a page that shows your data, so that drills can verify it:
+
+            holdfast init --repository s3:s3.amazonaws.com/acme-backups/blog --web http://127.0.0.1:8080/ --contains Welcome
             """
     )
 
@@ -69,9 +75,11 @@ struct InitCommand: RunnableCommand {
     @OptionGroup var stack: StackOptions
     @OptionGroup var kubernetes: KubernetesOptions
     @OptionGroup var backups: BackupInitOptions
+    @OptionGroup var docker: ComposeOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try validateComposeOptions()
         if let repository = backups.repository.first, answers.cluster == nil {
             return try await BackupInit(command: self, repository: repository, environment: environment).run()
         }
@@ -85,6 +93,10 @@ struct InitCommand: RunnableCommand {
         if let from { return try migrate(from, in: environment) }
         guard stateDir == nil else {
             throw CommandFailure(.usage, "--state-dir needs --from: name the standalone plan")
+        }
+        if answers.cluster == nil, ComposeOptions.isBesideFile {
+            let hint: String = "to back up the Compose application here instead: holdfast init --repository LOCATION"
+            environment.complain("note", "this sets up a cluster; \(hint)", .accent)
         }
         try await createCluster(in: environment)
     }

@@ -1,4 +1,6 @@
+import AgentFile
 import Client
+import ComposeDriver
 import Domain
 import FoundationEssentials
 import Glibc
@@ -28,6 +30,14 @@ struct LocalMachine: StandaloneHost {
             let login: ConnectionString = try ConnectionString(text)
             return (login.withoutPassword, login.password)
         } catch { throw CommandFailure(.usage, error.message) }
+    }
+
+    func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey {
+        try await ComposeBackups.survey(definition, named: name, environment: ProcessInfo.processInfo.environment)
+    }
+
+    func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication {
+        try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
     }
 
     func runSchedule(

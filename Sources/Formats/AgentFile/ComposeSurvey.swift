@@ -1,0 +1,57 @@
+import ConfigurationFile
+import Domain
+
+/// What a backup of a running Compose application would contain, for `holdfast init`.
+package struct ComposeSurvey: Sendable {
+    /// A service, a mount, a database or a file.
+    package struct Item: Sendable, Encodable {
+        package let kind: String
+        package let name: String
+        package let bytes: UInt64?
+        /// How it is backed up, or why it is not.
+        package let method: String
+
+        package init(_ kind: String, _ name: String, bytes: UInt64? = nil, method: String) {
+            (self.kind, self.name, self.bytes, self.method) = (kind, name, bytes, method)
+        }
+    }
+
+    package let project: String
+    /// Why production fails a check, or a drill could not run it; `nil` if it passes.
+    package let objection: @Sendable (ComposeDefinition.Check) async -> String?
+    /// The Compose files.
+    package var files: [String] = []
+    package var items: [Item] = []
+    package var warnings: [String] = []
+    /// A URL for each published port. It may not speak HTTP.
+    package var pages: [String] = []
+
+    package init(project: String, objection: @escaping @Sendable (ComposeDefinition.Check) async -> String?) {
+        (self.project, self.objection) = (project, objection)
+    }
+}
+
+/// The Compose application in a repository, for `holdfast recover`.
+package struct StoredApplication: Sendable {
+    package let backup: BackupName
+    package let oldestPoint: Timestamp
+    /// The text of its plan and of its commands file, by path.
+    package let planFiles: [String: String]
+    /// Its containers and data that this host already has.
+    package var existing: [String] = []
+
+    package init(backup: BackupName, oldestPoint: Timestamp, planFiles: [String: String]) {
+        (self.backup, self.oldestPoint, self.planFiles) = (backup, oldestPoint, planFiles)
+    }
+}
+
+extension ComposeDefinition.Check {
+    package init(_ url: String, containing text: String?) { self.init(url: url, contains: text) }
+}
+
+extension ResticDefinition {
+    /// For a host that has no password file yet.
+    package init(_ repository: String, password: String) {
+        self.init(repository: repository, passwordFile: ConfiguredPath(""), environment: ["RESTIC_PASSWORD": password])
+    }
+}

@@ -1,0 +1,203 @@
+import AgentFile
+import ArgumentParser
+import Client
+import Domain
+import FoundationEssentials
+import OperatorAPI
+import Ports
+import Runbook
+import Setup
+
+/// `holdfast recover`. It is no ``StandaloneCommand``, because its plan is still in the backup.
+struct RecoverCommand: RunnableCommand, Sendable {
+    static let configuration = CommandConfiguration(
+        commandName: "recover",
+        abstract: "Rebuilds a Docker Compose application on a blank server.",
+        discussion: """
+            It reads the plan from the newest backup, runs its restore scenario, takes a backup, and installs the \
+            timer. Everything written since the restored backup is lost. After a failure or an interruption, the same \
+            command continues.
+
+            It needs root, Docker with Compose, and restic. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
+            It refuses a server that already has the application's containers or data: use holdfast run there.
+            """
+    )
+
+    @Argument(help: "The restic repository.") var repository: String
+    @Option(
+        help: ArgumentHelp(
+            "The repository's password; by default RESTIC_PASSWORD_FILE, RESTIC_PASSWORD or a prompt.",
+            valueName: "file"
+        )
+    )
+    var passwordFile: String?
+    @Option(help: ArgumentHelp("A time, the name of a backup, or latest.", valueName: "time"))
+    var to: String = "latest"
+    @Flag(help: "Confirm that the application is stopped on the old server, and stays stopped.")
+    var sourceStopped: Bool = false
+    @Option(
+        name: .customLong("override"),
+        help: ArgumentHelp("Safety checks (gates) to override, such as suspect-backup.", valueName: "gates")
+    )
+    var overrides: [OverrideArgument] = []
+    @OptionGroup var output: OutputOptions
+
+    var changesState: Bool { true }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) { throw .standaloneOnly }
+
+    func run(opening open: @escaping StandaloneEngine.Open, in environment: CommandEnvironment)
+        async throws(CommandFailure)
+    {
+        guard output.output == .text else {
+            throw CommandFailure(.usage, "this command prints only a log; remove --output")
+        }
+        guard repository.hasPrefix("/") || repository.contains(":") else {
+            throw CommandFailure(
+                .usage,
+                "write the repository as an absolute path, or like s3:s3.amazonaws.com/BUCKET/PATH"
+            )
+        }
+        let password: String = try await readPassword(in: environment)
+        try await confirmStopped(in: environment)
+        let stored: StoredApplication = try await find(
+            ResticDefinition(repository, password: password),
+            on: environment.requireHost()
+        )
+        let files = try RecoveredFiles(
+            stored,
+            repository: repository,
+            password: password,
+            variables: environment.variables
+        )
+        if !TextFile.exists(files.paths.recovery) {
+            try requireBlank(stored)
+            if let path = files.conflicts.first {
+                throw CommandFailure(.refused, "\(path) exists with other contents; move it away")
+            }
+        }
+        // The operator may have corrected one since the last attempt.
+        for path in files.conflicts {
+            environment.warn("keeping the existing \(path); to replace it, delete it and repeat this command")
+        }
+        try files.writeMissing()
+        guard let command = try? RunCommand.parse([files.paths.plan, "restore"]) else { throw .standaloneOnly }
+        let session = try StandaloneSession(command, files.paths.plan, open, environment)
+        do throws(CommandFailure) {
+            try await session.run { () async throws(CommandFailure) in
+                try await restore(stored, by: command, in: session)
+            }
+        } catch {
+            var failure: CommandFailure = error
+            failure.message += "\nto finish the recovery and resume the backups, repeat the recover command"
+            throw failure
+        }
+        environment.print(
+            StyledText("\(files.plan.application) is restored. Point its DNS records to this server.", .good)
+        )
+        try await resumeBackups(stored.backup, of: files, in: environment)
+        try? FileManager.default.removeItem(atPath: files.paths.recovery)
+    }
+
+    private func readPassword(in environment: CommandEnvironment) async throws(CommandFailure) -> String {
+        if let file = passwordFile ?? environment.variables["RESTIC_PASSWORD_FILE"], !file.isEmpty {
+            return try TextFile.read(file).trimming(while: \.isWhitespace)
+        }
+        if let password = environment.variables["RESTIC_PASSWORD"], !password.isEmpty { return password }
+        guard environment.terminal.isInteractive else {
+            throw CommandFailure(
+                .usage,
+                "the repository's password is missing; add --password-file, or set RESTIC_PASSWORD"
+            )
+        }
+        return try await environment.hiddenLine(for: ScenarioInput(id: InputID("password")))
+    }
+
+    private func confirmStopped(in environment: CommandEnvironment) async throws(CommandFailure) {
+        if sourceStopped { return }
+        let risk: String = "if the old server still runs the application, both will accept writes and run jobs"
+        if let prompts = Prompts(in: environment, output) {
+            environment.warn(risk)
+            if try await prompts.confirms("Is it stopped there, and will it stay stopped?") { return }
+        }
+        throw CommandFailure(.refused, "\(risk); stop it there, then add --source-stopped")
+    }
+
+    private func find(_ restic: ResticDefinition, on host: any StandaloneHost) async throws(CommandFailure)
+        -> StoredApplication
+    {
+        do throws(PortError) { return try await host.application(in: restic) } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+    }
+
+    private func requireBlank(_ stored: StoredApplication) throws(CommandFailure) {
+        if stored.existing.isEmpty { return }
+        let remedy: String = "use a blank server, or restore in place with holdfast run"
+        throw CommandFailure(.refused, "this server already has \(stored.existing.joined(separator: ", ")); \(remedy)")
+    }
+
+    /// Starts or resumes the scenario, unless an earlier attempt has completed it.
+    private func restore(_ stored: StoredApplication, by command: RunCommand, in session: StandaloneSession)
+        async throws(CommandFailure)
+    {
+        let state: StandaloneState = try await session.applyPlan()
+        let progress: String? = try? TextFile.read(session.paths.recovery)
+        if progress == Self.restored { return }
+        let own: Execution? = state.lastExecution?.id.rawValue == progress ? state.lastExecution : nil
+        if own?.ending?.isComplete == true {
+            RunResult(session: session, options: command.answers).forgetPending()
+        } else {
+            let open: Execution? = own?.ending == nil ? own : nil
+            let begun: [StepProgress] = open?.state.steps.filter { $0.attempt > 0 } ?? []
+            if !begun.contains(where: { $0.step.action.backupAction == .switchOver }) { try requireBlank(stored) }
+            let id: ExecutionID =
+                state.openExecution.flatMap { $0.state.header.kind == .drill ? nil : $0.id } ?? state.nextExecution
+            try TextFile.replace(session.paths.recovery, with: id.rawValue, .ownerOnly)
+            var options: RunOptions = command.answers
+            for halt in open?.halts ?? [] where halt.mayTryAgain && halt.step.action.backupAction != nil {
+                options.retry.append(RunOptions.Steps(argument: halt.step.id.rawValue))
+            }
+            // A blank server has nothing to lose, whichever backup is chosen, and however long its restore takes.
+            let age: Duration = session.environment.now - stored.oldestPoint
+            let loss: Duration = LossLimit.offer(for: age + .seconds(86_400))
+            try await StandaloneRun(
+                session: session,
+                job: .scenario(command.scenario, restoreOnly: false),
+                options: options,
+                reason: "recovery on a blank server",
+                inputs: ["to": to],
+                acceptedLoss: max(loss, open?.state.header.order?.acceptedLoss ?? .zero),
+                overrides: overrides.flatMap(\.gates)
+            ).run(follow: true)
+        }
+        try TextFile.replace(session.paths.recovery, with: Self.restored, .ownerOnly)
+    }
+
+    private func resumeBackups(_ name: BackupName, of files: RecoveredFiles, in environment: CommandEnvironment)
+        async throws(CommandFailure)
+    {
+        let home: RegionID? = files.plan.home
+        guard let home else { throw CommandFailure(.failed, "\(files.paths.plan) has no active region; add one") }
+        let backups = try ServerBackups(files.paths, in: environment)
+        environment.print(StyledText("taking this server's first backup"))
+        let remedy: String = "correct that, and repeat this command; it will not restore again"
+        if let downtime = try await backups.take(name.rawValue, in: home, option: "--take-over", remedy: remedy) {
+            environment.print(StyledText("downtime: \(downtime)"))
+        }
+        if await backups.installTimer() { return environment.print(StyledText("Backups and drills are scheduled.")) }
+        environment.print(
+            StyledText(
+                "Nothing is scheduled yet. Next: holdfast schedule install \(ShellText.word(files.paths.plan))",
+                .strong
+            )
+        )
+    }
+
+    private static let restored: String = "restored"
+}
+
+extension StandalonePaths {
+    /// Exists until a recovery is finished. It names the execution, and then says that the restore is complete.
+    fileprivate var recovery: String { "\(state)/recovery" }
+}

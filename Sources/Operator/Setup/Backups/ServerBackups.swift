@@ -1,0 +1,49 @@
+import Client
+import Domain
+
+/// Starts the backups of a standalone plan on this server, for `init` and `recover`.
+package struct ServerBackups {
+    private let paths: StandalonePaths
+    private let host: any StandaloneHost
+    private let environment: CommandEnvironment
+
+    package init(_ paths: StandalonePaths, in environment: CommandEnvironment) throws(CommandFailure) {
+        host = try environment.requireHost()
+        (self.paths, self.environment) = (paths, environment)
+    }
+
+    /// Returns how long services were stopped, if any were.
+    package func take(_ set: String, in region: RegionID, option: String, remedy: String) async throws(CommandFailure)
+        -> String?
+    {
+        // The timer will not have this shell's other variables either.
+        var words: [String] = ["env", "-i"]
+        for (name, value) in environment.variables.sorted(by: { $0.key < $1.key })
+        where ["PATH", "HOME", "LD_LIBRARY_PATH"].contains(name) || Self.dockerVariables.contains(name) {
+            words.append("\(name)=\(value)")
+        }
+        words += [host.program, "agent", "backup", "take", set, option, "--config", paths.agentFile(of: region)]
+        let answer: HostAnswer = await host.run(words, input: "")
+        guard answer.hasSucceeded else {
+            let reason: String = answer.lines.suffix(5).joined(separator: "\n")
+            throw CommandFailure(.failed, "the backup \(set) failed:\n\(reason)\n\(remedy)")
+        }
+        let mark: String = "::output downtime="
+        return answer.lines.last { $0.hasPrefix(mark) }.map { String($0.dropFirst(mark.count)) }
+    }
+
+    /// Returns whether the timer runs.
+    package func installTimer() async -> Bool {
+        guard Self.hasSystemd else { return false }
+        let answer: HostAnswer = await host.run([host.program, "schedule", "install", paths.plan], input: "")
+        if !answer.hasSucceeded { environment.warn("the timer was not installed: \(answer.lastLine)") }
+        return answer.hasSucceeded
+    }
+
+    /// As in sd_booted(3).
+    package static var hasSystemd: Bool { TextFile.exists("/run/systemd/system") }
+    /// Those that find the engine. Others, such as DOCKER_AUTH_CONFIG, are secret.
+    package static let dockerVariables: [String] = [
+        "DOCKER_API_VERSION", "DOCKER_CONFIG", "DOCKER_CONTEXT", "DOCKER_HOST",
+    ]
+}
