@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from testbed.bench import beside
+from testbed.bench import compose
 from testbed.bench import footprint
 from testbed.bench import limits
 from testbed.bench import listing
@@ -81,6 +82,7 @@ def main():
     objects.add_command(commands)
     take.add_command(commands)
     restore.add_command(commands)
+    compose.add_command(commands)
     listing.add_command(commands)
     limits.add_command(commands)
     chosen = options.parse_args()

@@ -15,6 +15,8 @@ wrap runc usr/bin/crun --cgroup-manager=disabled
 wrap iptables usr/sbin/xtables-legacy-multi iptables
 ln -sf "$packages/usr/bin/tini-static" bin/docker-init
 ln -sf "$compose" client/cli-plugins/docker-compose
+# The first backup of holdfast init gets no DOCKER_CONFIG.
+ln -sfn ../client home/.docker
 echo "nameserver 127.0.0.53" >disk/etc/resolv.conf
 echo '{"containerd": "/run/containerd/containerd.sock"}' >disk/etc/docker/daemon.json
 cat >containerd.toml <<END

@@ -70,6 +70,15 @@ class Project:
     def compose(self, *words: str) -> str:
         return self.engine.run("docker", "compose", *words, directory=self.directory)
 
+    def file(self, name: str) -> Path:
+        return self.engine.file(self.directory / name)
+
+    def shell(self, script: str) -> str:
+        return self.engine.run("sh", "-ec", script, directory=self.directory)
+
+    def inside(self, service: str, script: str) -> str:
+        return self.compose("exec", "-T", service, "sh", "-ec", script)
+
     def request(self, path: str, *options: str, input: str = "") -> str:
         """Runs curl on the server. Any status from 400 is a `Failure`."""
         return self.engine.run("curl", "-sS", "--fail-with-body", "--max-time", "30", *options, self.url + path, input=input)
@@ -123,7 +132,7 @@ class EntangledBlog(Blog):
 
     def starts(self) -> list[str]:
         """One line for each of production's mounts and each start of a container on it. A drill must add none."""
-        return self.compose("exec", "-T", "web", "sh", "-c", "grep . /mnt/*/starts").splitlines()
+        return self.inside("web", "grep . /mnt/*/starts").splitlines()
 
 
 class Gitea(Project):
@@ -157,7 +166,7 @@ class Gitea(Project):
 
 
 class Django(Project):
-    """Built on the server. It has MariaDB with an unknown root password, a worker, and Redis on an anonymous volume."""
+    """Built on the server. It has MariaDB, a worker, and Redis on an anonymous volume."""
 
     name, port, page, text, files = "django", 8000, "/", "Latest notes", "/notes/"
     images = ("django:5.2", "mariadb:10.11", "redis:7")
@@ -165,6 +174,3 @@ class Django(Project):
     def pending(self) -> list[int]:
         """The records whose job the worker has not done yet."""
         return numbers(self.request("/pending"))
-
-
-PROJECTS: dict[str, type[Project]] = {kind.name: kind for kind in (Blog, EntangledBlog, Gitea, Django)}

@@ -39,6 +39,7 @@ WAYS = {
     "deploy/bench": "deploy/lab down; {}",
     "deploy/bench --binaries": "deploy/lab down; {} --agents 50",
     "deploy/bench --output json": "deploy/lab down; {} --agents 50",
+    "deploy/bench compose": "deploy/lab down; {} --megabytes 30 --runs 1",
     "deploy/bench console": "deploy/lab down; {} --applications 10 --agents 50",
     "deploy/bench footprint": "deploy/lab down; {} --seconds 5",
     "deploy/bench limits": "deploy/lab down; {} --runs 1",

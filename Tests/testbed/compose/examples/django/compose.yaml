@@ -28,7 +28,7 @@ services:
     command: --transaction-isolation=READ-COMMITTED
     restart: unless-stopped
     environment:
-      MARIADB_RANDOM_ROOT_PASSWORD: "1"
+      MARIADB_ROOT_PASSWORD: example-root-password
       MARIADB_DATABASE: notes
       MARIADB_USER: notes
       MARIADB_PASSWORD_FILE: /run/secrets/db_password

@@ -1,0 +1,136 @@
+"""A Compose application is backed up, and recovered on a blank server: by Holdfast, and by hand-typed commands."""
+
+import argparse
+import json
+import os
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from testbed.bench import alone
+from testbed.bench.restore import MB_PER_SCALE, positive
+from testbed.bench.runs import apart, spread
+from testbed.compose.engine import LONGEST, Engine
+from testbed.compose.plans import Plan
+from testbed.compose.projects import Blog
+from testbed.compose.servers import Servers
+from testbed.support.answer import expect
+from testbed.support.apart import remove
+from testbed.support.claims import wait_for
+
+# The scripts get the repository and the password file as arguments.
+RESTIC = 'export RESTIC_REPOSITORY="$1" RESTIC_PASSWORD_FILE="$2"\n'
+BACKUP = """
+restic init
+docker save web:1 postgres:15 | restic backup --stdin --stdin-filename images.tar
+docker exec blog-db-1 pg_dump -U blog --clean --if-exists | restic backup --stdin --stdin-filename db.sql
+restic backup --exclude .holdfast /srv/blog /var/lib/docker/volumes/blog_uploads/_data
+"""
+RECOVERY = """
+restic dump --path /images.tar latest images.tar | docker load
+docker volume create blog_uploads
+restic restore --path /srv/blog latest --target /
+cd /srv/blog
+docker compose up --wait db
+restic dump --path /db.sql latest db.sql | docker compose exec -T db psql -U blog -v ON_ERROR_STOP=1
+docker compose exec -T db psql -U blog -c ANALYZE
+sync --file-system /srv
+docker compose up --wait
+"""
+FIGURES = {"holdfast": "holdfast recover", "by_hand": "recovery by hand", "dump": "downtime with a dump",
+           "cold_copy": "downtime with cold_copy"}
+
+
+def add_command(commands: Any) -> None:
+    one = commands.add_parser("compose", help="a Compose application is backed up, and recovered on a blank server")
+    one.add_argument("--megabytes", type=positive, default=1000, metavar="N", help="half in the database, half in uploads")
+    one.add_argument("--runs", type=positive, default=3)
+    one.set_defaults(measure=measure)
+
+
+def measure(chosen: argparse.Namespace) -> tuple[dict[str, Any], Callable[[dict[str, Any]], None]]:
+    runs = apart(chosen, "compose.py", "--megabytes", chosen.megabytes, "--runs", chosen.runs)
+    seconds = {name: spread(samples)["median"] for name, samples in runs.items()}
+    ratio = round(seconds["holdfast"] / seconds["by_hand"], 2)
+    return {"size_mb": chosen.megabytes, "seconds": seconds, "runs": runs, "ratio": ratio}, report
+
+
+def report(facts: dict[str, Any]) -> None:
+    print(f"\n{facts['size_mb']} MB, half in PostgreSQL and half in uploads, median seconds")
+    for name, words in FIGURES.items():
+        print(f"  {words:<32}{facts['seconds'][name]:8.2f}")
+    print(f"  Holdfast takes {facts['ratio']:.2f} times as long as the commands, which do not verify a copy first")
+
+
+def downtime(backup: Callable[[], object], serves: Callable[[], bool]) -> float:
+    """The longest time between two answers to a client."""
+    longest, last = 0.0, time.monotonic()
+    with ThreadPoolExecutor(1) as pool:
+        taken = pool.submit(backup)
+
+        def has_ended() -> bool:
+            nonlocal longest, last
+            if is_taken := taken.done():
+                taken.result()
+            if not serves():
+                return False
+            longest, last = max(longest, time.monotonic() - last), time.monotonic()
+            return is_taken
+
+        wait_for("the backup to end", has_ended, LONGEST)
+    return round(longest, 2)
+
+
+def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float]]:
+    blog, scale, files = Blog(servers.add("home")).up(), max(1, round(megabytes / 2 / MB_PER_SCALE)), max(1, megabytes // 2)
+    blog.write(1)
+    blog.inside("db", f"pgbench -U blog --initialize --quiet --scale={scale}; psql -U blog -c CHECKPOINT")
+    blog.shell(f"head -c {files}M /dev/urandom | split -b 1M - /var/lib/docker/volumes/blog_uploads/_data/")
+    plan = Plan(blog).init()
+
+    def by_hand(script: str, engine: Engine) -> None:
+        engine.run("bash", "-eo", "pipefail", "-c", RESTIC + script, "bash", servers.directory / "by-hand", plan.password)
+
+    def downtimes() -> list[float]:
+        return [downtime(lambda: plan.run(*plan.take), blog.serves) for _ in range(runs)]
+
+    by_hand(BACKUP, blog.engine)
+    samples = {"dump": downtimes()}
+    contenders: dict[str, Callable[[Engine], None]] = {"holdfast": plan.recover, "by_hand": partial(by_hand, RECOVERY)}
+    # They take turns, so that a change in the machine's load affects both.
+    for number, name in enumerate([*contenders] * runs):
+        recovered = blog.on(servers.add(f"blank{number}"))
+        os.sync()
+        begin = time.monotonic()
+        contenders[name](recovered.engine)
+        recovered.wait()
+        samples.setdefault(name, []).append(round(time.monotonic() - begin, 2))
+        counts = recovered.inside("web", "psql -Atc 'SELECT count(*) FROM pgbench_accounts'; ls /uploads | wc -l").split()
+        expect(counts == [str(scale * 100_000), str(files + 1)], f"{FIGURES[name]} brings back all rows and files")
+        recovered.engine.kill()
+        remove(recovered.engine.directory)
+        print(samples, file=sys.stderr, flush=True)
+    plan.configure(cold_copy=["db"])
+    return samples | {"cold_copy": downtimes()}
+
+
+def main() -> None:
+    options = alone.options()
+    options.add_argument("--megabytes", type=int, required=True)
+    options.add_argument("--runs", type=int, required=True)
+    chosen = options.parse_args()
+    servers = Servers(chosen.binaries, Path(tempfile.mkdtemp(prefix="holdfast-bench-")))
+    try:
+        print(json.dumps(compare(servers, chosen.megabytes, chosen.runs)))
+    finally:
+        servers.conclude()
+        remove(servers.directory)
+
+
+if __name__ == "__main__":
+    main()

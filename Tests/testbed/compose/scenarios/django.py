@@ -1,0 +1,54 @@
+"""Django is backed up under write load and recovered on a blank server. Isolated copies consume only their own jobs."""
+
+from testbed.compose.load import Load
+from testbed.compose.plans import Plan
+from testbed.compose.projects import Django
+from testbed.compose.servers import BUCKET, Servers
+from testbed.support.answer import expect
+from testbed.support.claims import wait_for
+
+SECONDS = 300
+
+# Production's worker waits for /tmp/go. A copy has no VIRTUAL_HOST, so it starts at once, and is healthy when all jobs are done.
+WORKER = """
+services:
+  worker:
+    environment: {VIRTUAL_HOST: notes.example.com}
+    command:
+      - sh
+      - -c
+      - |
+        until [ -z "$$VIRTUAL_HOST" ] || [ -e /tmp/go ]; do sleep 1; done
+        exec python3 -m django shell -c 'from notes.jobs import work; work()'
+    healthcheck:
+      test: test -n "$$VIRTUAL_HOST" || test "$$(wget -qO- http://web:8000/pending)" = "Latest notes"
+      interval: 3s
+      retries: 100
+"""
+
+
+def expect_full_queue(notes: Django, where: str) -> None:
+    queue = sorted(map(int, notes.inside("redis", "redis-cli LRANGE jobs 0 -1").split()))
+    expect(queue and queue == notes.pending() == sorted(notes.rows()), f"each record's job is still queued {where}: {queue}")
+
+
+def run(servers: Servers) -> None:
+    servers.start_bucket()
+    notes = Django(servers.add("home"))
+    notes.install()
+    notes.file("compose.override.yaml").write_text(WORKER)
+    load = Load(notes.up())
+    with load.running():
+        plan = Plan(notes, BUCKET).init()
+    plan.expect_methods(dumped=["db"], copied=[])
+    plan.run(*plan.drill)
+    expect_full_queue(notes, "in production")
+
+    notes.engine.kill()
+    recovered = notes.on(servers.add("blank"))
+    plan.recover(recovered.engine)
+    load.expect_recovered(recovered)
+    expect_full_queue(recovered, "on the new server")
+    recovered.write(0)
+    recovered.inside("worker", "touch /tmp/go")
+    wait_for("the recovered worker to do its jobs", lambda: not recovered.pending())
