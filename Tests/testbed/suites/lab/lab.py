@@ -33,10 +33,13 @@ def temporary_lab(binaries, **options):
     """A lab in a directory of its own, in the namespaces that this process was started in; nothing is left of it."""
     directory = Path(tempfile.mkdtemp(prefix="holdfast-lab-"))
     lab = Lab(binaries, directory, **options)
+    # Like /run on a real host. On a disk, each renewal of each lease would cost two syncs.
+    run("mount", "--mkdir", "-t", "tmpfs", "tmpfs", directory / "runtime")
     try:
         yield lab
     finally:
         lab.end()
+        run("umount", "--lazy", directory / "runtime")
         remove(directory)
 
 
