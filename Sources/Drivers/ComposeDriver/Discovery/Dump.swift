@@ -61,7 +61,7 @@ struct Dump: Codable, Sendable {
         guard let owner = directory.attributes, Directory(resolving: directory.path) == directory else {
             throw PortError(.damaged, "it has no data directory for \(service)")
         }
-        // Some may have appeared during the backup.
+        // The backup has its directories, empty, and whatever appeared meanwhile.
         for entry in try replacedEntries(in: directory) { try await entry.remove() }
         let fresh: Directory = directory.appending(".holdfast-load")
         try fresh.create(like: directory)

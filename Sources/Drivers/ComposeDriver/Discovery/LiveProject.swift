@@ -138,11 +138,11 @@ extension Deployment.Service {
         mounts.sort { $0.target < $1.target }
         // A service that has crashed must not be left out of drills.
         let isEssential: Bool =
-            declared["profiles"] == nil && (container.exitCode != 0 || declared["ports"] != nil || restarts)
+            declared["profiles"] == nil && (container.hasFailed || declared["ports"] != nil || restarts)
         isIdle = !container.isRunning && !isEssential
         isDatabase = container.mainProcess.flatMap { Dump.Engine(program: $0.program) } != nil
         // The host's own listeners would count too.
-        if declared["network_mode"] == nil { listeningPorts = container.listeningPorts }
+        if declared["network_mode"] == nil { listeningPorts = container.listeningPorts.filter(container.exposes) }
     }
 
     private var restarts: Bool { ["always", "unless-stopped"].contains(model.text("restart")) }

@@ -134,17 +134,3 @@ extension LiveProject {
         }
     }
 }
-
-extension ComposeDefinition.Check {
-    /// Makes the request in the container's network namespace. Returns `nil` if the page has the text.
-    func mismatch(in container: Container, port: Int, seconds: Int) async throws(PortError) -> String? {
-        var curl: [String] = [
-            "curl", "--disable", "--silent", "--show-error", "--fail", "--insecure", "--globoff", "--noproxy", "*",
-        ]
-        curl += ["--max-time", "\(seconds)", "--connect-to", "::127.0.0.1:\(port)", "--url", url]
-        let body: [UInt8] = try await BackupTool(container.inNetwork(curl), named: url).output(atMost: Self.maxBody)
-        return contains.flatMap { body.contains(Array($0.utf8)) ? nil : "\(url) does not contain \($0)" }
-    }
-
-    private static let maxBody: Int = 4 << 20
-}

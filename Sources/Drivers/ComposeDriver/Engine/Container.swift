@@ -18,6 +18,8 @@ struct Container: Sendable {
     /// Also while it is paused or restarting.
     var isRunning: Bool { json[["State", "Running"]] == true }
     var exitCode: Int { json[["State", "ExitCode"]]?.int ?? 0 }
+    /// `docker stop` ends many programs with SIGTERM or SIGKILL.
+    var hasFailed: Bool { ![0, 137, 143].contains(exitCode) || json[["State", "OOMKilled"]] == true }
     var pid: Int { json[["State", "Pid"]]?.int ?? 0 }
     var startedAt: String { json.text("State", "StartedAt") }
 
@@ -30,7 +32,7 @@ struct Container: Sendable {
         }
     }
 
-    /// The exposed TCP ports that have a listener.
+    /// The TCP ports that have a listener.
     var listeningPorts: [Int] {
         let rows: [[Substring]] = ["tcp", "tcp6"].flatMap { table in
             (TextFile.read("/proc/\(pid)/net/\(table)") ?? "").split(separator: "\n").map { $0.split(separator: " ") }
@@ -38,7 +40,18 @@ struct Container: Sendable {
         let ports: Set<Int> = Set(
             rows.filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
         )
-        return ports.filter { json[["Config", "ExposedPorts", "\($0)/tcp"]] != nil }.sorted()
+        return ports.sorted()
+    }
+
+    /// Other listeners may have another port after each start.
+    func exposes(_ port: Int) -> Bool {
+        ["\(port)", "\(port)/tcp"].contains { json[["Config", "ExposedPorts", $0]] != nil }
+    }
+
+    /// Where its published ports lead. Some servers listen on no other address.
+    var address: String {
+        json.entries("NetworkSettings", "Networks").sorted { $0.key < $1.key }.map { $0.value.text("IPAddress") }.first
+        { !$0.isEmpty } ?? "127.0.0.1"
     }
 
     /// Its first process that is no init, with its working directory inside the container.

@@ -119,7 +119,7 @@ struct Staging: Codable, Sendable {
     private func move(_ source: Directory, _ tree: Tree, isOutward: Bool) throws(PortError) {
         let (live, stored): (Directory, Directory) = (production(of: source), place(of: source, in: tree))
         let (from, to): (Directory, Directory) = isOutward ? (live, stored) : (stored, live)
-        guard from.exists, !preserved.contains(live) else { return }
+        guard from.exists, !(preserved.contains(live) && live.exists) else { return }
         let mustStay: Bool =
             source.contains(project) || preserved.contains(where: live.contains)
             || roots.contains { $0.source != source && source.contains($0.source) }

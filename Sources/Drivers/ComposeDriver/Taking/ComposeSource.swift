@@ -76,9 +76,10 @@ struct ComposeSource: ResticSource {
         var excluded: [Directory] =
             manifest.omitted + manifest.snapshots.flatMap(\.paths).filter { !snapshot.paths.contains($0) }
         for dump in manifest.dumps { excluded += try dump.replacedEntries(in: dump.data) }
-        return .paths(
-            snapshot.paths.map(\.path),
-            excluding: excluded.filter { $0.isWithin(snapshot.paths) }.map(\.path) + [Staging.name]
-        )
+        // An excluded directory itself is saved, so that an empty host gets it with its owner.
+        let patterns: [String] = excluded.filter { $0.isWithin(snapshot.paths) }.map {
+            $0.path.escapedForGlob + ($0.isDirectory ? "/*" : "")
+        }
+        return .paths(snapshot.paths.map(\.path), excluding: patterns + [Staging.name])
     }
 }

@@ -62,16 +62,8 @@ struct GeneratedProject: Sendable {
                     "no started service publishes the port of \(check.url); use http://SERVICE:PORT in \(copy.site.setting).checks"
                 )
             }
-            var curl: [String] = [
-                "curl", "--disable", "--silent", "--show-error", "--fail", "--insecure", "--globoff", "--noproxy", "*",
-            ]
-            curl += ["--max-time", "60", "--connect-to", "::127.0.0.1:\(port)", "--url", check.url]
             try await copy.context.wait(.steady, within: limit) { () async throws(PortError) -> String? in
-                let tool = BackupTool(try await container(of: service).inNetwork(curl), named: check.url)
-                let body: [UInt8] = try await tool.output(atMost: Self.maxBody)
-                return check.contains.flatMap {
-                    body.contains(Array($0.utf8)) ? nil : "\(check.url) does not contain \($0)"
-                }
+                try await check.mismatch(in: container(of: service), port: port, seconds: 60)
             }
         }
     }
@@ -129,20 +121,4 @@ struct GeneratedProject: Sendable {
     private static let settling: Duration = .seconds(3)
     /// With Docker's backoff, about a minute.
     private static let maxRestarts: Int = 10
-    private static let maxBody: Int = 4 << 20
-}
-
-extension ComposeDefinition.Check {
-    /// The service that the URL names, or that publishes its port.
-    func target(among services: [Deployment.Service]) -> (service: String, port: Int)? {
-        guard let (host, port) = server else { return nil }
-        if services.contains(where: { $0.name == host }) { return (host, port) }
-        for service in services {
-            let entry: JSON? = service.model.items("ports").first {
-                $0.text("published") == "\(port)" && $0["protocol"] != "udp"
-            }
-            if let target = entry?["target"]?.int { return (service.name, target) }
-        }
-        return services.first { $0.model["network_mode"] == "host" }.map { ($0.name, port) }
-    }
 }

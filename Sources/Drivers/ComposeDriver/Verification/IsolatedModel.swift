@@ -107,12 +107,11 @@ struct IsolatedModel {
             }
             : services.first { mode == "service:\($0.name)" }
         if let shared, shared.name != service.name {
-            for key in ["hostname", "domainname", "expose"] { own.set(key, nil) }
+            for key in ["hostname", "domainname"] { own.set(key, nil) }
             return own.set("network_mode", "service:\(shared.name)")
         }
         let names: [String] = service.hostNames + ["\(manifest.deployment.name)-\(service.name)-1"]
         own.set("networks", ["default": ["aliases": .list(names.unique.map(JSON.text))]])
-        own.set("expose", .list(service.listeningPorts.map { "\($0)" }))
         // Older engines forward queries to the host's resolver. The loopback interface keeps ::1, which servers bind.
         own.set("dns", ["127.0.0.1"])
         own.set("sysctls", ["net.ipv6.conf.default.disable_ipv6": "1"])

@@ -20,7 +20,10 @@ struct SQLiteFiles: Sendable {
         return try await BackupTool(search).reduce(into: [Directory]()) { found, line in
             guard let size = Int(line.prefix { $0 != " " }) else { return false }
             let path = String(line.drop { $0 != "/" })
-            guard size > 0, size.isMultiple(of: Self.minPageSize), found.count < Self.maxFiles else { return true }
+            // A truncated one may have any size.
+            let isCandidate: Bool =
+                size.isMultiple(of: Self.minPageSize) || [".db", ".sqlite", ".sqlite3"].contains(where: path.hasSuffix)
+            guard isCandidate, found.count < Self.maxFiles else { return true }
             if TextFile.bytes(path, atMost: 16)?.starts(with: "SQLite format 3\0".utf8) == true {
                 found.append(Directory(path: path))
             }

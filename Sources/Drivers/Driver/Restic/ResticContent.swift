@@ -23,7 +23,7 @@ package struct ResticContent: Sendable {
     package enum Part: Sendable {
         /// An absolute path without symbolic links.
         case directory(String)
-        /// Several such paths, also of files.
+        /// Several such paths, also of files. What is excluded are glob patterns.
         case paths([String], excluding: [String])
         /// The standard output of a program, under that file name. It passes neither this process nor the local disk.
         case output(of: Command, named: String)
@@ -129,7 +129,7 @@ extension Restic {
         switch part {
         case .directory(let path): command.arguments.append(path)
         case .paths(let paths, let excluded):
-            command.arguments += excluded.map { "--exclude=\($0.escapedForGlob)" } + paths
+            command.arguments += excluded.map { "--exclude=\($0)" } + paths
         case .output(let program, let file):
             var source: [String] = Self.hiding(command.environment) + ["--chdir=/"]
             if let user = program.user {
