@@ -20,6 +20,7 @@ package struct AgentCapabilities: Sendable {
     package let checks: LocalCheckRunner
     package let supervisors: [ServerSupervisor]
     package let roleResources: RoleResources
+    package let fencedProjects: [FencedProject]
     package let scheduledBackups: [ScheduledBackup]
     package let resourceMonitor: ResourceMonitor
     package let environment = ProcessInfo.processInfo.environment
@@ -48,6 +49,7 @@ package struct AgentCapabilities: Sendable {
             quotesLogs: file.own.logExcerpts ?? true
         )
         roleResources = try RoleResources(file)
+        fencedProjects = try FencedProject.all(in: file, environment: environment)
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
         let builtinActions = BuiltinActions(
             program: [program ?? CommandLine.arguments[0]] + subcommand,

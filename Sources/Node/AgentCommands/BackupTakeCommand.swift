@@ -1,5 +1,9 @@
+import AgentFile
 import ArgumentParser
+import ConfigurationFile
+import Domain
 import Driver
+import Ports
 import Program
 
 struct BackupTakeCommand: AsyncParsableCommand {
@@ -23,8 +27,22 @@ struct BackupTakeCommand: AsyncParsableCommand {
         let (driver, context, _) = try options.load()
         var request = TakeWorkflow.Options()
         (request.isScheduled, request.createsRepositories, request.takesOver) = (ifDue, createsRepositories, takeOver)
+        request.isFinal = try preparesMove(context)
         try await unlessStopped { [request] in
             try await context.run { try await TakeWorkflow(of: driver, context: context).run(request) }
+        }
+    }
+
+    /// Whether a Compose application is about to leave this region. A rehearsal has a source too, but moves nothing.
+    private func preparesMove(_ context: StepContext) throws(PortError) -> Bool {
+        guard context.origin?.isInPlace == false, context.settings["kind"] == "manual" else { return false }
+        return try AgentConfiguration.read(options.config) { (file: AgentConfiguration) throws(PortError) -> Bool in
+            guard !file.own.controllers.isEmpty, try file.backupDefinitions[options.backup]?.compose != nil else {
+                return false
+            }
+            let agent: CertifiedAgent = try file.certificates(beside: options.config)
+                .agent(file.own.id, of: file.own.region, in: file.own.cluster)
+            return agent.region.rawValue == context.settings["source"]
         }
     }
 }

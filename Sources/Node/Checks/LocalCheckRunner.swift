@@ -19,6 +19,8 @@ package struct LocalCheckRunner: CheckRunner {
     private let databases: [DatabaseName: any DatabaseDriver]
     let backups: [BackupName: BackupSet]
     private let scheduledBackups: [BackupName]
+    /// For how long a backup may stop each application.
+    private let pauses: [ApplicationID: Duration]
     var coverage: BackupCoverage = .shared
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
@@ -60,6 +62,11 @@ package struct LocalCheckRunner: CheckRunner {
             $0[$1.key] = BackupSet($1.value.makeDriver(named: $1.key, databases: databases, over: web), in: directories)
         }
         scheduledBackups = backups.filter { $0.value.take?.every != nil }.keys.sorted()
+        pauses = backups.values.reduce(into: [:]) { pauses, backup in
+            guard let application = backup.take?.application, let compose = backup.compose, compose.stopsServices
+            else { return }
+            pauses[application] = max(pauses[application] ?? .zero, compose.downtimeLimit)
+        }
         self.services = services
         self.parameters = parameters
         self.replicas = replicas
@@ -85,10 +92,25 @@ package struct LocalCheckRunner: CheckRunner {
         // Without a cluster, the scheduler itself pages.
         guard cluster != nil else { return observation }
         // `holdfast ready` shows the notes of every check.
-        let warnings: [String] = scheduledBackups.compactMap { coverage.warning(about: $0) }
+        let warnings: [String] = scheduledBackups.compactMap { coverage.warning(about: $0) } + pauseWarnings(for: check)
         if !warnings.isEmpty { observation.notes = (observation.notes ?? []) + warnings }
         return observation
     }
+
+    /// Other agents cannot distinguish a backup's downtime from an outage, so the check must tolerate it.
+    private func pauseWarnings(for check: AssignedCheck) -> [String] {
+        guard let pause = pauses[check.application], check.every > .zero,
+            check.uses.kind == .http || check.uses.kind == .tcp && check.with["allow_refused"] != .flag(true)
+        else { return [] }
+        let needed = Int(((pause + Self.restartTime) / check.every).rounded(.up)) + 1
+        guard check.downAfter < needed else { return [] }
+        return [
+            "a backup may stop the application for \(pause.text), which would count as an outage; set down_after and up_after of \(check.check) to \(needed), or lower compose.max_downtime"
+        ]
+    }
+
+    /// What services usually need at most to start again after a backup.
+    private static let restartTime: Duration = .seconds(60)
 
     private func observe(_ check: AssignedCheck) async -> Observation {
         switch check.uses.kind {

@@ -132,6 +132,18 @@ struct AgentCheck {
                 return await findings + audit.findings(at: "fences.\(application)")
             }
         }
+        await report.add { () async throws(PortError) in
+            var findings: [SetupFinding] = []
+            // Invalid backups are reported below.
+            guard (try? file.backupDefinitions) != nil else { return findings }
+            for project in try FencedProject.all(in: file, environment: environment) {
+                guard let fence = file.fencing.fences?[project.application] else { continue }
+                for gap in try await project.gaps(in: fence) {
+                    findings.append(.error("fences.\(project.application): \(gap)"))
+                }
+            }
+            return findings
+        }
         await report.add { () throws(PortError) in
             try file.hookDefinitions.sorted { $0.key < $1.key }.map { $1.finding(named: $0, in: environment) }
         }

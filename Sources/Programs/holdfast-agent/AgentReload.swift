@@ -42,6 +42,7 @@ actor AgentReload {
     private var commandWarnings: [HookName: String] = [:]
     private var audits: [ApplicationID: FenceAudit]?
     private var findings: [ApplicationID: FenceAudit.Findings] = [:]
+    private var projectFindings: [ApplicationID: FenceAudit.Findings] = [:]
     private var databases: [DatabaseDescription] = []
     private var resourceTracker = ResourceTracker()
     private var shortages: [Shortage] = []
@@ -188,6 +189,40 @@ actor AgentReload {
         }
     }
 
+    /// Reports what the fences in force do not cover of their Compose projects.
+    func auditProjects() async throws {
+        while true {
+            var all: [ApplicationID: FenceAudit.Findings] = [:]
+            for project in capabilities.fencedProjects {
+                guard let fence = present.fencing.fences?[project.application] else { continue }
+                var found: FenceAudit.Findings = all[project.application] ?? FenceAudit.Findings()
+                do throws(PortError) { found.gaps += try await project.gaps(in: fence) } catch {
+                    found.gaps = (found.gaps + (projectFindings[project.application]?.gaps ?? [])).unique
+                    found.blindSpots.append(
+                        "the fence is not verified for its containers: \(error.message.prefix(300))"
+                    )
+                }
+                all[project.application] = found
+            }
+            projectFindings = all
+            introduce()
+            // A standby reads the repository each time.
+            try await Task.sleep(for: .seconds(60))
+        }
+    }
+
+    /// Keeps Compose projects stopped while another region is active, whoever starts them.
+    func stopDeposedProjects() async throws {
+        while true {
+            try await Task.sleep(for: .seconds(5))
+            for project in capabilities.fencedProjects {
+                await project.stop(log: logger) { [status = parts.status] in
+                    status.leaseHolder(of: project.application)?.isDeposed == true
+                }
+            }
+        }
+    }
+
     private func makeAudits() -> [ApplicationID: FenceAudit] {
         let guarding = FenceAudit.Guarding(present.fencing.directories, parts.status, log: logger)
         return fences.reduce(into: [:]) { audits, fence in
@@ -309,8 +344,9 @@ actor AgentReload {
         changed.fences = fences.map { fence in
             var description = fence.description
             let found = findings[description.application]
-            (description.gap, description.breach) = (found?.summaryOfGaps, found?.breach)
-            description.warning = description.warning ?? found?.blindSpots.first
+            let project: FenceAudit.Findings? = projectFindings[description.application]
+            (description.gap, description.breach) = (found?.summaryOfGaps ?? project?.summaryOfGaps, found?.breach)
+            description.warning = description.warning ?? found?.blindSpots.first ?? project?.blindSpots.first
             return description
         }
         let optional: Set<HookName> = capabilities.optionalHooks

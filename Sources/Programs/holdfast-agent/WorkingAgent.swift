@@ -136,6 +136,8 @@ struct WorkingAgent {
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask(executorPreference: leaseThread) { try await agent.run() }
                     group.addTask { try await reload.keepFencesVerified() }
+                    group.addTask { try await reload.auditProjects() }
+                    group.addTask { try await reload.stopDeposedProjects() }
                     group.addTask { try await reload.monitorFences() }
                     group.addTask { try await reload.serveOpenRequests() }
                     group.addTask {

@@ -51,6 +51,7 @@ package struct TakeSchedule: Sendable {
     /// Whether `backup take --if-due` has work: a backup, or the rest of an attempt that has failed.
     package func isDue(at now: Timestamp) -> Bool {
         guard definition.every != nil, let generation = try? generation() else { return false }
+        if FinalBackup(of: name, in: directories).isHolding(at: now) { return false }
         if TextFile.read(directories.stoppedServices(of: name)) != nil { return true }
         let record: TakeRecord = records.take
         guard let retry = record.retryAt else { return needsBackup(record, of: generation, at: now) }

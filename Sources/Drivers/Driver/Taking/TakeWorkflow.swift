@@ -14,6 +14,8 @@ package struct TakeWorkflow: Sendable {
         package var createsRepositories: Bool = false
         /// Writes although the newest backup is another author's.
         package var takesOver: Bool = false
+        /// See ``FinalBackup``.
+        package var isFinal: Bool = false
 
         package init() {}
     }
@@ -49,8 +51,11 @@ package struct TakeWorkflow: Sendable {
         record.retryAt = schedule.retryTime(after: record, at: clock.wall)
         record.attempts += 1
         try records.store(record)
+        let finalBackup = FinalBackup(of: driver.name, in: context.directories)
+        finalBackup.release()
         do throws(PortError) {
             try await taker.resumeProduction(context)
+            if options.isFinal { try finalBackup.request() }
             if try await taker.isStandby() {
                 (record.attempts, record.failure) = (0, nil)
             } else {
@@ -59,6 +64,7 @@ package struct TakeWorkflow: Sendable {
                 return try records.store(record)
             }
         } catch {
+            finalBackup.release()
             if context.interruption == nil, (try? schedule.generation()) == generation {
                 record.failure = error.message.shortened(to: Self.maxFailureLength)
                 record.retryAt = schedule.retryTime(after: record, at: clock.wall)
