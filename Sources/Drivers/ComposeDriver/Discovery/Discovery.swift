@@ -27,6 +27,7 @@ struct Discovery: Sendable {
         manifest = Manifest(architecture: engine.architecture, deployment: try await project.deployment(model))
         try findStores(environmentFiles: await project.serviceEnvironmentFiles())
         try requireCoverage(of: model)
+        manifest.exposure = try await Exposure(of: project)
         groupByFileSystem()
         for service in deployment.services { try await chooseMethod(for: service) }
         for file in site.protected where file.isPlanFile { manifest.planFiles[file.path] = TextFile.read(file.path) }

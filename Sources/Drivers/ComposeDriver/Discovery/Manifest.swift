@@ -38,6 +38,7 @@ struct Manifest: Codable, Sendable {
     /// The text of a standalone plan and of its commands file, by path.
     var planFiles: [String: String] = [:]
     var warnings: [String] = []
+    var exposure: Exposure?
 
     var savedStores: [Store] { stores.filter { $0.omission == nil } }
     var images: [String] { deployment.services.map(\.image).unique }

@@ -33,14 +33,17 @@ struct Container: Sendable {
     }
 
     /// The TCP ports that have a listener.
-    var listeningPorts: [Int] {
+    var listeningPorts: [Int] { Set(listeners.map(\.port)).sorted() }
+
+    var listeners: [(port: Int, isLoopback: Bool)] {
         let rows: [[Substring]] = ["tcp", "tcp6"].flatMap { table in
             (TextFile.read("/proc/\(pid)/net/\(table)") ?? "").split(separator: "\n").map { $0.split(separator: " ") }
         }
-        let ports: Set<Int> = Set(
-            rows.filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
-        )
-        return ports.sorted()
+        return rows.filter { $0.count > 3 && $0[3] == "0A" }.compactMap { row -> (port: Int, isLoopback: Bool)? in
+            // 127.0.0.0/8, also mapped to IPv6, or ::1, in little-endian words.
+            let isLoopback: Bool = row[1].prefixMatch(of: #/(?:0{16}FFFF0000)?.{6}7F:|0{25}10{6}:/#) != nil
+            return Int(row[1].suffix(4), radix: 16).map { (port: $0, isLoopback: isLoopback) }
+        }
     }
 
     /// Other listeners may have another port after each start.

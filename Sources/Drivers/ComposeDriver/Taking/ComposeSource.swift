@@ -26,7 +26,7 @@ struct ComposeSource: ResticSource {
             try await writer.save(.output(of: site.docker.command(["save", image]), named: name), isData: false)
         }
         var writers: [[Container]] = []
-        if site.definition.stopsServices {
+        if site.definition.stopsServices || FinalBackup(of: site.name, in: context.directories).isRequested {
             for snapshot in found.manifest.snapshots { try await writer.upload(part(snapshot, of: found.manifest)) }
             writers = try await self.writers(of: found)
         }

@@ -12,10 +12,12 @@ import Ports
 struct ServicePause: Sendable {
     private let site: ComposeSite
     private let list: String
+    private let finalBackup: FinalBackup
     private var lockFile: String { "\(list).lock" }
 
     init(_ site: ComposeSite, in directories: AgentDirectories) {
         (self.site, list) = (site, directories.stoppedServices(of: site.name))
+        finalBackup = FinalBackup(of: site.name, in: directories)
     }
 
     /// The IDs of the stopped containers.
@@ -49,6 +51,11 @@ struct ServicePause: Sendable {
             result = .success(try await timeout.hold { () async throws(PortError) in try await stopping(ids, work) })
         } catch {
             result = .failure(error)
+        }
+        if case .success(let value) = result, finalBackup.isRequested {
+            // The watchdog starts them if the move does not happen.
+            try finalBackup.hold()
+            return value
         }
         try await StepContext.cleanUp { () async throws(PortError) in try await start() }
         return try result.get()
