@@ -8,6 +8,9 @@ const char *const script_abandon_timelines = (const char[]){
 const char *const script_clean_replica = (const char[]){
 #embed "Files/clean-replica.sh" suffix(, 0)
 };
+const char *const script_compose_image = (const char[]){
+#embed "Files/compose-image.sh" suffix(, 0)
+};
 const char *const script_compose_mysql = (const char[]){
 #embed "Files/compose-mysql.sh" suffix(, 0)
 };

@@ -143,7 +143,13 @@ struct RecoverCommand: RunnableCommand, Sendable {
     {
         let state: StandaloneState = try await session.applyPlan()
         let progress: String? = try? TextFile.read(session.paths.recovery)
-        if progress == Self.restored { return }
+        if progress == Self.restored + to { return }
+        if let progress, progress.hasPrefix(Self.restored) {
+            throw CommandFailure(
+                .refused,
+                "the application is already \(progress); repeat that --to, and then use holdfast run for another"
+            )
+        }
         let own: Execution? = state.lastExecution?.id.rawValue == progress ? state.lastExecution : nil
         if own?.ending?.isComplete == true {
             RunResult(session: session, options: command.answers).forgetPending()
@@ -171,7 +177,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 overrides: overrides.flatMap(\.gates)
             ).run(follow: true)
         }
-        try TextFile.replace(session.paths.recovery, with: Self.restored, .ownerOnly)
+        try TextFile.replace(session.paths.recovery, with: Self.restored + to, .ownerOnly)
     }
 
     private func resumeBackups(_ name: BackupName, of files: RecoveredFiles, in environment: CommandEnvironment)
@@ -194,7 +200,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
         )
     }
 
-    private static let restored: String = "restored"
+    private static let restored: String = "restored to "
 }
 
 extension StandalonePaths {

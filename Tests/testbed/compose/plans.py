@@ -37,7 +37,7 @@ class Plan:
 
     def init(self) -> Self:
         project = self.project
-        self.run("init", "--repository", self.repository, "--application", project.name,
+        self.run("init", "--repository", self.repository, "--application", project.name, *["--allow-local"] * self.repository.startswith("/"),
                  "--web", project.url + project.page, "--contains", project.text)
         self.engine.run("cp", "-p", project.directory / f"{project.name}.password", self.password)
         return self

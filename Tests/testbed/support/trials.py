@@ -66,7 +66,7 @@ class Trial:
             process.wait()
             self.seconds = round(time.monotonic() - begin, 1)
             if self.reason:
-                self.logs = {log.name: tail(log) for log in sorted(directory.glob("**/*.log"))}
+                self.logs = {log.name: tail(log) for log in sorted(directory.glob("**/*.log")) if "docker" not in log.parts}
             remove(directory)
         return self
 

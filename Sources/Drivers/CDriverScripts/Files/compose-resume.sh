@@ -14,11 +14,15 @@ all=$(docker ps --quiet $(filters $tiers))
 [ -z "$all" ] || docker stop $all >/dev/null || true
 # A service without a restart policy may exit until its database is ready.
 for pause in 1 2 4 8 15 30; do
-    echo "$tiers" | while read -r tier && [ -e "$1" ]; do docker start $tier >/dev/null || true; done
-    [ -e "$1" ] || exit 0
+    down=$(echo "$tiers" | while read -r tier && [ -e "$1" ]; do docker start $tier >/dev/null || echo $tier; done)
     sleep $pause
-    down=$(docker ps --all --format '{{.Names}}' --filter status=exited --filter status=created $(filters $tiers))
-    [ -n "$down" ] || break
+    [ -e "$1" ] || exit 0
+    # A job may have finished, and a container may have been removed.
+    tiers=$(docker ps --all --no-trunc --format '{{.ID}} {{.Status}}' --filter status=exited $(filters $tiers) |
+        while read -r id _ code _; do case $code$down in *$id*) echo $id ;; '(0)'*) ;; *) echo $id ;; esac; done)
+    [ -n "$tiers" ] || exec rm -f "$1"
 done
-rm -f "$1"
-[ -z "$down" ] || { echo "these containers failed to start again:" $down; exit 1; }
+# The next backup tries these again.
+echo "$tiers" >"$1"
+echo "these containers failed to start again:" $(docker ps --all --format '{{.Names}}' $(filters $tiers))
+exit 1

@@ -3,6 +3,7 @@
 /// The scripts in Files, as NUL-terminated UTF-8.
 extern const char *_Nonnull const script_abandon_timelines;
 extern const char *_Nonnull const script_clean_replica;
+extern const char *_Nonnull const script_compose_image;
 extern const char *_Nonnull const script_compose_mysql;
 extern const char *_Nonnull const script_compose_postgres;
 extern const char *_Nonnull const script_compose_resume;

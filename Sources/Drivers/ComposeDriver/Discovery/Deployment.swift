@@ -47,6 +47,8 @@ struct Deployment: Codable, Sendable {
     var model: JSON
     var services: [Service]
     var volumes: [String: Volume] = [:]
+    /// The options that create each, by name.
+    var externalNetworks: [String: [String]]?
 
     /// The services in the order in which they start: databases first, and each after its dependencies.
     var tiers: [[Service]] {

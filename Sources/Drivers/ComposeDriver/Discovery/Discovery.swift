@@ -32,11 +32,37 @@ struct Discovery: Sendable {
         for service in deployment.services { try await chooseMethod(for: service) }
         for file in site.protected where file.isPlanFile { manifest.planFiles[file.path] = TextFile.read(file.path) }
         manifest.warnings = deployment.externalData.map { "not covered: \($0)" }
+        try await replaceLostImages()
+        for service in deployment.services {
+            for address in service.hostAddresses {
+                manifest.warnings.append(
+                    "\(service.name) publishes a port on \(address), which another host would replace with 127.0.0.1"
+                )
+            }
+            guard let container = project.containers(of: service.name).first,
+                let path = service.unsavedData(among: try await site.docker.lines(["diff", container.id]))
+            else { continue }
+            manifest.warnings.append("not covered: \(path) of \(service.name), which is not on a volume")
+        }
         for container in project.containers where container.isRunning && container.isOneOff {
             manifest.warnings.append("\(container.name) was not stopped, so the backup may be inconsistent")
         }
         if !site.definition.stopsServices {
             manifest.warnings.append("no service was stopped, so the backup may be inconsistent")
+        }
+    }
+
+    /// The containerd image store drops a running container's image when a build replaces it (docker/compose issue 14028).
+    private mutating func replaceLostImages() async throws(PortError) {
+        let present: [String] = try await site.docker.lines(["images", "--all", "--quiet", "--no-trunc"])
+        for (index, service) in deployment.services.enumerated() where !present.contains(service.image) {
+            guard let name = project.containers(of: service.name).first?.json.text("Config", "Image"),
+                let newer = await site.docker.imageID(name), newer != service.image
+            else { continue }
+            manifest.deployment.services[index].image = newer
+            manifest.warnings.append(
+                "the image that \(service.name) runs no longer exists, so the backup has the newer \(name)"
+            )
         }
     }
 
@@ -83,7 +109,7 @@ struct Discovery: Sendable {
         } else if path.isOfHost || mount.link?.isOfHost == true || path.contains(engine.root.appending("containers"))
             || path == engine.root.appending("volumes")
         {
-            return path.isFile || path.isWithin(Directory.staticHostData) ? .hostFile : .hostAccess
+            return path.isFile || path.isWithin(Directory.optionalHostPaths) ? .hostFile : .hostAccess
         }
         if path.isWithin(site.ownPaths) { return .holdfast }
         guard path.exists else {
@@ -183,61 +209,5 @@ struct Discovery: Sendable {
             )
         }
         manifest.coldCopies[service.name] = reason
-    }
-}
-
-extension Directory {
-    /// Whether it belongs to the operating system, so that a restore must not replace it.
-    fileprivate var isOfHost: Bool {
-        if Directory(path: "/run/media").contains(self) { return false }
-        return isWithin(Self.hostInterfaces + Self.staticHostData) || Self.hostDirectories.contains(path)
-    }
-
-    fileprivate static let staticHostData: [Directory] = [
-        "/etc/localtime", "/etc/timezone", "/etc/passwd", "/etc/group", "/etc/shadow", "/etc/hosts", "/etc/hostname",
-        "/etc/resolv.conf", "/etc/machine-id", "/etc/os-release", "/etc/ssl/certs/ca-certificates.crt",
-        "/etc/pki/ca-trust",
-        "/usr/share/zoneinfo", "/usr/share/fonts", "/usr/share/ca-certificates",
-    ].map { Directory(path: $0) }
-
-    private static let hostInterfaces: [Directory] = [
-        "/proc", "/sys", "/dev", "/run", "/var/run", "/boot", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/lib64",
-        "/var/log/journal",
-        "/var/log/syslog", "/var/log/auth.log", "/etc/ssh", "/root/.ssh", "/tmp/.X11-unix",
-    ].map { Directory(path: $0) }
-
-    /// An application may have its own directory below these.
-    private static let hostDirectories: Set<String> = [
-        "/", "/etc", "/etc/ssl", "/etc/ssl/certs", "/usr", "/var", "/var/lib", "/var/log", "/tmp", "/var/tmp", "/root",
-    ]
-}
-
-extension Deployment {
-    /// The variables that seem to name a database or a bucket outside the project.
-    var externalData: [String] {
-        let own: [String] = services.flatMap(\.hostNames) + ["localhost", "127.0.0.1"]
-        return services.flatMap { service in
-            service.model.entries("environment").filter { key, json in
-                let value: String = json.string ?? ""
-                if key.uppercased().contains("BUCKET") { return !value.isEmpty }
-                var host: Substring? = value.firstMatch(
-                    of: #/(?:postgres|mysql|mariadb|mongodb)[\w+]*://(?:.*@)?([\w.-]+)/#
-                )?.1
-                if key.uppercased().contains(
-                    #/(DB|DATABASE|POSTGRES(QL)?|PG|MYSQL|MONGO)_*(CONNECTION_*)?HOST(NAME)?$/#
-                ) {
-                    host = value.prefixMatch(of: #/[\w.-]+/#)?.0
-                }
-                return host.map { !own.contains(String($0)) } ?? false
-            }.keys.sorted().map { "the data that \($0) of \(service.name) names" }
-        }
-    }
-}
-
-extension Deployment.Service {
-    /// The names by which other services may reach it.
-    var hostNames: [String] {
-        let aliases: [String] = model.entries("networks").values.flatMap { $0.strings("aliases") }
-        return Set([name, model.text("container_name"), model.text("hostname")] + aliases).subtracting([""]).sorted()
     }
 }

@@ -71,6 +71,13 @@ struct LiveProject: Sendable {
         for volume in try await docker.inspect("volume", used.unique) {
             deployment.volumes[volume.text("Name")] = Deployment.Volume(volume)
         }
+        for network in model.entries("networks").values where network["external"] == true {
+            // An unused one need not exist.
+            guard let found = try? await docker.inspect("network", [network.text("name")]).first else { continue }
+            deployment.externalNetworks = (deployment.externalNetworks ?? [:]).merging([
+                network.text("name"): Self.options(of: found)
+            ]) { $1 }
+        }
         for (name, declared) in model.entries("services").sorted(by: { $0.key < $1.key }) {
             let own: [Container] = containers(of: name)
             guard let container = own.first(where: \.isRunning) ?? own.first else { continue }
@@ -82,6 +89,21 @@ struct LiveProject: Sendable {
             deployment.services.append(service)
         }
         return deployment
+    }
+
+    private static func options(of network: JSON) -> [String] {
+        var options: [String] =
+            ["--driver=\(network.text("Driver"))"] + network.entries("Options").map { "--opt=\($0)=\($1.string ?? "")" }
+        for (key, flag) in [("Internal", "internal"), ("EnableIPv6", "ipv6")] where network[key] == true {
+            options.append("--\(flag)")
+        }
+        for range in network.items("IPAM", "Config") {
+            for (key, flag) in [("Subnet", "subnet"), ("Gateway", "gateway"), ("IPRange", "ip-range")]
+            where !range.text(key).isEmpty {
+                options.append("--\(flag)=\(range.text(key))")
+            }
+        }
+        return options
     }
 
     private var name: String { containers.first?.project ?? "" }

@@ -45,6 +45,13 @@ struct Manifest: Codable, Sendable {
 
     func store(of mount: Deployment.Mount) -> Store? { stores.first { $0.path == mount.source } }
 
+    /// A directory outside the project that it only reads, such as /etc/letsencrypt. A restore must not roll that back.
+    func isMaintainedByHost(_ store: Store) -> Bool {
+        let mounts: [Deployment.Mount] = deployment.services.flatMap(\.mounts).filter { $0.source == store.path }
+        return store.isDirectory && !deployment.directory.contains(store.path)
+            && mounts.allSatisfy { $0.isReadOnly && $0.volume == nil }
+    }
+
     static func fileName(ofImage id: String) -> String { "image-\(id.trimmingPrefix("sha256:").prefix(24)).tar" }
 
     static let fileName: String = "application.json"

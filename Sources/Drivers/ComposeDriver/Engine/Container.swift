@@ -70,6 +70,12 @@ struct Container: Sendable {
         return nil
     }
 
+    var needsTimeToStop: Bool {
+        guard json[["Config", "StopTimeout"]] == nil, let program = mainProcess?.program else { return false }
+        return Dump.Engine(program: program) != nil
+            || ["redis", "valkey", "mongod", "clickhouse"].contains(where: program.hasPrefix)
+    }
+
     /// Runs a program of this host in its network namespace.
     func inNetwork(_ arguments: [String]) -> Command {
         Command(["nsenter", "--net", "--target=\(pid)", "--"] + arguments)

@@ -62,6 +62,14 @@ struct Docker: Sendable {
         return found.map(Container.init).sorted { $0.name < $1.name }
     }
 
+    /// Docker kills after ten seconds by default, which would cost a store such as Redis its unsaved writes.
+    func stop(_ containers: [Container]) async throws(PortError) {
+        let stores: [String] = containers.filter(\.needsTimeToStop).map(\.id)
+        let others: [String] = containers.map(\.id).filter { !stores.contains($0) }
+        if !others.isEmpty { try await run(["stop"] + others) }
+        if !stores.isEmpty { try await run(["stop", "-t", "300"] + stores) }
+    }
+
     /// `nil` if the engine does not have it.
     func imageID(_ name: String) async -> String? {
         try? await run(["image", "inspect", "--format={{.Id}}", "--", name])

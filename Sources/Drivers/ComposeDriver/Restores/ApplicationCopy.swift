@@ -63,7 +63,13 @@ struct ApplicationCopy: Sendable {
             )
         }
         let preserved: [Directory] = site.ownPaths + site.excludedPaths(in: manifest.deployment)
-        let staging = Staging(manifest, engineRoot: engine.root, label: "\(context.copy)-\(id)", preserving: preserved)
+        let staging = Staging(
+            manifest,
+            engineRoot: engine.root,
+            label: "\(context.copy)-\(id)",
+            preserving: preserved,
+            isDrill: context.isTest
+        )
         if !context.isTest,
             let kept = staging.areas.first(where: { $0.appending(Staging.Tree.original.rawValue).exists })
         {
@@ -154,6 +160,10 @@ struct ApplicationCopy: Sendable {
         for area in record.staging.areas { try area.requireRemovable() }
         try context.beginDeletion()
         for area in record.staging.areas { try await area.remove() }
+        if record.before != nil {
+            let kept: [String] = try await site.docker.lines(["images", "--format={{.Repository}}:{{.Tag}}", id])
+            if !kept.isEmpty { try await site.docker.run(["rmi", "--no-prune"] + kept) }
+        }
         try await directory.remove()
     }
 

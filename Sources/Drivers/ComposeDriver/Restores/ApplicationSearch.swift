@@ -29,7 +29,7 @@ extension ComposeBackups {
         }
         let staging = Staging(manifest, engineRoot: engine.root, label: "", preserving: [])
         let mounted: [Directory] = manifest.deployment.services.flatMap(\.mounts).map(\.source)
-        for store in manifest.savedStores where mounted.contains(store.path) {
+        for store in manifest.savedStores where mounted.contains(store.path) && !manifest.isMaintainedByHost(store) {
             let path: Directory = staging.production(of: store.path)
             if try path.hasData(besides: staging.preserved + [path.appending("lost+found")]) {
                 application.existing.append("data in \(path)")

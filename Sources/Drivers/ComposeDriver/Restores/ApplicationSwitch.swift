@@ -83,7 +83,10 @@ struct ApplicationSwitch: Sendable {
     /// The original may be what was broken, so the undo is complete even if that does not start.
     mutating func undo() async throws(PortError) -> [String: String] {
         guard let before = record.before else { return outputs(keeping: .copy) }
-        if let deployment = before.deployment { try await createVolumes(of: deployment) }
+        if let deployment = before.deployment {
+            try await requireRemains(of: deployment)
+            try await createVolumes(of: deployment)
+        }
         try await activate(.original)
         guard let deployment = before.deployment else {
             return outputs(
@@ -120,6 +123,25 @@ struct ApplicationSwitch: Sendable {
         return ApplicationCopy.Before(deployment: deployment, hadFiles: hadFiles)
     }
 
+    /// Nothing uses the original's images, or its volumes that the backup lacks, so a prune may have removed them.
+    private func requireRemains(of deployment: Deployment) async throws(PortError) {
+        let staging: Staging = record.staging
+        let replaced: [Directory] = staging.replaced.map(staging.production(of:))
+        try await site.requireNoConflict(with: deployment, replacing: replaced, except: staging.preserved)
+        for (name, volume) in deployment.volumes.sorted(by: { $0.key < $1.key })
+        where volume.driver == "local" && !volume.path.exists && !volume.path.isWithin(replaced + staging.preserved) {
+            throw PortError(
+                .rejected,
+                "the volume \(name) has been removed since the switch; to go on without its data, create it again"
+            )
+        }
+        for service in deployment.services where await docker.imageID(service.image) == nil {
+            copy.context.print(
+                "warning: the image of \(service.name) has been removed; run docker compose up --detach after the undo"
+            )
+        }
+    }
+
     private func requireInactiveData() throws(PortError) {
         guard let missing = record.inactive.first(where: { !$0.exists }) else { return }
         throw PortError(.rejected, "\(missing) has been removed; put it back, or restore a backup")
@@ -139,20 +161,25 @@ struct ApplicationSwitch: Sendable {
         }
     }
 
-    /// Their volumes stay, and so does the end of their logs.
+    /// Their volumes stay. The end of their logs is saved, and their own file systems are kept as images.
     private func removeContainers() async throws(PortError) {
         let containers: [Container] = try await LiveProject(site.definition, docker).containers
         guard !containers.isEmpty else { return }
         copy.context.print("stopping the application")
-        let databases: [String] = record.manifest.deployment.services.filter(\.isDatabase).map(\.name)
-        for isDatabase in [false, true] {
-            let ids: [String] = containers.filter { databases.contains($0.service) == isDatabase }.map(\.id)
-            if !ids.isEmpty { try await docker.run(["stop"] + ids) }
-        }
+        try await docker.stop(containers)
         for container in containers {
             let logs: [String] = docker.command(["logs", "--timestamps", "--tail=10000", container.id]).arguments
             let command = Command(["sh", "-c", #""$@" >>"$0" 2>&1"#, "\(copy.directory)/\(container.name).log"] + logs)
             _ = await command.outputLines(within: .seconds(10))
+            do throws(PortError) {
+                try await docker.run([
+                    "commit", container.id, "\(copy.id):\(container.name)-\(container.id.prefix(12))",
+                ])
+            } catch {
+                copy.context.print(
+                    "warning: files of \(container.name) outside its volumes are not kept: \(error.message)"
+                )
+            }
         }
         try await docker.run(["rm", "--force"] + containers.map(\.id))
     }
@@ -173,12 +200,21 @@ struct ApplicationSwitch: Sendable {
         let networks: [String] = try await docker.lines(["network", "ls", "--format={{.Name}}"])
         for network in deployment.model.entries("networks").values where network["external"] == true {
             if !networks.contains(network.text("name")) {
-                try await docker.run(["network", "create", "--", network.text("name")])
+                try await docker.run(
+                    ["network", "create"] + (deployment.externalNetworks?[network.text("name")] ?? []) + [
+                        "--", network.text("name"),
+                    ]
+                )
             }
         }
         // Other projects may use a tag, so one that exists is not moved.
         var names: [String: String] = [:]
         for service in deployment.services {
+            for address in service.hostAddresses where !HostAddresses.all.contains(address) {
+                copy.context.print(
+                    "warning: this host lacks \(address), so \(service.name) publishes on 127.0.0.1; correct the Compose file"
+                )
+            }
             let name: String = service.model["image"]?.string ?? "\(deployment.name)-\(service.name)"
             let tagged: String? = await docker.imageID(name)
             if tagged == nil {
@@ -210,54 +246,5 @@ struct ApplicationSwitch: Sendable {
             starting: deployment.services.filter { !$0.isIdle },
             for: copy
         )
-    }
-}
-
-extension ComposeSite {
-    /// Refuses to take data or names away from containers that belong to something else.
-    func requireNoConflict(with deployment: Deployment, replacing paths: [Directory], except preserved: [Directory])
-        async throws(PortError)
-    {
-        let directory = Directory(resolving: definition.directory.path)
-        let names: [String] = deployment.services.map { $0.model.text("container_name") }
-        let published: [JSON] = deployment.services.filter { !$0.isIdle }.flatMap { $0.model.items("ports") }
-        for other in try await docker.containers() where other.label(ApplicationCopy.labelKey).isEmpty {
-            if other.directory == directory, other.project == definition.project ?? other.project { continue }
-            if names.contains(other.name)
-                || other.project == deployment.name && !other.label(Container.directoryLabel).isEmpty
-            {
-                throw PortError(
-                    .rejected,
-                    "the container \(other.name) is not from \(directory), but uses its names; remove it"
-                )
-            }
-            guard other.isRunning else { continue }
-            if let port = published.first(where: other.occupies) {
-                throw PortError(.rejected, "the container \(other.name) uses port \(port.text("published")); stop it")
-            }
-            for mount in other.json.items("Mounts") {
-                let source: Directory = Directory(
-                    resolving: deployment.volumes[mount.text("Name")]?.path.path ?? mount.text("Source")
-                )
-                guard source.isWithin(paths), !source.isWithin(preserved) else { continue }
-                throw PortError(
-                    .rejected,
-                    "the container \(other.name) also uses \(source); stop it, or add that to \(setting).exclude"
-                )
-            }
-        }
-    }
-}
-
-extension Container {
-    /// `port` is an entry of a service's `ports`.
-    fileprivate func occupies(_ port: JSON) -> Bool {
-        let own: [JSON] = json.entries("NetworkSettings", "Ports").filter { $0.key.hasSuffix(port.text("protocol")) }
-            .values.flatMap(\.elements)
-        return own.contains { binding in
-            let addresses: Set<String> = [binding.text("HostIp"), port.text("host_ip")]
-            return binding.text("HostPort") == port.text("published")
-                && (addresses.count == 1 || !addresses.isDisjoint(with: ["", "0.0.0.0"]))
-        }
     }
 }

@@ -1,5 +1,6 @@
 import Domain
 import FileDriver
+import Host
 
 extension Deployment {
     /// A Compose file that creates the recorded containers, and reads no other file.
@@ -20,6 +21,13 @@ extension Deployment {
             own.set("image", .text(images[service.name] ?? service.image))
             own.set("labels", Self.filesLabel, .text(files.joined(separator: ",")))
             own.set("labels", Self.environmentFilesLabel, .text(environmentFiles.joined(separator: ",")))
+            let foreign: Set<String> = Set(service.hostAddresses).subtracting(HostAddresses.all)
+            var ports: [JSON] = own.items("ports")
+            // All interfaces could expose a private service.
+            for index in ports.indices where foreign.contains(ports[index].text("host_ip")) {
+                ports[index].set("host_ip", "127.0.0.1")
+            }
+            own.set("ports", .list(ports))
             var mounts: [JSON] = own.items("volumes")
             for mount in service.mounts
             where service.declaration(of: mount) != nil || !secrets.contains(place(mount.source)) {

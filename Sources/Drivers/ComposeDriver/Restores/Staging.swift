@@ -21,7 +21,9 @@ struct Staging: Codable, Sendable {
         let source: Directory
         /// Differs if this host has another data root, or a symbolic link there.
         var production: Directory
-        /// Has the trees, on production's file system.
+        /// The root of production's file system.
+        let top: Directory
+        /// Has the trees.
         let area: Directory
     }
 
@@ -33,16 +35,31 @@ struct Staging: Codable, Sendable {
     /// Shells and Holdfast's own files are there, so only its entries move.
     private let project: Directory
 
-    init(_ manifest: Manifest, engineRoot: Directory, label: String, preserving paths: [Directory]) {
+    init(
+        _ manifest: Manifest,
+        engineRoot: Directory,
+        label: String,
+        preserving paths: [Directory],
+        isDrill: Bool = false
+    ) {
         roots = manifest.snapshots.flatMap(\.paths).map { source in
             let volume: String? = manifest.deployment.volumes.first { $0.value.path == source && !$0.value.isBind }?.key
             let production = Directory(resolving: volume.map { "\(engineRoot)/volumes/\($0)/_data" } ?? source.path)
             var top: Directory = production.nearestExisting
             while top.path != "/", top.parent.fileSystem == top.fileSystem { top = top.parent }
-            if top.fileSystem == engineRoot.fileSystem { top = engineRoot }
-            return Root(source: source, production: production, area: top.appending("\(Self.name)/\(label)"))
+            // A container would see a copy inside the mount point that it uses, which only a switch justifies.
+            let base: Directory =
+                top.fileSystem == engineRoot.fileSystem || isDrill && top == production ? engineRoot : top
+            return Root(
+                source: source,
+                production: production,
+                top: top,
+                area: base.appending("\(Self.name)/\(label)")
+            )
         }
-        let stores: [Directory] = manifest.savedStores.map(\.path).outermost
+        let stores: [Directory] = manifest.savedStores.filter {
+            !manifest.isMaintainedByHost($0) || !$0.path.hasContent
+        }.map(\.path).outermost
         replaced = (stores + roots.map(\.source).filter { $0.isWithin(stores) }).unique.filter { !$0.isWithin(paths) }
         project = manifest.deployment.directory
         preserved = (manifest.omitted + paths).map(production(of:)) + areas.map(\.parent)
@@ -78,7 +95,7 @@ struct Staging: Codable, Sendable {
             guard Directory(resolving: path.parent.path) == path.parent else {
                 return "\(path.parent) has become a symbolic link since the backup; move that link away"
             }
-            guard path.fileSystem == root(of: source)?.area.fileSystem else {
+            guard path.fileSystem == root(of: source)?.top.fileSystem else {
                 return "\(path) is on another file system than its restored copy; unmount it, and restore again"
             }
         }
@@ -108,7 +125,7 @@ struct Staging: Codable, Sendable {
             guard stored.isDirectory, live.isDirectory, live.fileSystem == stored.fileSystem else { return }
             for name in try stored.entries() { try add(source.appending(name)) }
         }
-        for root in roots where project.contains(root.source) { try add(root.source) }
+        for source in ([project] + roots.map(\.source).filter(project.contains)).unique { try add(source) }
         try await sync()
     }
 

@@ -36,6 +36,8 @@ struct StoredBackup: Sendable {
     func loadImage(_ id: String, into docker: Docker) async throws(PortError) -> String {
         let tool: BackupTool = try pipe(Manifest.fileName(ofImage: id), into: docker.command(["load", "--quiet"]))
         let output = String(decoding: try await tool.output(atMost: 1 << 16), as: UTF8.self)
+        // Its exit code is 0 even then.
+        if output.contains("Error unpacking") { throw PortError(.rejected, "docker load: \(output.onOneLine)") }
         return output.firstMatch(of: #/image ID: (sha256:[0-9a-f]{64})/#).map { String($0.1) } ?? id
     }
 

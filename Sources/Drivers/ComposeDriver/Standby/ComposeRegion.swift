@@ -51,7 +51,7 @@ package struct ComposeRegion: Sendable {
         // The engine may have been slow, and a failback may have created these.
         guard isDeposed() else { return [] }
         let running: [Container] = containers.filter(\.isRunning)
-        if !running.isEmpty { try await docker.run(["stop"] + running.map(\.id)) }
+        try await docker.stop(running)
         let restarting: [Container] = containers.filter {
             $0.json.text("HostConfig", "RestartPolicy", "Name") == "always"
         }

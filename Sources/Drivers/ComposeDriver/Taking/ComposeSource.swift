@@ -1,3 +1,4 @@
+import CDriverScripts
 import Domain
 import Driver
 import FileDriver
@@ -23,7 +24,10 @@ struct ComposeSource: ResticSource {
         // A recovery needs no registry, and restic stores each layer once.
         for image in found.manifest.images {
             let name: String = Manifest.fileName(ofImage: image)
-            try await writer.save(.output(of: site.docker.command(["save", image]), named: name), isData: false)
+            let export = Command(
+                site.docker.prefix + ["bash", "-c", String(cString: script_compose_image), "bash", image]
+            )
+            try await writer.save(.output(of: export, named: name), isData: false)
         }
         var writers: [[Container]] = []
         if site.definition.stopsServices || FinalBackup(of: site.name, in: context.directories).isRequested {

@@ -48,7 +48,7 @@ struct ServicePause: Sendable {
         }
         let result: Result<Value, PortError>
         do throws(PortError) {
-            result = .success(try await timeout.hold { () async throws(PortError) in try await stopping(ids, work) })
+            result = .success(try await timeout.hold { () async throws(PortError) in try await stopping(tiers, work) })
         } catch {
             result = .failure(error)
         }
@@ -69,15 +69,16 @@ struct ServicePause: Sendable {
         try await start()
     }
 
-    private func stopping<Value>(_ tiers: [[String]], _ work: () async throws(PortError) -> Value)
+    private func stopping<Value>(_ tiers: [[Container]], _ work: () async throws(PortError) -> Value)
         async throws(PortError) -> Value
     {
-        for tier in tiers.reversed() { try await site.docker.run(["stop"] + tier) }
+        for tier in tiers.reversed() { try await site.docker.stop(tier) }
         let before: [Container] = try await LiveProject(site.definition, site.docker).containers
         let value: Value = try await work()
         for container in try await LiveProject(site.definition, site.docker).containers {
             let isUnchanged: Bool = before.contains { $0.id == container.id && $0.startedAt == container.startedAt }
-            guard !isUnchanged || container.isRunning && tiers.joined().contains(container.id) else { continue }
+            guard !isUnchanged || container.isRunning && tiers.joined().contains(where: { $0.id == container.id })
+            else { continue }
             throw PortError(.unavailable, "something else has started \(container.name) during the backup; try again")
         }
         return value

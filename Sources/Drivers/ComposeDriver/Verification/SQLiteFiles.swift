@@ -22,7 +22,7 @@ struct SQLiteFiles: Sendable {
             let path = String(line.drop { $0 != "/" })
             // A truncated one may have any size.
             let isCandidate: Bool =
-                size.isMultiple(of: Self.minPageSize) || [".db", ".sqlite", ".sqlite3"].contains(where: path.hasSuffix)
+                size.isMultiple(of: Self.minPageSize) || Self.suffixes.contains(where: path.hasSuffix)
             guard isCandidate, found.count < Self.maxFiles else { return true }
             if TextFile.bytes(path, atMost: 16)?.starts(with: "SQLite format 3\0".utf8) == true {
                 found.append(Directory(path: path))
@@ -54,6 +54,7 @@ struct SQLiteFiles: Sendable {
         }
     }
 
+    static let suffixes: [String] = [".db", ".sqlite", ".sqlite3"]
     private static let minPageSize: Int = 512
     private static let maxFiles: Int = 10_000
 }

@@ -176,6 +176,7 @@ extension BackupOutline {
                 )
             )
         }
+        if project != nil { lines += ["  backup:", "    runbook:"] + sets.map { step("take", of: $0) } }
         lines += ["drills:", "  \(Self.drill): {scenario: restore-test, every: 7d}"]
         let url: String = "url: \(FlowYAML.quoted(webhook?.url ?? "https://alerts.example.com/holdfast"))"
         let parameter: String = webhook?.isSecret == true ? "url_file: \(FlowYAML.quoted(path("alerts.url")))" : url

@@ -121,6 +121,7 @@ actor EmbeddedCluster: StandaloneEngine {
     // MARK: Agents
 
     func connectAgents(for plan: Plan) async throws(PortError) {
+        guard agents.isEmpty else { return }
         let file = try CommandsFile(paths, of: plan)
         for region in plan.regions.map(\.id) {
             try copy?.copyBackupRecords(of: region)

@@ -10,7 +10,7 @@ SECONDS = 300
 OVERRIDE = """
 services:
   web:
-    environment: {PGUSER: app}
+    environment: {PGUSER: app, PGDATABASE: blog}
   worker:
     image: web:1
     command: sh -c 'test ! -e /state/upgraded || test -e /tmp/patch || exit 3; exec sleep 365d'

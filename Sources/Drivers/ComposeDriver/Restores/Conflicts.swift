@@ -1,0 +1,52 @@
+import Domain
+import FileDriver
+import Ports
+
+extension ComposeSite {
+    /// Refuses to take data or names away from containers that belong to something else.
+    func requireNoConflict(with deployment: Deployment, replacing paths: [Directory], except preserved: [Directory])
+        async throws(PortError)
+    {
+        let directory = Directory(resolving: definition.directory.path)
+        let names: [String] = deployment.services.map { $0.model.text("container_name") }
+        let published: [JSON] = deployment.services.filter { !$0.isIdle }.flatMap { $0.model.items("ports") }
+        for other in try await docker.containers() where other.label(ApplicationCopy.labelKey).isEmpty {
+            if other.directory == directory, other.project == definition.project ?? other.project { continue }
+            if names.contains(other.name)
+                || other.project == deployment.name && !other.label(Container.directoryLabel).isEmpty
+            {
+                throw PortError(
+                    .rejected,
+                    "the container \(other.name) is not from \(directory), but uses its names; remove it"
+                )
+            }
+            guard other.isRunning else { continue }
+            if let port = published.first(where: other.occupies) {
+                throw PortError(.rejected, "the container \(other.name) uses port \(port.text("published")); stop it")
+            }
+            for mount in other.json.items("Mounts") {
+                let source: Directory = Directory(
+                    resolving: deployment.volumes[mount.text("Name")]?.path.path ?? mount.text("Source")
+                )
+                guard source.isWithin(paths), !source.isWithin(preserved) else { continue }
+                throw PortError(
+                    .rejected,
+                    "the container \(other.name) also uses \(source); stop it, or add that to \(setting).exclude"
+                )
+            }
+        }
+    }
+}
+
+extension Container {
+    /// `port` is an entry of a service's `ports`.
+    fileprivate func occupies(_ port: JSON) -> Bool {
+        let own: [JSON] = json.entries("NetworkSettings", "Ports").filter { $0.key.hasSuffix(port.text("protocol")) }
+            .values.flatMap(\.elements)
+        return own.contains { binding in
+            let addresses: Set<String> = [binding.text("HostIp"), port.text("host_ip")]
+            return binding.text("HostPort") == port.text("published")
+                && (addresses.count == 1 || !addresses.isDisjoint(with: ["", "0.0.0.0"]))
+        }
+    }
+}
