@@ -53,8 +53,7 @@ struct LiveProject: Sendable {
 
     /// The resolved model has only the contents of each `env_file`.
     func serviceEnvironmentFiles() async -> [String] {
-        var unresolved: JSON? = try? await model(["--no-env-resolution"])
-        if unresolved == nil { unresolved = try? await model(["--no-interpolate"]) }
+        let unresolved: JSON? = try? await model(["--no-interpolate"])
         return (unresolved?.entries("services") ?? [:]).values.flatMap { $0.items("env_file") }.map {
             $0.string ?? $0.text("path")
         }

@@ -41,7 +41,9 @@ def the_empty_standby_finds_gaps_in_its_fence(lab: ComposeLab) -> None:
 
 
 def a_rehearsal_passes_beside_the_closed_fence(lab: ComposeLab) -> None:
-    lab.order("drill", "run", APPLICATION, "rehearsal").must_be(DONE)
+    """The first one starts by itself."""
+    ended = lab.record("execution.ended", since=0)
+    expect(ended["outcome"] == "succeeded", f"the rehearsal succeeds: {ended}")
     expect(not running(lab, WEST), "the standby runs nothing afterwards")
     lab.wait_until_movable()
 
