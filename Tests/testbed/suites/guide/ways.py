@@ -131,6 +131,7 @@ NOT_RUN = {
     "holdfast journal import": "it is for the host of a controller that is stopped",
     "holdfast journal verify": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
     "holdfast plan import": "Tests/Operator/CLITests does it, and has the document",
+    "holdfast recover s3:s3.amazonaws.com/acme-backups/shop": "deploy/compose-recovery does it, on a blank server",
     "holdfast restore": "all_of_etcd_is_lost_and_a_backup_restored does it",
     "holdfast change-address": "deploy/operations does it, on hosts with systemd",
     "holdfast rotate-secret": "deploy/operations does it, on hosts with systemd",
