@@ -83,8 +83,8 @@ struct DeploymentTests {
                         {"label": "d", "path": "/d", "isDirectory": false, "omission": "hostFile"},
                         {"label": "e", "path": "/e", "isDirectory": true, "omission": "hostAccess"}],
              "snapshots": [{"paths": ["/data", "/srv/blog"], "bytes": 4096}], "omitted": ["/a"],
-             "dumps": [{"service": "db", "engine": "postgres", "data": "/data", "settings": ["blog"]},
-                       {"service": "shop", "engine": "mysql", "data": "/shop", "settings": []}],
+             "dumps": [{"service": "db", "engine": "postgres", "data": "/data", "owner": "999:999", "settings": ["blog"]},
+                       {"service": "shop", "engine": "mysql", "data": "/shop", "owner": "999:999", "settings": []}],
              "coldCopies": {"old": "cold_copy names it"}, "planFiles": {"/srv/blog/blog.yaml": "version: 1"},
              "warnings": []}
             """

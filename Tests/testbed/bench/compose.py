@@ -86,6 +86,17 @@ def downtime(backup: Callable[[], object], serves: Callable[[], bool]) -> float:
     return round(longest, 2)
 
 
+def time_to_serve(recovery: Callable[[Engine], None], blog: Blog) -> float:
+    """`holdfast recover` goes on to take a backup, which does not count."""
+    begin = time.monotonic()
+    with ThreadPoolExecutor(1) as pool:
+        done = pool.submit(recovery, blog.engine)
+        wait_for("the blog to serve", lambda: done.done() and done.exception() or blog.serves(), LONGEST)
+        took = round(time.monotonic() - begin, 2)
+        done.result()
+    return took
+
+
 def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float]]:
     blog, scale, files = Blog(servers.add("home")).up(), max(1, round(megabytes / 2 / MB_PER_SCALE)), max(1, megabytes // 2)
     blog.write(1)
@@ -106,10 +117,7 @@ def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float
     for number, name in enumerate([*contenders] * runs):
         recovered = blog.on(servers.add(f"blank{number}"))
         os.sync()
-        begin = time.monotonic()
-        contenders[name](recovered.engine)
-        recovered.wait()
-        samples.setdefault(name, []).append(round(time.monotonic() - begin, 2))
+        samples.setdefault(name, []).append(time_to_serve(contenders[name], recovered))
         counts = recovered.inside("web", "psql -Atc 'SELECT count(*) FROM pgbench_accounts'; ls /uploads | wc -l").split()
         expect(counts == [str(scale * 100_000), str(files + 1)], f"{FIGURES[name]} brings back all rows and files")
         recovered.engine.kill()

@@ -195,9 +195,17 @@ struct Discovery: Sendable {
         if obstacle == nil {
             let rows: [[String]] = (try? await kind.ask(["probe", inner.path], in: container, site.docker)) ?? []
             obstacle = rows.first { $0[0] == "obstacle" }?.last
-            if obstacle == nil, let settings = rows.first(where: { $0[0] == "settings" })?.dropFirst() {
+            if obstacle == nil, let status = data.attributes,
+                let settings = rows.first(where: { $0[0] == "settings" })?.dropFirst()
+            {
                 return manifest.dumps.append(
-                    Dump(service: service.name, engine: kind, data: data, settings: Array(settings))
+                    Dump(
+                        service: service.name,
+                        engine: kind,
+                        data: data,
+                        owner: "\(status.st_uid):\(status.st_gid)",
+                        settings: Array(settings)
+                    )
                 )
             }
         }

@@ -33,6 +33,8 @@ struct Dump: Codable, Sendable {
     let engine: Engine
     /// The data directory on the host.
     let data: Directory
+    /// Of that directory, as UID:GID.
+    let owner: String
     /// What a new server must be initialised with.
     let settings: [String]
 
@@ -52,36 +54,38 @@ struct Dump: Codable, Sendable {
         }.map(directory.appending)
     }
 
-    /// Loads it into a restored data directory, with no network and without the image's init scripts.
+    /// Loads it into a new directory, with no network and without the image's init scripts.
     ///
     /// - Returns: each table with its number of rows.
-    func load(into directory: Directory, image: String, from backup: StoredBackup, _ docker: Docker, label: String)
+    func load(into fresh: Directory, image: String, from backup: StoredBackup, _ docker: Docker, label: String)
         async throws(PortError) -> [[String]]
     {
-        guard let owner = directory.attributes, Directory(resolving: directory.path) == directory else {
-            throw PortError(.damaged, "it has no data directory for \(service)")
-        }
-        // The backup has its directories, empty, and whatever appeared meanwhile.
-        for entry in try replacedEntries(in: directory) { try await entry.remove() }
-        let fresh: Directory = directory.appending(".holdfast-load")
-        try fresh.create(like: directory)
+        try DurableFile.createDirectory(fresh.path)
+        try await BackupTool.run("chown", "--", owner, fresh.path)
         var arguments: [String] = [
             "run", "--rm", "--interactive", "--network=none", "--no-healthcheck", "--shm-size=1g",
         ]
-        arguments += ["--label=\(label)", "--user=\(owner.st_uid):\(owner.st_gid)", "--security-opt=label=disable"]
+        arguments += ["--label=\(label)", "--user=\(owner)", "--security-opt=label=disable"]
         arguments += [#"--mount=type=bind,"source=\#(fresh.path.replacing("\"", with: "\"\""))",target=/holdfast"#]
         arguments += ["--entrypoint=sh", image] + engine.script(["load", "/holdfast"] + settings)
-        let rows: [[String]]
-        do throws(PortError) { rows = try await backup.pipe(fileName, into: docker.command(arguments)).rows() } catch {
+        do throws(PortError) { return try await backup.pipe(fileName, into: docker.command(arguments)).rows() } catch {
             throw PortError(
                 error.code,
                 "\(error.message); if the dump is at fault, add \(service) to compose.cold_copy"
             )
         }
+    }
+
+    /// Joins what has been loaded with the restored files of the data directory.
+    func merge(_ fresh: Directory, into directory: Directory) async throws(PortError) {
+        guard directory.isDirectory, Directory(resolving: directory.path) == directory else {
+            throw PortError(.damaged, "it has no data directory for \(service)")
+        }
+        // The backup has its directories, empty, and whatever appeared meanwhile.
+        for entry in try replacedEntries(in: directory) { try await entry.remove() }
         for name in try fresh.entries() where !directory.appending(name).exists {
             try fresh.appending(name).rename(to: directory.appending(name))
         }
         try await fresh.remove()
-        return rows
     }
 }

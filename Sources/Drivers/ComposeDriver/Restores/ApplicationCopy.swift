@@ -77,7 +77,12 @@ struct ApplicationCopy: Sendable {
         }
         var record = Record(manifest: manifest, staging: staging)
         try store(record)
-        try await extract(backup, record)
+        for area in staging.areas {
+            try await area.remove()
+            try DurableFile.createDirectory(area.path)
+        }
+        let planned: Record = record
+        async let extraction: PortError? = failure { () async throws(PortError) in try await extract(backup, planned) }
         for image in manifest.images {
             if !context.isTest, await site.docker.imageID(image) != nil { continue }
             let loaded: String = try await backup.loadImage(image, into: site.docker)
@@ -86,6 +91,13 @@ struct ApplicationCopy: Sendable {
             }
         }
         let tables: [String: [[String]]] = try await loadDumps(backup, record)
+        if let failure = await extraction { throw failure }
+        for dump in manifest.dumps {
+            try await dump.merge(
+                staging.place(of: dump.data, in: .loading),
+                into: staging.place(of: dump.data, in: .copy)
+            )
+        }
         record.profile = try await manifest.profile(tables: tables) { staging.place(of: $0, in: .copy) }
         record.inactive = staging.contents(of: .copy)
         try await staging.sync()
@@ -93,11 +105,15 @@ struct ApplicationCopy: Sendable {
         return record
     }
 
+    /// `async let` loses the type of an error.
+    private func failure(of work: @Sendable () async throws(PortError) -> Void) async -> PortError? {
+        do throws(PortError) { try await work() } catch { return error }
+        return nil
+    }
+
     private func extract(_ backup: StoredBackup, _ record: Record) async throws(PortError) {
         context.print("extracting the files")
         for area in record.staging.areas {
-            try await area.remove()
-            try DurableFile.createDirectory(area.path)
             for snapshot in record.manifest.snapshots {
                 let paths: [Directory] = record.staging.roots.filter { $0.area == area }.map(\.source).filter(
                     snapshot.paths.contains
@@ -127,7 +143,7 @@ struct ApplicationCopy: Sendable {
         for service in record.manifest.deployment.services {
             guard let dump = record.manifest.dumps.first(where: { $0.service == service.name }) else { continue }
             context.print("loading the dump of \(service.name)")
-            let data: Directory = record.staging.place(of: dump.data, in: .copy)
+            let data: Directory = record.staging.place(of: dump.data, in: .loading)
             tables[service.name] = try await FreeSpace(path: data.nearestExisting.path).bound {
                 () async throws(PortError) in
                 try await dump.load(into: data, image: service.image, from: backup, site.docker, label: label)

@@ -14,6 +14,8 @@ struct Staging: Codable, Sendable {
         case view
         /// Stands in for production in a drill.
         case rehearsal
+        /// Receives the dumps while the files are being extracted.
+        case loading
     }
 
     /// A path of a snapshot.

@@ -23,7 +23,7 @@ def run(servers: Servers) -> None:
     expect(blog.read() == [1, 2], "the blog is as it was at the backup")
 
     blog.write(4)
-    plan.run(*plan.take)
+    plan.run("run", plan.file, "backup")
     manifest = plan.manifest()
     expect(manifest["deployment"]["files"] == ["/srv/blog/compose.yaml"], "the next backup has the user's own Compose file")
     expect(manifest["dumps"], f"the restored database is dumped: {manifest['coldCopies']}")
@@ -32,3 +32,6 @@ def run(servers: Servers) -> None:
     plan.execution("undo", restore)
     blog.write(5)
     expect(blog.read() == [2, 3, 5], "the undo brings back the replaced data")
+    plan.run("agent", "backup", "discard", *plan.take[3:], "--delete-kept")
+    plan.expect_no_copy()
+    expect(blog.read() == [2, 3, 5] and "holdfast" not in blog.shell("docker images"), "a discard removes only what was kept")
