@@ -42,7 +42,13 @@ SELECT '=', 'obstacle', reason FROM (VALUES
 END
     in_each_database "SELECT '=', 'obstacle', 'the extension ' || extname || ' has tables of its own' FROM pg_extension e
         JOIN pg_depend ON refobjid = e.oid AND deptype = 'e' JOIN pg_class c ON (c.tableoid, c.oid) = (classid, objid)
-        WHERE relkind = 'r' LIMIT 1;"
+        WHERE relkind = 'r' LIMIT 1;
+        -- A dump is loaded with an empty search_path, and in its own order of tables.
+        SELECT '=', 'obstacle', 'loading a dump would call the function ' || proname FROM pg_proc p
+        JOIN pg_language l ON l.oid = prolang JOIN pg_depend ON (refclassid, refobjid) = (p.tableoid, p.oid)
+        WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal')
+            AND (classid IN ('pg_class'::regclass, 'pg_constraint'::regclass, 'pg_attrdef'::regclass)
+                OR classid = 'pg_rewrite'::regclass AND EXISTS (TABLE pg_matviews)) LIMIT 1;"
 }
 
 dump() { pg_dumpall --no-password --lock-wait-timeout=60000; }
