@@ -36,8 +36,8 @@ package struct ComposeBackups: BackupDriver {
 
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let backups: [ResticBackup] = try await restic.backups(of: name, within: request.limit)
-        let points: [RecoveryPoint] = backups.filter { $0[StoredBackup.projectKey] != nil }.compactMap(\.point)
-        return BackupListing(points.map { BackupFacts($0, condition: .intact) })
+        let own: [ResticBackup] = backups.filter { $0[StoredBackup.projectKey] != nil }
+        return BackupListing(own.compactMap { $0.facts(for: ComposeSource(site: site), condition: .intact) })
     }
 
     /// A listed backup is complete, and the taker checks the repository.

@@ -25,14 +25,17 @@ struct TakenMySQLDumps: MySQLDumps, ResticSource {
     let mysql: MySQLDefinition
     let restic: Restic
 
+    var origin: String { "\(mysql.dataPath) at \(mysql.socketPath)" }
+
     func defect(in environment: [String: String]) -> String? { restic.defect(in: environment) }
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         var listing: BackupListing = BackupListing([])
         for backup in try await restic.backups(of: name, within: request.limit) {
-            guard let point = backup.point, let version = backup["mysql"] else { continue }
-            var facts: BackupFacts = BackupFacts(point, condition: .intact)
-            facts.estimateSpace(forSQL: point.bytes ?? 0)
+            guard var facts = backup.facts(for: self, condition: .intact), let version = backup["mysql"] else {
+                continue
+            }
+            facts.estimateSpace(forSQL: facts.point.bytes ?? 0)
             facts.details = ["version": version, "covers": MySQLServers.optionalKinds.joined(separator: " ")]
             listing.backups.append(facts)
         }

@@ -7,6 +7,7 @@ import AgentFile
 import AgentProtocol
 import Domain
 import Driver
+import DriverFactory
 import Evidence
 import FileDriver
 import FoundationEssentials
@@ -65,10 +66,11 @@ package struct AgentCapabilities: Sendable {
                 limit: ProtocolLimits.maxNames - hooks.count
             )
         ) { first, _ in first }
-        scheduledBackups = backups.sorted { $0.key < $1.key }.compactMap { name, backup in
+        scheduledBackups = backups.sorted { $0.key < $1.key }.compactMap { [databases] name, backup in
             guard let take = backup.take else { return nil }
+            let places: [String] = backup.makeDriver(named: name, databases: databases).taker?.places ?? []
             return ScheduledBackup(
-                schedule: TakeSchedule(name, take, in: file.fencing.directories),
+                schedule: TakeSchedule(name, take, places: places, in: file.fencing.directories),
                 command: builtinActions.command(["backup", "take", name.rawValue, "--if-due"])
             )
         }

@@ -14,6 +14,8 @@ package actor BackupScheduler {
     private let logger: Logger
     private var busy: Set<BackupName> = []
     private var unwatched: Set<BackupName> = []
+    /// The places for which the command has run. Until a reload, it may read and record others than the agent has.
+    private var attended: [BackupName: [String]] = [:]
     private var activations: [ApplicationID: Epoch] = [:]
 
     package init(_ logger: Logger, leaseHolder: @escaping @Sendable (ApplicationID) -> LeaseHolderStatus?) {
@@ -55,13 +57,16 @@ package actor BackupScheduler {
     private func attend(to backup: ScheduledBackup, isDeposed: Bool) async {
         let schedule: TakeSchedule = backup.schedule
         defer { busy.remove(schedule.name) }
+        let isNew: Bool = attended[schedule.name] != schedule.places
         let isDue: Bool = await DedicatedThread.run {
             if isDeposed { try? schedule.forgetFailure() }
-            return schedule.isDue(at: SystemTime().wall)
+            return schedule.isDue(at: SystemTime().wall, comparingPlaces: isNew)
         }
         guard isDue else { return }
         do throws(PortError) {
-            guard let summary = try await backup.atOrdinaryPriority.run() else { return }
+            let summary: String? = try await backup.atOrdinaryPriority.run()
+            attended[schedule.name] = schedule.places
+            guard let summary else { return }
             logger.info("backup succeeded", metadata: ["backup": "\(schedule.name)", "summary": "\(summary)"])
         } catch {
             guard !Task.isCancelled else { return }

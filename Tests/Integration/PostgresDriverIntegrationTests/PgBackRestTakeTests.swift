@@ -134,6 +134,45 @@ import Testing
         #expect(verified == [first])
     }
 
+    @Test func copyWithoutWALFailsTheCheckUnlessUnreachable() async throws {
+        let backups = try region(1, within: nil)
+        func judge() async throws -> BackupJudgement {
+            try await BackupSet(backups).judge(by: BackupLimits(), within: .seconds(120)).get()
+        }
+        try await take(backups, isFirst: true)
+        var segments: [String] = []
+        for _ in 1...2 {
+            try site.server.execute("INSERT INTO orders VALUES (0)")
+            segments.append(try site.server.execute("SELECT pg_walfile_name(pg_current_wal_insert_lsn())"))
+            try await site.archive()
+        }
+        try site.shell("find repo1/archive repo2/archive -type f -exec touch -d '2 minutes ago' {} +")
+        #expect(try await judge().problems == [])
+        // First a gap, and then an archive that ends early.
+        for segment in segments {
+            try site.shell("rm repo2/archive/main/*/*/$1-*", segment)
+            #expect(try await judge().problems.joined().contains("repo2 lacks WAL segment \(segments[0])"))
+        }
+        try site.shell("mv repo2 lost")
+        let judgement = try await judge()
+        #expect(judgement.problems.isEmpty && judgement.notes.joined().contains("repo2 was not checked"))
+    }
+
+    @Test func fullBackupFollowsOneThatWasExpiredByHand() async throws {
+        let backups = try region(1, within: .seconds(86_400))
+        try await take(backups, isFirst: true)
+        try site.shell(
+            #"""
+            sed -i /retention/d all.conf
+            run="pgbackrest --config=$PWD/all.conf --stanza=main --repo=1"
+            $run --pg1-port=$PGPORT --type=full backup
+            $run expire --set="$(ls repo1/backup/main | grep 'F$' | tail -n 1)"
+            """#
+        )
+        try await take(backups)
+        #expect(try await site.points(of: backups).count == 2)
+    }
+
     @Test func unconfirmedBackupAndAnotherServerGiveNoRecoveryPoint() async throws {
         let backups = try region(1, within: nil)
         let taker = try #require(backups.taker)

@@ -313,6 +313,38 @@ struct TakeTests {
         #expect(try await judge().problems == [])
     }
 
+    @Test func changedPathIsNamedAndMakesABackupDue() async throws {
+        try configure("every: 1d")
+        _ = try await take("--init")
+        try await host.sh("cp -a data other")
+        try host.configure("{files: {path: other, restic: \(repository("east"))}, take: {every: 1d}}")
+        let warning = "is a backup of \(home)/data"
+        #expect(try await judge().notes.joined().contains(warning))
+        #expect(try await host.succeed("test").text.contains(warning))
+        _ = try await take("--if-due")
+        #expect(try await host.succeed("take --if-due")["backup"] == nil)
+    }
+
+    @Test func alteredSnapshotNeverPassesForItsOriginal() async throws {
+        try configure("copies: [\(repository("west"))]")
+        let name = try await take("--init")
+        let driver: any BackupDriver = try host.definition.makeDriver(named: "main")
+        let east: Restic = try #require(driver.taker?.checkedRepository)
+        let listed: [ResticBackup] = try await east.backups(of: "main", within: .seconds(120))
+        let original = try #require(listed.first?.parts.first)
+        // What restic rewrite leaves, which 0.14 lacks: the same tags and path with other content.
+        let tags: String = (original.tags ?? []).joined(separator: ",")
+        try await host.sh(
+            "echo 2 >data/value; \(restic("east")) backup --time '2020-01-01 00:00:00' --tag \(tags) $PWD/data"
+        )
+        let copy = try #require(try await host.succeed("restore")["connection"])
+        #expect(try await host.sh("cat \(copy)/value") == "1")
+        try await host.sh("\(restic("east")) forget \(original.id)")
+        #expect(try await judge().problems.joined().contains("restic rewrite or repair"))
+        let next = try await take()
+        #expect(try await judge().points.map(\.backup) == [name, next])
+    }
+
     @Test func pgBackRestCopiesWithoutTakeAreRefused() async throws {
         try host.configure("{pgbackrest: {stanza: main, copies: [2]}}")
         await host.fail("take", with: "pgbackrest.copies works only with take")

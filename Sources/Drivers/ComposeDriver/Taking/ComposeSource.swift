@@ -9,6 +9,11 @@ import Ports
 struct ComposeSource: ResticSource {
     let site: ComposeSite
 
+    var origin: String {
+        let directory: String = site.definition.directory.path
+        return site.definition.project.map { "\($0) in \(directory)" } ?? directory
+    }
+
     func isStandby() -> Bool { false }
 
     func resumeProduction(_ context: StepContext) async throws(PortError) {

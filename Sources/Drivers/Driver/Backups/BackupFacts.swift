@@ -44,6 +44,8 @@ package struct BackupFacts: Hashable, Sendable {
     package var doubt: String?
     /// A fault of the repository or this host. It fails the check, but a restore is still attempted.
     package var problem: String?
+    /// Shown by `ready`, drills and restores. It prevents nothing.
+    package var warning: String?
     /// The names of the earlier backups whose files its restore reads.
     package var dependencies: [String] = []
     /// Whether its repository can lose the mark of ``BackupTaker/markVerified(_:)``, and has none for it.
@@ -105,6 +107,8 @@ package struct BackupListing: Sendable {
     package var limitation: String?
     /// The message if nothing is listed.
     package var absence: String = "there is no backup"
+    /// Faults of other repositories. They fail the check, but do not affect restores.
+    package var problems: [String] = []
     /// Advice for `holdfast ready`.
     package var notes: [String] = []
 

@@ -6,7 +6,7 @@ import Ports
 actor BackupInspections {
     typealias Inspection = @Sendable () async throws(PortError) -> BackupFacts
 
-    private var results: [BackupHistory.Key: (facts: BackupFacts, expiry: Instant)] = [:]
+    private var results: [BackupHistory.Key: (facts: BackupFacts, expiry: Instant, listedDoubt: String?)] = [:]
     private var isBusy: Bool = false
     private let clock = SystemTime()
 
@@ -14,6 +14,8 @@ actor BackupInspections {
     func applied(to listed: [BackupFacts]) -> [BackupFacts] {
         let keys: Set<BackupHistory.Key> = Set(listed.filter { $0.condition == .unread }.map(\.key))
         results = results.filter { keys.contains($0.key) }
+        // It may have been altered or repaired under the same name.
+        for backup in listed where results[backup.key]?.listedDoubt != backup.doubt { results[backup.key] = nil }
         return listed.map { backup in
             guard var known = results[backup.key]?.facts else { return backup }
             // The log grows while the backup stays the same.
@@ -32,7 +34,7 @@ actor BackupInspections {
         do throws(PortError) { facts = try await inspect() } catch {
             facts.condition = error.code == .damaged ? .damaged(error.message) : .unreadable(error.message)
         }
-        results[backup.key] = (facts, clock.instant + Self.lifetime(of: facts))
+        results[backup.key] = (facts, clock.instant + Self.lifetime(of: facts), backup.doubt)
     }
 
     /// The same, but it returns false at the deadline. The inspection then continues for a later call.

@@ -12,6 +12,10 @@ package struct ResticBackup: Sendable {
         package let id: String
         package let paths: [String]
         let tags: [String]?
+        /// The hash of its content, which copying and tagging preserve.
+        let tree: String?
+
+        fileprivate var shortTree: String { String((tree ?? "").prefix(12)) }
 
         fileprivate func value(of key: String) -> String? {
             tags?.first { $0.hasPrefix("\(key)=") }.map { String($0.dropFirstScalars(key.count + 1)) }
@@ -33,7 +37,38 @@ package struct ResticBackup: Sendable {
     /// Whether it was taken after the first backup of its author's successor.
     var isStale: Bool = false
 
-    package var parts: [Snapshot] { snapshots.filter { $0.role == .part } }
+    /// An altered snapshot counts only if its original is gone.
+    package var parts: [Snapshot] {
+        let all: [Snapshot] = snapshots.filter { $0.role == .part }
+        let originals: [Snapshot] = all.filter { !isAltered($0) }
+        let intact: Set<[String]> = Set(originals.map(\.paths))
+        return originals + all.filter { !intact.contains($0.paths) }
+    }
+
+    /// Why it is suspect.
+    package var doubt: String? {
+        parts.first { isAltered($0) }.map { "restic rewrite or repair has changed its snapshot \($0.id.prefix(8))" }
+    }
+
+    /// For the manifest: with `--forget`, restic does not tag the snapshots that it alters.
+    var trees: String { parts.map(\.shortTree).joined(separator: "+") }
+
+    private func isAltered(_ snapshot: Snapshot) -> Bool {
+        guard snapshot.role == .part else { return false }
+        if let recorded = self["trees"] { return !recorded.contains(snapshot.shortTree) }
+        return (snapshot.tags ?? []).contains { $0 == "rewrite" || $0 == "repaired" }
+    }
+
+    /// What the catalog needs to know; `nil` if it has no ``point``.
+    package func facts(for source: some ResticSource, condition: BackupFacts.Condition) -> BackupFacts? {
+        guard let point else { return nil }
+        var facts = BackupFacts(point, condition: condition)
+        facts.doubt = doubt
+        if let origin = self["origin"], origin != source.origin {
+            facts.warning = "\(name) is a backup of \(origin), but this host is configured for \(source.origin)"
+        }
+        return facts
+    }
 
     /// A fact of its manifest.
     package subscript(key: String) -> String? {
@@ -69,8 +104,11 @@ package struct ResticBackup: Sendable {
 
     /// What `other`, the same backup in another repository, lacks.
     func snapshots(missingFrom other: ResticBackup?) -> [Snapshot] {
-        snapshots.filter { own in
-            own.role != .firstPass && other?.snapshots.contains { $0.role == own.role && $0.paths == own.paths } != true
+        let present: [Snapshot] = other?.snapshots ?? []
+        let marks: [Snapshot] = snapshots.filter { $0.role != .part && $0.role != .firstPass }
+        return (parts + marks).filter { (own: Snapshot) -> Bool in
+            let matches: [Snapshot] = present.filter { $0.role == own.role && $0.paths == own.paths }
+            return isAltered(own) ? matches.isEmpty : matches.allSatisfy { isAltered($0) }
         }
     }
 

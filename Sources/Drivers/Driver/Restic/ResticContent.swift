@@ -7,6 +7,8 @@ import Synchronization
 
 /// Data that ``ResticTaker`` backs up.
 package protocol ResticSource: Sendable {
+    /// The configured directory or database, without secrets.
+    var origin: String { get }
     /// As ``BackupTaker/isStandby()``.
     func isStandby() async throws(PortError) -> Bool
     func content() async throws(PortError) -> ResticContent

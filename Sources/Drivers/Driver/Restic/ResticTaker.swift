@@ -16,6 +16,7 @@ package struct ResticTaker: BackupTaker {
         copies = (definition.copies ?? []).map(Restic.init)
     }
 
+    package var places: [String] { [source.origin, own.description] + copies.map(\.description) }
     package var checkedRepository: Restic? { own.definition.check == false ? nil : own }
     package var checkedCopies: [Restic] { copies.filter { $0.definition.check != false } }
 
@@ -84,6 +85,12 @@ package struct ResticTaker: BackupTaker {
         let (parts, bytes): (Int, UInt64) = await (writer.parts, writer.bytes)
         (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(parts)", "\(bytes)")
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
+        facts["origin"] = source.origin
+        guard let saved = try await backups(in: own).first(where: { $0.name == label }), saved.parts.count >= parts
+        else {
+            throw PortError(.unavailable, "\(own) does not list every snapshot of \(label); check its storage")
+        }
+        facts["trees"] = saved.trees
         try confirm()
         try await mark(backup, as: .manifest, facts: facts)
         return label

@@ -119,7 +119,14 @@ struct CopyPreparation: Sendable {
 
     /// Remembers a backup that turns out to be damaged, so that the check fails and `latest` skips it.
     func restore(_ request: RestoreRequest) async throws(PortError) -> RestoredCopy {
-        do throws(PortError) { return try await driver.restore(request, context) } catch {
+        do throws(PortError) {
+            var copy: RestoredCopy = try await driver.restore(request, context)
+            if let warning = request.backup.warning {
+                context.print("warning: \(warning)")
+                copy.warnings = [warning] + (copy.warnings ?? [])
+            }
+            return copy
+        } catch {
             guard error.code == .damaged else { throw error }
             await record { $0.recordRestore(of: request.backup, failure: error.message) }
             throw .worthless(error.message)

@@ -7,6 +7,9 @@ import Ports
 package protocol BackupTaker: Sendable {
     var definition: TakeDefinition { get }
 
+    /// The configured data and repositories, without secrets. A new one makes a backup due.
+    var places: [String] { get }
+
     /// The set's own repository, if `restic check` should watch it.
     var checkedRepository: Restic? { get }
 

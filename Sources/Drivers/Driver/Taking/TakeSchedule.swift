@@ -11,6 +11,8 @@ struct TakeRecord: Hashable, Codable, Sendable {
     /// The start of its last complete backup, and the data that was in production then.
     var takenAt: Timestamp?
     var generation: DataGeneration?
+    /// The ``BackupTaker/places`` of the last attempt.
+    var places: [String]?
     /// Set from the start of an attempt until one succeeds, so that a killed attempt is repeated.
     var retryAt: Timestamp?
     /// The data of the last attempt. A backup of other data does not wait for ``retryAt``.
@@ -41,19 +43,27 @@ struct DataGeneration: Hashable, Codable, Sendable {
 package struct TakeSchedule: Sendable {
     package let name: BackupName
     package let definition: TakeDefinition
+    package let places: [String]
     private let directories: AgentDirectories
     private var records: BackupRecords { BackupRecords(of: name, in: directories) }
 
-    package init(_ name: BackupName, _ definition: TakeDefinition, in directories: AgentDirectories) {
+    package init(
+        _ name: BackupName,
+        _ definition: TakeDefinition,
+        places: [String] = [],
+        in directories: AgentDirectories
+    ) {
         (self.name, self.definition, self.directories) = (name, definition, directories)
+        self.places = places
     }
 
     /// Whether `backup take --if-due` has work: a backup, or the rest of an attempt that has failed.
-    package func isDue(at now: Timestamp) -> Bool {
+    package func isDue(at now: Timestamp, comparingPlaces: Bool = true) -> Bool {
         guard definition.every != nil, let generation = try? generation() else { return false }
         if FinalBackup(of: name, in: directories).isHolding(at: now) { return false }
         if TextFile.read(directories.stoppedServices(of: name)) != nil { return true }
         let record: TakeRecord = records.take
+        if comparingPlaces, hasNewPlace(since: record) { return true }
         guard let retry = record.retryAt else { return needsBackup(record, of: generation, at: now) }
         guard record.attempted == generation else { return true }
         // The clock may have been set back.
@@ -75,6 +85,9 @@ package struct TakeSchedule: Sendable {
         (record.retryAt, record.attempts, record.failure) = (nil, 0, nil)
         try records.store(record)
     }
+
+    /// Making a copy the main repository adds none. That precedes a restore, when production may be damaged.
+    func hasNewPlace(since record: TakeRecord) -> Bool { !Set(places).isSubset(of: record.places ?? places) }
 
     func needsBackup(_ record: TakeRecord, of generation: DataGeneration, at now: Timestamp) -> Bool {
         guard let last = record.takenAt, record.generation == generation, last <= now else { return true }

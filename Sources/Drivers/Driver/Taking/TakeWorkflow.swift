@@ -34,7 +34,7 @@ package struct TakeWorkflow: Sendable {
             throw PortError(.rejected, "Holdfast does not take these backups; add backups.\(driver.name).take")
         }
         (self.driver, self.taker, self.context) = (driver, taker, context)
-        schedule = TakeSchedule(driver.name, taker.definition, in: context.directories)
+        schedule = TakeSchedule(driver.name, taker.definition, places: taker.places, in: context.directories)
         let records = BackupRecords(of: driver.name, in: context.directories)
         self.records = records
         repositoryCheck = taker.checkedRepository.map { RepositoryCheck(of: $0, records: records) }
@@ -47,6 +47,8 @@ package struct TakeWorkflow: Sendable {
         if options.isScheduled, !schedule.isDue(at: clock.wall) { return context.summarize("no backup is due") }
         let generation: DataGeneration = try schedule.generation()
         var record: TakeRecord = records.take
+        if schedule.hasNewPlace(since: record) { (record.takenAt, record.attempts) = (nil, 0) }
+        record.places = taker.places
         if record.attempted != generation { (record.attempted, record.attempts) = (generation, 0) }
         record.retryAt = schedule.retryTime(after: record, at: clock.wall)
         record.attempts += 1

@@ -10,6 +10,8 @@ struct TakenFiles: FileArchive, ResticSource {
     let files: FileBackupDefinition
     let restic: ResticDefinition
 
+    var origin: String { files.path.path }
+
     func defect(in environment: [String: String]) -> String? { Restic(restic).defect(in: environment) }
 
     /// The taker knows the copies too.
@@ -18,12 +20,13 @@ struct TakenFiles: FileArchive, ResticSource {
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let backups: [ResticBackup] = try await Restic(restic).backups(of: name, within: request.limit)
         return BackupListing(
-            backups.compactMap { backup in
-                guard let point = backup.point, let part = backup.parts.first else { return nil }
-                var facts = BackupFacts(point)
+            backups.compactMap { (backup: ResticBackup) -> BackupFacts? in
+                guard var facts = backup.facts(for: self, condition: .unread), let part = backup.parts.first else {
+                    return nil
+                }
                 (facts.details[Self.snapshotKey], facts.root) = (part.id, part.paths.first.map { Directory(path: $0) })
-                facts.doubt = backup[Self.unmountedKey].map {
-                    "the mount point \($0) was empty; mount it again, or remove that directory"
+                if let mount = backup[Self.unmountedKey] {
+                    facts.doubt = "the mount point \(mount) was empty; mount it again, or remove that directory"
                 }
                 return facts
             }
@@ -34,7 +37,7 @@ struct TakenFiles: FileArchive, ResticSource {
     func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {
         let (repository, snapshot): (ResticRepository, BackupFacts) = snapshot(of: backup)
         var facts: BackupFacts = try await repository.inspect(snapshot, checksRepository: false)
-        (facts.point, facts.size) = (backup.point, backup.size)
+        (facts.point, facts.size, facts.warning) = (backup.point, backup.size, backup.warning)
         facts.doubt = backup.doubt ?? facts.doubt
         return facts
     }

@@ -17,6 +17,11 @@ struct PgBackRestRepository: BackupSource {
     var description: String { "pgBackRest stanza \(definition.stanza)" }
     var archivingDelay: Duration { .seconds(1) }
 
+    /// The repositories in `pgbackrest.copies`.
+    var copies: [PgBackRestRepository] {
+        (definition.copies ?? []).map { PgBackRestRepository(definition: definition, user: user, number: $0) }
+    }
+
     func scan(within limit: Duration) async throws(BackupFault) -> BackupInventory {
         do throws(BackupFault) { return try await inventory(until: SystemTime().instant + limit) } catch {
             throw BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs)

@@ -25,9 +25,12 @@ struct PgBackRestTaker: BackupTaker {
 
     init(_ definition: TakeDefinition, of driver: PostgresBackups, into own: PgBackRestRepository) {
         (self.definition, self.driver, self.own) = (definition, driver, own)
-        copies = (own.definition.copies ?? []).map {
-            PgBackRestRepository(definition: own.definition, user: own.user, number: $0)
-        }
+        copies = own.copies
+    }
+
+    var places: [String] {
+        let repositories: [String] = ([own] + copies).map { "repo\($0.number) of \($0.definition.stanza)" }
+        return [driver.serverPlace, own.definition.config?.path ?? ""] + repositories
     }
 
     var checkedRepository: Restic? { nil }
@@ -120,7 +123,13 @@ struct PgBackRestTaker: BackupTaker {
             "--type=\(type)", "--no-expire-auto", "--archive-check", "--reset-backup-standby",
             Annotation.owner.option("\(driver.name)"),
         ]
-        try await repository.run("backup", options + target.options, environment: target.environment)
+        do throws(PortError) {
+            try await repository.run("backup", options + target.options, environment: target.environment)
+        } catch {
+            // The history still has a later full backup that was expired. The error's number depends on the version.
+            guard type == "diff", error.message.contains("is not later than latest backup label") else { throw error }
+            return try await backUp(into: repository, after: present, usable: [])
+        }
         let known: Set<String> = Set(present.map(\.label))
         let added: [PgBackRestBackup] = try await repository.backups().filter {
             isOurs($0) && !known.contains($0.label)

@@ -91,6 +91,15 @@ package struct PostgresBackups: BackupDriver {
         {
             listing.notes += await access.forecast(for: dump).map { "backups \(name): \($0)" }
         }
+        // The standby region's check, which gates a failover, must not depend on the region that is failing.
+        if request.isForCheck, let repository = configured as? PgBackRestRepository, let primary = await live,
+            primary.witness == .runningPrimary
+        {
+            let check = PgBackRestCopyCheck(name: name, own: inventory, primary: primary, maxLoss: request.maxLoss)
+            for copy in repository.copies {
+                await check.review(copy, within: (deadline - clock.instant) / 3, into: &listing)
+            }
+        }
         listing.subject = definition?.database
         guard let stored else { return listing }
         if definition != nil { listing.filterSetting = "backups.\(name).names" }
@@ -179,6 +188,9 @@ package struct PostgresBackups: BackupDriver {
     var isOpaque: Bool { definition == nil || memory.isOpaque.withLock { $0 } }
 
     var source: any BackupSource { (isOpaque ? opaque : nil) ?? configured }
+
+    /// The data directory of production, or the name of a hosted database.
+    var serverPlace: String { replaced?.definition.server?.data.path ?? replaced?.name.rawValue ?? "" }
 
     private var stored: StoredBackups? { source as? StoredBackups }
 

@@ -54,6 +54,7 @@ struct TakenDumps: BackupSource {
         backup.dump = Dump(format: .custom, database: database, version: backup.version)
         backup.hasRoles = taken.parts.contains { $0.paths == ["/\(rolesFile)"] }
         (backup.condition, backup.hasExactTimes) = (.intact, true)
+        backup.doubt = taken.doubt
         return backup
     }
 
@@ -64,6 +65,11 @@ struct TakenDumps: BackupSource {
 /// The database that `restore.replaces` and `restore.database` name, as the source of dumps.
 struct DumpSource: ResticSource {
     let backups: PostgresBackups
+
+    var origin: String {
+        let database: String = backups.definition?.queried ?? ""
+        return "\(database) in \(backups.serverPlace)"
+    }
 
     func isStandby() async throws(PortError) -> Bool {
         let query: Command = try await client("psql", ["-XqAt", "-c", "SELECT pg_is_in_recovery()"])
