@@ -47,7 +47,7 @@ package struct ComposeBackups: BackupDriver {
         let programs: [String] =
             ["docker", "nsenter", "flock"] + (site.definition.checks?.isEmpty == false ? ["curl"] : [])
         var defect: String? =
-            restic.defect(in: environment) ?? programs.lazy.compactMap { Command([$0]).defect(in: environment) }.first
+            restic.defect(in: environment) ?? programs.firstNonNil { Command([$0]).defect(in: environment) }
         do throws(PortError) {
             _ = try await site.docker.engine()
             try await site.docker.run(["compose", "version"], within: .seconds(30))

@@ -95,6 +95,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
         environment.print(
             StyledText("\(files.plan.application) is restored. Point its DNS records to this server.", .good)
         )
+        environment.print(StyledText("Do not undo this run: the server had no earlier data to return to."))
         try await resumeBackups(stored.backup, of: files, in: environment)
         try? FileManager.default.removeItem(atPath: files.paths.recovery)
     }

@@ -44,7 +44,11 @@ struct ComposeSource: ResticSource {
         let manifest: Manifest = try await pause.hold(writers) { () async throws(PortError) in
             try await save(found, to: writer)
         }
-        if !writers.joined().isEmpty { context.output("downtime", (SystemTime().instant - start).rough) }
+        if !writers.joined().isEmpty {
+            let downtime: String = (SystemTime().instant - start).rough
+            context.print("the services were stopped for \(downtime)")
+            context.output("downtime", downtime)
+        }
         let file: Directory = site.state(in: context.directories).appending(Manifest.fileName)
         try file.write(manifest)
         try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)

@@ -75,7 +75,14 @@ struct ServicePause: Sendable {
         for tier in tiers.reversed() { try await site.docker.stop(tier) }
         let before: [Container] = try await LiveProject(site.definition, site.docker).containers
         let value: Value = try await work()
-        for container in try await LiveProject(site.definition, site.docker).containers {
+        let after: [Container] = try await LiveProject(site.definition, site.docker).containers
+        for container in tiers.joined() where !after.contains(where: { $0.id == container.id }) {
+            throw PortError(
+                .unavailable,
+                "\(container.name) was removed during the backup; start its service, and try again"
+            )
+        }
+        for container in after {
             let isUnchanged: Bool = before.contains { $0.id == container.id && $0.startedAt == container.startedAt }
             guard !isUnchanged || container.isRunning && tiers.joined().contains(where: { $0.id == container.id })
             else { continue }

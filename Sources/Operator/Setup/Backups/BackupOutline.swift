@@ -176,6 +176,21 @@ extension BackupOutline {
                 )
             )
         }
+        // It also runs after an undo. On a new server, any other URL could still lead to the old one.
+        if let page = project?.definition.checks?.first, page.url.hasPrefix("http:"),
+            ["127.0.0.1", "localhost"].contains(page.server?.host)
+        {
+            let url: String = "url: \(FlowYAML.quoted(page.url))"
+            lines.append(
+                FlowYAML.step(
+                    "verify",
+                    "http.verify",
+                    with: url,
+                    needs: switches,
+                    more: ["timeout: 30s", "retry: {attempts: 5}"]
+                )
+            )
+        }
         if project != nil { lines += ["  backup:", "    runbook:"] + sets.map { step("take", of: $0) } }
         lines += ["drills:", "  \(Self.drill): {scenario: restore-test, every: 7d}"]
         let url: String = "url: \(FlowYAML.quoted(webhook?.url ?? "https://alerts.example.com/holdfast"))"
@@ -191,7 +206,9 @@ extension BackupOutline {
             "backup.\(verb)",
             with: "region: \(Self.region), backup: \(set)\(extra)",
             needs: needs,
-            more: project != nil && verb != "restore" ? ["verifies: true"] : []
+            // A failed backup must end its run, because an open one would block a restore.
+            more: verb == "take"
+                ? ["on_failure: compensate"] : project != nil && verb == "test" ? ["verifies: true"] : []
         )
     }
 

@@ -16,6 +16,10 @@ def run(servers: Servers) -> None:
     plan.run(*plan.drill)
     plan.expect_no_copy()
 
+    blog.shell("mv compose.yaml /srv")
+    expect(plan.attempt("run", plan.file, "backup").code, "a backup fails without the Compose file, and must not block the restore")
+    blog.shell("mv /srv/compose.yaml .")
+
     blog.write(3)
     blog.inside("web", "psql -c 'DELETE FROM posts WHERE number = 1'; rm /uploads/1.txt")
     plan.run(*plan.restore)
