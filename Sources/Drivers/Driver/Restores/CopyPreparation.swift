@@ -173,8 +173,15 @@ struct CopyPreparation: Sendable {
             return "not compared with production"
         }
         return differences.isEmpty
-            ? "matches production" : "differs from production: \(differences.excerpt())"
+            ? Self.match : "differs from production: \(differences.excerpt())"
     }
+
+    /// A result of ``compare(_:_:)`` for a summary. Only counts are compared, and operators must not expect more.
+    static func explaining(_ comparison: String) -> String {
+        comparison == match ? "\(match) in structure and approximate size" : comparison
+    }
+
+    private static let match: String = "matches production"
 
     /// They fail a drill. A recovery only repeats the finding, because the backup may have the last good content.
     private func reviewOutdatedFiles(_ files: [String]) async throws(PortError) -> String? {

@@ -43,7 +43,7 @@ package struct RestoreTest: Sendable {
             outputs.merge(["took": took.text, "reaches": reaches.description, "comparison": comparison]) { $1 }
             outputs["backup"] = restored.backup ?? request.backup.name
             outputs["summary"] =
-                "restored \(request.backup.name) to \(reaches) in \(took.rough); \(comparison)\(restored.warningText)"
+                "restored \(request.backup.name) to \(reaches) in \(took.rough); \(CopyPreparation.explaining(comparison))\(restored.warningText)"
         } catch {
             failure = error
         }

@@ -68,7 +68,8 @@ package struct RestoreWorkflow: Sendable {
                 record.target == options.target.description, record.queries == options.queries.fingerprint,
                 record.reaches >= options.notBefore ?? record.reaches
             else { return nil }
-            let findings: String = record.comparison.map { " (\($0)\(copy.warningText))" } ?? ""
+            let findings: String =
+                record.comparison.map { " (\(CopyPreparation.explaining($0))\(copy.warningText))" } ?? ""
             return [
                 "backup": record.point.backup, "reaches": record.reaches.description, "connection": copy.connection,
                 "took": record.took ?? "", "bytes": String(record.point.bytes ?? 0),
