@@ -13,7 +13,11 @@ secret=${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-}}
 export MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-}}"
 [ -z "$secret" ] || MYSQL_PWD=$(cat "$secret")
 # Option files could make a dump incomplete, so the socket is looked up.
-MYSQL_UNIX_PORT=$(sed -n 's|.* \(/.*/\(mysqld\?\|mariadb\)\.sock\)$|\1|p' /proc/net/unix | head -n 1)
+# With the host's network, the list includes sockets that are not in this container.
+sockets=$(grep -Eo '/[^ ]*/(mysqld?|mariadb)\.sock$' /proc/net/unix || true)
+for socket in $sockets; do
+    [ ! -S "$socket" ] || MYSQL_UNIX_PORT=$socket
+done
 export MYSQL_UNIX_PORT
 own="table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
 
@@ -45,7 +49,7 @@ END
 }
 
 dump() {
-    [ $server = mariadbd ] || set -- --set-gtid-purged=OFF
+    if [ $server = mariadbd ]; then set -- --flush-privileges; else set -- --set-gtid-purged=OFF; fi
     connect $dumper --all-databases --routines --events --triggers --hex-blob --single-transaction --skip-add-locks "$@"
 }
 
@@ -55,6 +59,20 @@ count() {
         ', count(*) FROM (SELECT 1 FROM \`', REPLACE(table_schema, '\`', '\`\`'), '\`.\`', REPLACE(table_name, '\`', '\`\`'),
         '\` LIMIT 10000) r;') FROM information_schema.tables WHERE $own AND table_type = 'BASE TABLE' ORDER BY 1 LIMIT 5000")
     printf '%s\n' "SET sql_mode = '', lock_wait_timeout = 5;" "$queries" | sql
+}
+
+start() {
+    $server "$@" --socket="$MYSQL_UNIX_PORT" --pid-file=/tmp/load.pid --skip-networking --skip-log-bin --event-scheduler=OFF \
+        --loose-mysqlx=OFF --secure-file-priv=/tmp --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=0 >/tmp/log 2>&1 &
+    until sql --execute 'DO 0' 2>/dev/null </dev/null; do
+        kill -0 $! || { cat /tmp/log; exit 1; }
+        sleep 0.2
+    done
+}
+
+stop() {
+    kill $!
+    wait $!
 }
 
 # load DIRECTORY SERVER-OPTION...: creates a server from the dump on standard input, and counts its rows.
@@ -68,17 +86,17 @@ load() {
     else
         mysqld "$@" --initialize-insecure
     fi >/tmp/log 2>&1 </dev/null || { cat /tmp/log; exit 1; }
-    $server "$@" --socket=$MYSQL_UNIX_PORT --pid-file=/tmp/load.pid --skip-networking --skip-log-bin --event-scheduler=OFF \
-        --loose-mysqlx=OFF --secure-file-priv=/tmp --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=0 >/tmp/log 2>&1 &
-    until sql --execute 'DO 0' 2>/dev/null </dev/null; do
-        kill -0 $! || { cat /tmp/log; exit 1; }
-        sleep 0.2
-    done
-    # The client would print a failed statement, with its data. The dump's accounts take effect at the next start.
+    # A view on another view needs that view's definer. MySQL skips this check without grant tables. MariaDB would then
+    # refuse events, so its dump activates the accounts, and counting needs a restart without them.
+    if [ $server = mariadbd ]; then start "$@"; else start "$@" --skip-grant-tables; fi
+    # The client would print a failed statement, with its data.
     sql >/dev/null 2>/tmp/errors || { grep '^ERROR' /tmp/errors; exit 1; }
+    if [ $server = mariadbd ]; then
+        stop
+        start "$@" --skip-grant-tables
+    fi
     count
-    kill $!
-    wait $!
+    stop
 }
 
 "$@"
