@@ -27,7 +27,8 @@ probe() {
     [ ! -L "$1/pg_wal" ] || printf '=\tobstacle\tits WAL is in another directory\n'
     sql <<'END'
 SELECT '=', 'settings', rolname, '--encoding=' || pg_encoding_to_char(encoding), '--lc-collate=' || datcollate,
-    '--lc-ctype=' || datctype, CASE current_setting('data_checksums') WHEN 'on' THEN '--data-checksums' ELSE '--no-sync' END
+    '--lc-ctype=' || datctype, CASE WHEN current_setting('data_checksums') = 'on' THEN '--data-checksums'
+        WHEN current_setting('server_version_num')::int >= 180000 THEN '--no-data-checksums' ELSE '--no-sync' END
 FROM pg_authid a, pg_database WHERE a.oid = 10 AND datname = 'postgres';
 SELECT '=', 'obstacle', reason FROM (VALUES
     ('it uses replication', pg_is_in_recovery() OR EXISTS (TABLE pg_replication_slots) OR EXISTS (TABLE pg_subscription)),
