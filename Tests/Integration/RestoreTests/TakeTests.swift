@@ -379,12 +379,13 @@ struct TakeTests {
         )
         let stop = try host.scratch.script("stop", "\(owner) \(bin)/pg_ctl -D \(home)/pg stop")
         defer { _ = try? Program(stop) }
-        let (create, psql) = ("\(owner) \(bin)/initdb -N pg; \(start)", "psql -XAt -h $PWD -U postgres")
+        let (create, psql) = ("\(owner) \(bin)/initdb -N -E UTF8 pg; \(start)", "psql -XAt -h $PWD -U postgres")
         try await host.sh(
             """
             chown postgres .; echo secret >password; echo host=$PWD user=postgres >dsn; \(create)
             \(psql) -c "CREATE ROLE app LOGIN PASSWORD 'x'" -c 'CREATE DATABASE shop OWNER app'
             \(psql) -U app shop -c 'CREATE TABLE orders AS SELECT generate_series(1, 100)'
+            \(psql) shop -c 'CREATE TABLE signs AS SELECT chr(165) AS yen' -c 'ALTER DATABASE shop SET client_encoding = SJIS'
             """
         )
         try host.scratch.write(
@@ -414,5 +415,6 @@ struct TakeTests {
         #expect(try await host.succeed("restore")["backup"] == name)
         try await host.succeed("switch")
         #expect(try await host.sh("\(psql) -U app shop -c 'SELECT count(*) FROM orders'") == "100")
+        #expect(try await host.sh("\(psql) shop -c 'SELECT ascii(yen) FROM signs'") == "165")
     }
 }

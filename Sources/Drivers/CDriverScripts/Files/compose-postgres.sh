@@ -6,7 +6,7 @@ unset PGHOST PGHOSTADDR PGSERVICE PGCLIENTENCODING
 [ -z "${POSTGRES_USER_FILE:-}" ] || POSTGRES_USER=$(cat "$POSTGRES_USER_FILE")
 [ -z "${POSTGRES_PASSWORD_FILE:-}" ] || POSTGRES_PASSWORD=$(cat "$POSTGRES_PASSWORD_FILE")
 export PGUSER="${POSTGRES_USER:-postgres}" PGPASSWORD="${POSTGRES_PASSWORD:-}" PGDATABASE=postgres PGCONNECT_TIMEOUT=10
-export PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off'
+export PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off -c role=none -c array_nulls=on'
 
 sql() { psql -XAtqw -F "$(printf '\t')" -v ON_ERROR_STOP=1 "$@"; }
 
@@ -44,6 +44,9 @@ END
     in_each_database "SELECT '=', 'obstacle', 'the extension ' || extname || ' has tables of its own' FROM pg_extension e
         JOIN pg_depend ON refobjid = e.oid AND deptype = 'e' JOIN pg_class c ON (c.tableoid, c.oid) = (classid, objid)
         WHERE relkind = 'r' LIMIT 1;
+        SELECT '=', 'obstacle', 'client_encoding would convert the text in a dump' WHERE pg_client_encoding() <> getdatabaseencoding();
+        SELECT '=', 'obstacle', 'a dump of its money columns would depend on lc_monetary' FROM pg_attribute
+        JOIN pg_type t ON t.oid = atttypid WHERE 'money'::regtype IN (t.oid, typelem, typbasetype) LIMIT 1;
         -- A dump is loaded with an empty search_path, and in its own order of tables.
         SELECT '=', 'obstacle', 'loading a dump would call the function ' || proname FROM pg_proc p
         JOIN pg_language l ON l.oid = prolang JOIN pg_depend ON (refclassid, refobjid) = (p.tableoid, p.oid)

@@ -82,16 +82,18 @@ struct DumpSource: ResticSource {
 
     func content() async throws(PortError) -> ResticContent {
         let definition: RestoreDefinition = try backups.requireDefinition()
+        let encoding: String = try await serverEncoding()
         // Uncompressed, so that restic stores only what has changed.
         let dump: Command = try await client(
             "pg_dump",
-            ["--format=custom", "--compress=0", "--lock-wait-timeout=5min"]
+            ["--format=custom", "--compress=0", "--lock-wait-timeout=5min", "--encoding=\(encoding)"]
         )
         var parts: [ResticContent.Part] = [.output(of: dump, named: TakenDumps.dumpFile)]
         if try backups.production() != nil {
             let script: String =
                 "SELECT \(RoleScript.beginning(overPlaceholders: true).sqlLiteral); \(RoleScript.rolesAndLogins)"
             var roles: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
+            roles.environment["PGCLIENTENCODING"] = encoding
             roles.arguments =
                 ["bash", "-c", #""$@" <<<"$0""#, "SET search_path = pg_catalog, pg_temp; \(script)"] + roles.arguments
             parts.append(.output(of: roles, named: TakenDumps.rolesFile))
@@ -99,6 +101,19 @@ struct DumpSource: ResticSource {
         var facts: [String: String] = ["database": definition.queried]
         facts["pg_dump"] = await OwnerPrograms(user: definition.owner).version(in: definition.programsPath)?.description
         return ResticContent(parts, facts: facts)
+    }
+
+    /// By default, `pg_dump` converts text to the `client_encoding` of the database or role, which may lose characters.
+    private func serverEncoding() async throws(PortError) -> String {
+        let query: Command = try await client(
+            "psql",
+            ["-XqAt", "-F", "\t", "-c", "SELECT '=', pg_catalog.getdatabaseencoding()"]
+        )
+        let rows: [[String]] = try await BackupTool(query, named: "psql", within: .seconds(60)).rows()
+        guard let encoding = rows.first?.first else {
+            throw PortError(.unavailable, "psql did not print the encoding of \(origin)")
+        }
+        return encoding
     }
 
     /// Logs in as the superuser if the server is on this host, and otherwise with the connection string.

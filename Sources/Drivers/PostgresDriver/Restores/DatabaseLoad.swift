@@ -99,7 +99,11 @@ struct DatabaseLoad: Sendable {
         try await copy.owner.run(["rm", "-rf", directory])
         let dump: [String] = ["--format=directory", "--compress=1", "--no-sync", jobs, "--file=\(directory)", source]
         let omitted: [String] = try await omissions(from: database.live)
-        try await call("pg_dump", omitted + dump)
+        // A conversion to the database's `client_encoding` may lose characters.
+        let encoding: [String] = try await copy.session.using(database.live).texts(
+            "SELECT '--encoding=' || current_setting('server_encoding')"
+        )
+        try await call("pg_dump", omitted + encoding + dump)
         let restore: [String] = ["-w", "--exit-on-error", jobs, destination, directory]
         if target.isHosted {
             try await copy.owner.shell(Self.listing, copy.program("pg_restore"), directory)

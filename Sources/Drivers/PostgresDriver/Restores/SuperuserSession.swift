@@ -22,7 +22,7 @@ struct SuperuserSession: Sendable {
     var isHosted: Bool { login != nil }
 
     static let options: String =
-        "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none"
+        "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none -c array_nulls=on"
 
     func using(_ database: String) -> SuperuserSession {
         var session: SuperuserSession = self
