@@ -138,15 +138,19 @@ package struct MySQLBackups: BackupDriver {
                 throw PortError.worthless("the copy fails the query \(query): \(error.message)")
             }
         }
-        if let column = try? await servers.ask("rounded_columns").first?.first {
-            context.print("warning: dumps round FLOAT columns, such as \(column), to six digits; DOUBLE is exact")
+        var warnings: [String] = []
+        do throws(PortError) { warnings = try await servers.ask("inexact_data").compactMap(\.first) } catch {
+            warnings = ["the copy was not checked for data that dumps alter or omit: \(error.message)"]
         }
+        for warning in warnings { context.print("warning: \(warning)") }
         try await BackupTool.run("sync", "--file-system", "--", places.restored.path)
         details["path"] = places.production.path
         details["identity"] = places.restored.identity
         details["switches"] = String(request.precedesSwitch)
         let words: [String] = try await servers.ask("connection").map { ShellText.word($0[0]) }
-        return RestoredCopy(connection: words.joined(separator: " "), details: details)
+        var restored = RestoredCopy(connection: words.joined(separator: " "), details: details)
+        restored.warnings = warnings
+        return restored
     }
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {

@@ -21,8 +21,11 @@ struct MySQLTests {
             try await sql("SET GLOBAL sql_select_limit = 20000; CREATE TABLE prices (net FLOAT)", on: host)
             await host.fail("take --init", with: "after 20000 rows")
             try await sql("SET GLOBAL sql_select_limit = DEFAULT", on: host)
+            try await sql("CREATE TABLE days (at timestamp, day date AS (date(at)) STORED)", on: host)
+            try await sql("CREATE TABLE carts (id int) ENGINE = MEMORY", on: host)
             try await host.succeed("take --init")
-            #expect(try await host.succeed("test").text.contains("FLOAT columns, such as shop.prices.net"))
+            let summary: String = try #require(try await host.succeed("test")["summary"])
+            for name in ["prices.net", "days.day", "carts"] { #expect(summary.contains("such as shop.\(name)")) }
             try await sql("UPDATE kept SET value = 'bad'; CREATE USER late@localhost", on: host)
             await host.fail("restore --copy a", with: "lacks the account late@localhost")
             try await sql("DROP USER late@localhost; DROP EVENT expire", on: host)
@@ -36,6 +39,39 @@ struct MySQLTests {
             try host.configure(settings)
             try await host.succeed("switch --copy a")
             #expect(try await sql(Self.summary, on: host) == "good 7 1 1 1 0")
+        }
+    }
+
+    @Test func tableThatMovesDuringTheDumpFailsTheBackup() async throws {
+        try await TestedSource.mariadb.withHost { host in
+            let path: String = host.scratch.path
+            try host.configure(
+                """
+                {mysql: \(TestedSource.mysql(in: path)), take: {}, restic: {repository: \(path)/backups, \
+                password_file: password, environment: {RESTIC_CACHE_DIR: \(path)/cache}}}
+                """
+            )
+            try await sql("CREATE DATABASE zoo; CREATE TABLE zoo.moved (id int)", on: host)
+            // The lock holds the dump in the first database.
+            let migration: String = try host.scratch.script(
+                "migrate",
+                """
+                sql() { \(TestedSource.client) "$@"; }
+                {
+                    echo 'LOCK TABLE shop.kept WRITE;'
+                    while list=$(sql -e 'SHOW PROCESSLIST') && ! echo "$list" | grep -q 'metadata lock'; do sleep 0.1; done
+                    sql -e 'RENAME TABLE zoo.moved TO shop.moved'
+                } | sql
+                """
+            )
+            try await host.sh(
+                """
+                echo secret > password; mkdir -m 700 data/lost+found; setsid \(migration) >/dev/null 2>&1 &
+                until \(TestedSource.client) -e 'SHOW OPEN TABLES WHERE In_use' | grep -q kept; do sleep 0.05; done
+                """
+            )
+            await host.fail("take --init", with: "renamed during the dump")
+            try await host.succeed("take --init")
         }
     }
 
@@ -139,6 +175,8 @@ struct MySQLTests {
         UPDATE kept SET value = 'good'; CREATE DATABASE blog; CREATE TABLE blog.posts (id int) ENGINE = MyISAM;
         CREATE SEQUENCE ids; CREATE TABLE orders (id int DEFAULT nextval(ids)); INSERT orders VALUES ();
         CREATE FUNCTION seven() RETURNS int RETURN 7; GRANT EXECUTE ON FUNCTION seven TO app@localhost;
+        CREATE DEFINER = app@localhost VIEW lucky AS SELECT value, seven() FROM kept;
+        CREATE DEFINER = app@localhost VIEW nested AS SELECT * FROM lucky;
         CREATE TRIGGER tidy BEFORE INSERT ON kept FOR EACH ROW SET NEW.value = trim(NEW.value);
         CREATE EVENT expire ON SCHEDULE EVERY 1 DAY DO DELETE FROM kept
         """

@@ -42,15 +42,27 @@ $(obstacle 'it has files outside its data directory' \
         "CONCAT_WS('', @@innodb_data_home_dir, @@innodb_log_group_home_dir, @@innodb_undo_directory) NOT RLIKE '^([.]/)*\$'")
 $(obstacle 'a dump would round its FLOAT columns' \
         "EXISTS (SELECT 1 FROM information_schema.columns WHERE $own AND data_type = 'float' AND numeric_scale IS NULL)")
+$(obstacle 'a generated column depends on the time zone' "EXISTS (SELECT 1 FROM information_schema.columns
+        LEFT JOIN (SELECT DISTINCT table_schema, table_name, column_name AS source FROM information_schema.columns
+            WHERE data_type = 'timestamp') t USING (table_schema, table_name) WHERE $own AND generation_expression <> ''
+        AND (generation_expression RLIKE 'unix_?time' OR INSTR(generation_expression, source)))")
 $(obstacle 'not all of its tables are plain InnoDB' "EXISTS (SELECT 1 FROM information_schema.tables WHERE $own
         AND (table_type NOT IN ('BASE TABLE', 'VIEW') OR engine <> 'InnoDB' OR create_options RLIKE 'ENCRYPT|DIRECTORY'))")
 $(obstacle 'it loads plugins' 'EXISTS (SELECT 1 FROM mysql.plugin)')
 END
 }
 
+table_names() { sql --execute "SELECT HEX(table_schema), HEX(table_name) FROM information_schema.tables WHERE $own ORDER BY 1, 2"; }
+
 dump() {
-    if [ $server = mariadbd ]; then set -- --flush-privileges; else set -- --set-gtid-purged=OFF; fi
+    before=$(table_names)
+    if [ $server = mariadbd ]; then set -- --flush-privileges '--ignore-database=#mysql50#lost+found'; else set -- --set-gtid-purged=OFF; fi
     connect $dumper --all-databases --routines --events --triggers --hex-blob --single-transaction --skip-add-locks "$@"
+    # A snapshot does not cover the list of tables, so one that moves between databases may be dumped in neither.
+    after=$(table_names)
+    [ "$before" != "$after" ] || return 0
+    echo 'a table was created, dropped or renamed during the dump, which may be incomplete; take the backup again' >&2
+    exit 1
 }
 
 # Prints each table with its rows, up to a limit.

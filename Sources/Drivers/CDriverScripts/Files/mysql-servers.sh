@@ -128,14 +128,24 @@ require_complete_dumps() {
     done
 }
 
+table_names() {
+    sql production "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_schema NOT RLIKE $internal" | sort
+}
+
 # Only InnoDB has snapshots. Other engines need a lock, which blocks all writes.
 take() {
-    local consistency
+    local consistency before changed options=(--all-databases --routines --events --triggers)
     require_production
     require_complete_dumps
+    [ $server != mariadbd ] || options+=('--ignore-database=#mysql50#lost+found')
+    before=$(table_names)
     consistency=$(sql production "SELECT IF(count(*), '--lock-all-tables', '--single-transaction')
         FROM information_schema.tables WHERE engine <> 'InnoDB' AND table_schema NOT RLIKE $internal")
-    dump production --all-databases --routines --events --triggers "$consistency"
+    dump production "${options[@]}" "$consistency"
+    [ "$consistency" = --single-transaction ] || return 0
+    # A snapshot does not cover the list of tables, so one that moves between databases may be dumped in neither.
+    changed=$(table_names | comm -3 - <(printf %s "$before") | sed -n '1{s/^\t//;p}')
+    [ -z "$changed" ] || fail "$changed was created, dropped or renamed during the dump, which may be incomplete; take the backup again"
 }
 
 # resolved PATH [OPTION]: the server's paths are relative to its data directory.
@@ -212,21 +222,47 @@ create_copy() {
     start_copy
 }
 
-# The server prints a FLOAT without a declared scale with six significant digits, but stores about seven.
-rounded_columns() {
-    sql copy "SELECT '=', CONCAT_WS('.', table_schema, table_name, column_name) FROM information_schema.columns
-        WHERE data_type = 'float' AND numeric_scale IS NULL AND table_schema NOT RLIKE $internal ORDER BY 2 LIMIT 1"
+# Prints a warning for each kind of data that a dump does not restore exactly.
+inexact_data() {
+    local scope="table_schema NOT RLIKE $internal${database:+ AND table_schema = $own}" omitted
+    local table="CONCAT(table_schema, '.', table_name)"
+    omitted="SELECT '=', CONCAT('dumps omit the rows of ', engine, ' tables, such as ', $table, '; back them up separately')
+        FROM information_schema.tables WHERE $scope AND engine IN ('FEDERATED', 'CONNECT', 'SPIDER', 'S3') ORDER BY 2 LIMIT 1"
+    # The copy substitutes InnoDB for an engine whose plugin it lacks.
+    if [ "$(state 2>&1)" = $'=\tup' ]; then sql production "$omitted"; else sql copy "$omitted"; fi
+    # The server prints a FLOAT without a declared scale with six significant digits, but stores about seven.
+    sql copy "SELECT '=', CONCAT('MEMORY tables, such as ', $table, ', can lose their rows in a restore; InnoDB keeps them')
+            FROM information_schema.tables WHERE $scope AND engine = 'MEMORY' ORDER BY 2 LIMIT 1;
+        SELECT '=', CONCAT('dumps round FLOAT columns, such as ', $table, '.', column_name, ', to six digits; DOUBLE is exact')
+            FROM information_schema.columns WHERE $scope AND data_type = 'float' AND numeric_scale IS NULL ORDER BY 2 LIMIT 1;
+        SELECT '=', CONCAT('generated columns that depend on the time zone, such as ', $table, '.', column_name, ', are recomputed in UTC')
+            FROM information_schema.columns LEFT JOIN (SELECT DISTINCT table_schema, table_name, column_name AS source
+                FROM information_schema.columns WHERE data_type = 'timestamp') t USING (table_schema, table_name)
+            WHERE $scope AND generation_expression <> ''
+                AND (generation_expression RLIKE 'unix_?time' OR INSTR(generation_expression, $(quoted source))) ORDER BY 2 LIMIT 1"
 }
 
 # The client would print a failed statement, with its data.
 errors_of() { "$@" 2>&1 >/dev/null | sed -n '/^ERROR/p'; }
 # MariaDB cannot load a locked table whose default uses a sequence (error 1100). Stored programs stay as they are.
 without_locks() { sed '/^DELIMITER ;;/,/^DELIMITER ;$/!s/^LOCK TABLES `.*` WRITE;$//'; }
-load() { bash -o pipefail -c "$1" | without_locks | errors_of session copy "${@:2}"; }
+# load FILTER READER [CLIENT-OPTION...]
+load() { bash -o pipefail -c "$2" | without_locks | "$1" | errors_of session copy "${@:3}"; }
+
+# Creating a view on another view needs that view's definer (error 1449). A dump of a server has the accounts before the views.
+view_start='^\/\*!50001 CREATE ALGORITHM=[A-Z]* \*\/'
+with_accounts() { sed "0,/$view_start/s//FLUSH PRIVILEGES; &/"; }
+placeholder() { echo "CREATE USER IF NOT EXISTS $1 ACCOUNT LOCK; GRANT SELECT, EXECUTE ON *.* TO $1;"; }
+
+# Creates the definer of each view and function ahead of it.
+with_placeholders() {
+    local definer='DEFINER=([`"][^`"]*[`"]@[`"][^`"]*[`"]) (SQL SECURITY|FUNCTION) '
+    sed -E "/$view_start|^DELIMITER ;;/{N; s/.*\\n(..!50013|CREATE) $definer/$(placeholder '\2')\\n&/}"
+}
 
 # load_server READER VERSION
 load_server() {
-    load "$1"
+    load with_accounts "$1"
     stop_copy TERM
     # The dump's passwords are unknown. Only the server's user and root can reach the socket.
     echo --skip-grant-tables >>"$work/options"
@@ -261,11 +297,11 @@ definers() {
 load_database() {
     local account
     [ $# = 1 ] || sql copy "CREATE DATABASE $name"
-    load "$@"
+    load with_placeholders "$@"
     # A view works only if its definer exists. These placeholders never reach production.
     definers | cut -f 2 | sed 's/`/``/g' | while IFS= read -r definer; do
         account="\`${definer%@*}\`@\`${definer##*@}\`"
-        sql copy "CREATE USER IF NOT EXISTS $account ACCOUNT LOCK; GRANT SELECT, EXECUTE ON *.* TO $account"
+        sql copy "$(placeholder "$account")"
     done
     # For require_switchable, which also runs while the copy is stopped. The rehearsal reports a dump that fails.
     unloggable_function copy >"$work/unloggable"

@@ -95,7 +95,8 @@ mysql_server() {
     client=$(command -v mariadb || command -v mysql) || refuse "neither mariadb nor mysql is installed"
     set -- ${2:+"--defaults-file=$2"} --protocol=socket "--socket=${1:-/run/mysqld/mysqld.sock}"
     "$client" "$@" -BNre "SELECT CONCAT('fact database ', schema_name) FROM information_schema.schemata
-        WHERE schema_name NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1"
+        WHERE schema_name NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+            AND schema_name NOT LIKE '#mysql50#%' ORDER BY 1"
     data=$("$client" "$@" -BNre "SELECT TRIM(TRAILING '/' FROM @@datadir)")
     pid_file=$("$client" "$@" -BNre 'SELECT @@pid_file')
     pid=$(env -C "$data" cat "$pid_file" 2>/dev/null || true)

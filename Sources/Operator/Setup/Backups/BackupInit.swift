@@ -68,9 +68,12 @@ struct BackupInit {
         try await prepare(outline, found, on: host)
         let backups = try ServerBackups(outline.paths, in: environment)
         var downtime: String?
+        // The correction may change the databases, and with them the default name of the password file.
+        let naming: String = project == nil ? " with --application \(outline.application)" : ""
         for set in outline.sets {
             progress("taking the backup \(set)")
-            let remedy: String = "correct that, and run this command again; it uses the password in \(password)"
+            let remedy: String =
+                "correct that, and run this command again\(naming); it uses the password in \(password)"
             downtime = try await backups.take(set, in: BackupOutline.region, option: "--init", remedy: remedy)
             provisional = []
         }

@@ -26,6 +26,14 @@ services:
       retries: 100
 """
 
+# Loading a view on another view requires the account of that view's definer.
+VIEWS = """
+CREATE DEFINER = notes FUNCTION seven() RETURNS int DETERMINISTIC RETURN 7;
+CREATE DEFINER = notes VIEW base AS SELECT seven() AS number;
+CREATE DEFINER = notes VIEW nested AS SELECT number FROM base;
+"""
+SQL = "mariadb -uroot -pexample-root-password notes -BNe"
+
 
 def expect_full_queue(notes: Django, where: str) -> None:
     queue = sorted(map(int, notes.inside("redis", "redis-cli LRANGE jobs 0 -1").split()))
@@ -38,6 +46,7 @@ def run(servers: Servers) -> None:
     notes.install()
     notes.file("compose.override.yaml").write_text(WORKER)
     load = Load(notes.up())
+    notes.inside("db", f"{SQL} '{VIEWS}'")
     with load.running():
         plan = Plan(notes, BUCKET).init()
     plan.expect_methods(dumped=["db"], copied=[])
@@ -49,6 +58,7 @@ def run(servers: Servers) -> None:
     plan.recover(recovered.engine)
     load.expect_recovered(recovered)
     expect_full_queue(recovered, "on the new server")
+    expect(recovered.inside("db", f"{SQL} 'SELECT number FROM nested'").strip() == "7", "the nested view works")
     recovered.write(0)
     recovered.inside("worker", "touch /tmp/go")
     wait_for("the recovered worker to do its jobs", lambda: not recovered.pending())

@@ -17,6 +17,7 @@ def run(laptop):
     laptop.do(f"setsid -f /usr/sbin/mariadbd {SERVER} --socket={SOCKET} --skip-networking </dev/null >/dev/null 2>&1")
     wait_for("MariaDB", lambda: laptop.type(f"{SQL} 'DO 0'").code == DONE)
     laptop.do(f"{SQL} 'CREATE DATABASE shop; CREATE TABLE shop.orders AS SELECT 7 AS id'")
+    laptop.do("mkdir -m 700 /var/backups/mysql/data/lost+found")
     init = f"holdfast init --repository /var/backups/shop --allow-local --mysql-socket {SOCKET}"
     laptop.type(f"{init} --database shop").must_be(USAGE, "whole server")
     laptop.do(init)
