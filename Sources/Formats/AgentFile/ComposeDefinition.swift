@@ -45,6 +45,11 @@ package struct ComposeDefinition: Sendable, Codable {
     package var downtimeLimit: Duration { maxDowntime?.value ?? .seconds(900) }
     package var startLimit: Duration { startTimeout?.value ?? .seconds(300) }
 
+    /// The variables that find the engine. Others, such as DOCKER_AUTH_CONFIG, are secret.
+    package static let dockerVariables: [String] = [
+        "DOCKER_API_VERSION", "DOCKER_CONFIG", "DOCKER_CONTEXT", "DOCKER_HOST",
+    ]
+
     package func validate(at key: String) throws(PortError) {
         guard !directory.path.pathSegments.isEmpty else {
             throw PortError(.rejected, "\(key).directory: move the project to a directory below /")

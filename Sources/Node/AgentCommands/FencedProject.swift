@@ -44,7 +44,7 @@ package struct FencedProject: Sendable {
 
     /// How clients could get around the fence, now or after a restore of the newest backup.
     package func gaps(in fence: FenceDefinition) async throws(PortError) -> [String] {
-        let exposure: Exposure? = try await region.exposure()
+        let exposure: Exposure? = try await region.exposure(in: directories)
         let uncovered: [String] = fence.gaps(
             forContainersAt: exposure?.addresses ?? [],
             ports: exposure?.ports ?? [],

@@ -144,8 +144,9 @@ take() {
     dump production "${options[@]}" "$consistency"
     [ "$consistency" = --single-transaction ] || return 0
     # A snapshot does not cover the list of tables, so one that moves between databases may be dumped in neither.
-    changed=$(table_names | comm -3 - <(printf %s "$before") | sed -n '1{s/^\t//;p}')
-    [ -z "$changed" ] || fail "$changed was created, dropped or renamed during the dump, which may be incomplete; take the backup again"
+    # Only creating or only dropping tables is harmless.
+    changed=$(table_names | comm -3 - <(printf %s "$before") | awk '/^\t/ { gone = 1; next } { new = $0 } END { if (gone) print new }')
+    [ -z "$changed" ] || fail "$changed may have been renamed during the dump, which may be incomplete; take the backup again"
 }
 
 # resolved PATH [OPTION]: the server's paths are relative to its data directory.

@@ -31,11 +31,7 @@ extension Deployment.Service {
     }
 
     /// The addresses of its published ports that only this host has.
-    var hostAddresses: [String] {
-        model.items("ports").map { $0.text("host_ip") }.filter {
-            !["", "0.0.0.0", "::", "::1"].contains($0) && !$0.hasPrefix("127.")
-        }.unique
-    }
+    var hostAddresses: [String] { model.items("ports").map { $0.text("host_ip") }.filter(\.isHostAddress).unique }
 
     /// A path in the output of `docker diff` that looks like data. Most are caches, logs and generated configuration.
     func unsavedData(among changes: [String]) -> String? {
@@ -51,4 +47,9 @@ extension Deployment.Service {
                 || folders.contains { ["uploads", "media", "attachments"].contains($0) }
         }
     }
+}
+
+extension String {
+    /// Whether a port that is published there depends on this host.
+    var isHostAddress: Bool { !["", "0.0.0.0", "::", "::1"].contains(self) && !hasPrefix("127.") }
 }

@@ -1,3 +1,4 @@
+import AgentFile
 import Domain
 import Driver
 import FileDriver
@@ -21,7 +22,7 @@ struct Docker: Sendable {
 
     init(environment: [String: String]) {
         let kept: [String: String] = environment.filter {
-            ["PATH", "HOME", "DOCKER_HOST", "DOCKER_CONFIG", "DOCKER_CONTEXT", "DOCKER_API_VERSION"].contains($0.key)
+            (["PATH", "HOME"] + ComposeDefinition.dockerVariables).contains($0.key)
         }
         prefix = ["env", "-i"] + kept.map { "\($0)=\($1)" }.sorted()
     }
@@ -123,7 +124,7 @@ extension Docker.Engine {
 extension JSON {
     init(printed text: String) throws(PortError) {
         guard let value = try? JSONDecoder().decode(JSON.self, from: Data(text.utf8)) else {
-            throw PortError(.rejected, "docker has not printed JSON; install Docker 20.10 and Compose 2.20, or later")
+            throw PortError(.rejected, "docker has not printed JSON; install Docker 20.10 and Compose 2.40, or later")
         }
         self = value
     }

@@ -20,9 +20,13 @@ package struct ComposeRegion: Sendable {
     }
 
     /// That of the running application, or else of its newest backup; `nil` if there is neither.
-    package func exposure() async throws(PortError) -> Exposure? {
+    package func exposure(in directories: AgentDirectories) async throws(PortError) -> Exposure? {
         let project: LiveProject = try await LiveProject(definition, docker)
-        if project.containers.contains(where: \.isRunning) { return try await Exposure(of: project) }
+        // A backup stops some of its services, which would hide their ports.
+        if TextFile.read(directories.stoppedServices(of: name)) == nil, project.containers.contains(where: \.isRunning)
+        {
+            return try await Exposure(of: project)
+        }
         let backups: [ResticBackup] = try await restic.backups(of: name, within: Docker.patience)
         let newest: RecoveryPoint? = backups.compactMap(\.point).max { $0.time < $1.time }
         guard let backup = backups.first(where: { $0.name == newest?.backup }) else { return nil }

@@ -20,6 +20,10 @@ package struct Exposure: Codable, Sendable {
                 obstacles.append("\(container.service) uses another project's network; remove its network_mode")
             }
             ports += container.listeners.filter { !$0.isLoopback && $0.port < Self.firstRandomPort }.map(\.port)
+            let bindings: [JSON] = container.json.entries("HostConfig", "PortBindings").values.flatMap(\.elements)
+            if let address = bindings.map({ $0.text("HostIp") }).filter(\.isHostAddress).min() {
+                obstacles.append("the other region lacks \(address); remove it from the ports of \(container.service)")
+            }
             for published in container.json.entries("HostConfig", "PortBindings").keys.sorted() {
                 if published.hasSuffix("/tcp"), let port = Int(published.prefix(while: { $0 != "/" })) {
                     ports.append(port)

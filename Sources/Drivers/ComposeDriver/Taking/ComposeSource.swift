@@ -35,7 +35,11 @@ struct ComposeSource: ResticSource {
             try await writer.save(.output(of: export, named: name), isData: false)
         }
         var writers: [[Container]] = []
-        if site.definition.stopsServices || FinalBackup(of: site.name, in: context.directories).isRequested {
+        let isFinal: Bool = FinalBackup(of: site.name, in: context.directories).isRequested
+        if isFinal, let job = found.project.containers.first(where: { $0.isOneOff && $0.isRunning }) {
+            throw PortError(.rejected, "\(job.name) could write after the final backup; wait for it, or stop it")
+        }
+        if site.definition.stopsServices || isFinal {
             for snapshot in found.manifest.snapshots { try await writer.upload(part(snapshot, of: found.manifest)) }
             writers = try await self.writers(of: found)
         }

@@ -198,7 +198,7 @@ struct CopyPreparation: Sendable {
     /// - Throws: ``PortError/Code/rejected`` unless they are overridden, or a recovery does not switch to the copy.
     func acceptedDoubts(about copy: RestoredCopy, _ request: RestoreRequest) async throws(PortError) -> [String] {
         let doubts: [String] = await driver.doubts(about: copy, request, context)
-        let isBinding: Bool = options.precedesSwitch || context.isTest || context.origin == nil
+        let isBinding: Bool = options.precedesSwitch || context.isTest || context.isDrill || context.origin == nil
         if !doubts.isEmpty, isBinding, !options.acceptsSuspect { throw PortError(.rejected, doubts.excerpt()) }
         for doubt in doubts { context.print("warning: \(doubt)") }
         return doubts

@@ -69,7 +69,7 @@ package struct RestoreWorkflow: Sendable {
                 record.reaches >= options.notBefore ?? record.reaches
             else { return nil }
             let findings: String =
-                record.comparison.map { " (\(CopyPreparation.explaining($0))\(copy.warningText))" } ?? ""
+                record.comparison.map { " (\(CopyPreparation.explaining($0))\(copy.warningText))" } ?? copy.warningText
             return [
                 "backup": record.point.backup, "reaches": record.reaches.description, "connection": copy.connection,
                 "took": record.took ?? "", "bytes": String(record.point.bytes ?? 0),

@@ -25,6 +25,19 @@ package struct FinalBackup: Sendable {
         try DurableFile.replace(file, with: Array("\((SystemTime().wall + Self.limit).milliseconds / 1000)".utf8))
     }
 
+    /// Starts the time limit anew, after the copies. It throws if the services may have started again.
+    func extend(at now: Timestamp) throws(PortError) {
+        // No service had to be stopped.
+        if TextFile.read(file) == "0" { return }
+        guard isHolding(at: now + .seconds(5)) else {
+            throw PortError(
+                .unavailable,
+                "copying it took so long that the services have started again; repeat the move"
+            )
+        }
+        try hold()
+    }
+
     /// Lets the services start again.
     package func release() { unlink(file) }
 
@@ -35,6 +48,6 @@ package struct FinalBackup: Sendable {
         return now < end && end - now <= Self.limit
     }
 
-    /// For the copies, the next checks of the backups, and the commit of the move.
+    /// For the next checks of the backups, and the commit of the move.
     private static let limit: Duration = .seconds(300)
 }

@@ -59,9 +59,10 @@ package struct TakeSchedule: Sendable {
 
     /// Whether `backup take --if-due` has work: a backup, or the rest of an attempt that has failed.
     package func isDue(at now: Timestamp, comparingPlaces: Bool = true) -> Bool {
-        guard definition.every != nil, let generation = try? generation() else { return false }
+        let hasStoppedServices: Bool = TextFile.read(directories.stoppedServices(of: name)) != nil
+        guard definition.every != nil || hasStoppedServices, let generation = try? generation() else { return false }
         if FinalBackup(of: name, in: directories).isHolding(at: now) { return false }
-        if TextFile.read(directories.stoppedServices(of: name)) != nil { return true }
+        if hasStoppedServices { return true }
         let record: TakeRecord = records.take
         if comparingPlaces, hasNewPlace(since: record) { return true }
         guard let retry = record.retryAt else { return needsBackup(record, of: generation, at: now) }

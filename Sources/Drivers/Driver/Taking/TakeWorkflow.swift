@@ -27,6 +27,7 @@ package struct TakeWorkflow: Sendable {
     private let records: BackupRecords
     private let ledger: RestoreLedger
     private let repositoryCheck: RepositoryCheck?
+    private var finalBackup: FinalBackup { FinalBackup(of: driver.name, in: context.directories) }
     private let clock = SystemTime()
 
     package init(of driver: any BackupDriver, context: StepContext) throws(PortError) {
@@ -46,6 +47,9 @@ package struct TakeWorkflow: Sendable {
         defer { lock.release() }
         if options.isScheduled, !schedule.isDue(at: clock.wall) { return context.summarize("no backup is due") }
         let generation: DataGeneration = try schedule.generation()
+        guard options.isFinal || !finalBackup.isHolding(at: clock.wall) else {
+            throw PortError(.rejected, "the services are stopped for a planned move; try again in five minutes")
+        }
         var record: TakeRecord = records.take
         if schedule.hasNewPlace(since: record) { (record.takenAt, record.attempts) = (nil, 0) }
         record.places = taker.places
@@ -53,7 +57,6 @@ package struct TakeWorkflow: Sendable {
         record.retryAt = schedule.retryTime(after: record, at: clock.wall)
         record.attempts += 1
         try records.store(record)
-        let finalBackup = FinalBackup(of: driver.name, in: context.directories)
         finalBackup.release()
         do throws(PortError) {
             try await taker.resumeProduction(context)
@@ -124,7 +127,12 @@ package struct TakeWorkflow: Sendable {
             context.output("backup", name)
         }
         do throws(PortError) {
-            try await keepUp(as: author, generation, isScheduled: options.isScheduled, &record)
+            if options.isFinal {
+                try await copyAndCheck(as: author, generation)
+                try finalBackup.extend(at: clock.wall)
+            } else {
+                try await keepUp(as: author, generation, isScheduled: options.isScheduled, &record)
+            }
         } catch {
             throw PortError(error.code, "the backup is complete, but \(error.message)")
         }

@@ -1,3 +1,4 @@
+import AgentFile
 import Client
 import Cryptography
 import Domain
@@ -19,7 +20,9 @@ struct SystemdTimer {
         var start: [String] = [
             "/usr/bin/env", "--chdir", paths.directory, "PATH=\(variables["PATH"] ?? "/usr/sbin:/usr/bin")",
         ]
-        for key in ServerBackups.dockerVariables { if let value = variables[key] { start.append("\(key)=\(value)") } }
+        for key in ComposeDefinition.dockerVariables {
+            if let value = variables[key] { start.append("\(key)=\(value)") }
+        }
         let words: [String] = start + [host.program, "schedule", "run", paths.plan] + paths.stateOptions
         guard !words.joined().contains(where: \.isNewline) else {
             throw CommandFailure(.usage, "a timer cannot use a path with a line break; rename it")

@@ -9,7 +9,10 @@ struct BackupOutline {
         let path: String
         let text: String
 
-        var conflicts: Bool { TextFile.exists(path) && (try? TextFile.read(path)) != text }
+        var conflicts: Bool {
+            TextFile.exists(path)
+                && (try? TextFile.read(path))?.trimming(while: \.isNewline) != text.trimming(while: \.isNewline)
+        }
     }
 
     let application: ApplicationID

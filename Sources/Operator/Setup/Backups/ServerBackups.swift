@@ -1,3 +1,4 @@
+import AgentFile
 import Client
 import Domain
 
@@ -19,7 +20,7 @@ package struct ServerBackups {
         // The timer will not have this shell's other variables either.
         var words: [String] = ["env", "-i"]
         for (name, value) in environment.variables.sorted(by: { $0.key < $1.key })
-        where ["PATH", "HOME", "LD_LIBRARY_PATH"].contains(name) || Self.dockerVariables.contains(name) {
+        where ["PATH", "HOME", "LD_LIBRARY_PATH"].contains(name) || ComposeDefinition.dockerVariables.contains(name) {
             words.append("\(name)=\(value)")
         }
         words += [host.program, "agent", "backup", "take", set, option, "--config", paths.agentFile(of: region)]
@@ -42,8 +43,4 @@ package struct ServerBackups {
 
     /// As in sd_booted(3).
     package static var hasSystemd: Bool { TextFile.exists("/run/systemd/system") }
-    /// Those that find the engine. Others, such as DOCKER_AUTH_CONFIG, are secret.
-    package static let dockerVariables: [String] = [
-        "DOCKER_API_VERSION", "DOCKER_CONFIG", "DOCKER_CONTEXT", "DOCKER_HOST",
-    ]
 }

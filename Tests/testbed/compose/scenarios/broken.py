@@ -1,5 +1,6 @@
 """A drill fails, and names the cause, for backups of an application that would not work."""
 
+from testbed.clusters.printshop.plans import changed
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
 from testbed.compose.servers import Servers
@@ -35,6 +36,16 @@ FAULTS = [
 ]
 
 
+def expect_rehearsal_to_fail(plan: Plan, cause: str) -> None:
+    """Like the rehearsal of a cold standby, this drill restores a copy without switching to it."""
+    file = plan.project.file(plan.file)
+    original = file.read_text()
+    discard = "\n      - {id: discard, uses: backup.discard, with: {region: home, backup: app}, teardown: true}"
+    file.write_text(changed(changed(original, "backup.test", "backup.restore"), "\n  restore:", discard + "\n  restore:"))
+    plan.attempt(*plan.drill).must_be(FAILED, cause)
+    file.write_text(original)
+
+
 def run(servers: Servers) -> None:
     blog = Blog(servers.add("home"))
     blog.install()
@@ -54,3 +65,5 @@ def run(servers: Servers) -> None:
         expect(blog.read() == [1], "production works, so only the backup is at fault")
         plan.attempt(*plan.drill).must_be(FAILED, cause)
         plan.expect_no_copy()
+        if "exited" in cause:
+            expect_rehearsal_to_fail(plan, cause)
