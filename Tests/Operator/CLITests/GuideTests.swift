@@ -11,7 +11,8 @@ struct GuideTests {
     init() throws { guide = try Guide() }
 
     @Test func everyCommandLineParses() throws {
-        let commands = guide.commands(of: "holdfast")
+        // `holdfast agent` has the agent's parser. deploy/commands checks those lines.
+        let commands = guide.commands(of: "holdfast").filter { $0.first != "agent" }
         #expect(commands.count > 20)
         for arguments in commands {
             #expect(throws: Never.self, "holdfast \(arguments)") { try HoldfastCommand.parseAsRoot(arguments) }
