@@ -100,7 +100,7 @@ def time_to_serve(recovery: Callable[[Engine], None], blog: Blog) -> float:
 def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float]]:
     blog, scale, files = Blog(servers.add("home")).up(), max(1, round(megabytes / 2 / MB_PER_SCALE)), max(1, megabytes // 2)
     blog.write(1)
-    blog.inside("db", f"pgbench -U blog --initialize --quiet --scale={scale}; psql -U blog -c CHECKPOINT")
+    blog.inside("db", f"pgbench -U blog --initialize --quiet --scale={scale} blog; psql -U blog -c CHECKPOINT")
     blog.shell(f"head -c {files}M /dev/urandom | split -b 1M - /var/lib/docker/volumes/blog_uploads/_data/")
     plan = Plan(blog).init()
 
