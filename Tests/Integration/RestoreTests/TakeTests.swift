@@ -386,6 +386,7 @@ struct TakeTests {
             \(psql) -c "CREATE ROLE app LOGIN PASSWORD 'x'" -c 'CREATE DATABASE shop OWNER app'
             \(psql) -U app shop -c 'CREATE TABLE orders AS SELECT generate_series(1, 100)'
             \(psql) shop -c 'CREATE TABLE signs AS SELECT chr(165) AS yen' -c 'ALTER DATABASE shop SET client_encoding = SJIS'
+            \(psql) -c 'ALTER DATABASE shop SET default_transaction_read_only = on'
             """
         )
         try host.scratch.write(

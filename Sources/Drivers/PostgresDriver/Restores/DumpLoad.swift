@@ -43,6 +43,8 @@ struct DumpLoad: Sendable {
         let reader: String = dump.layers.pipeline()
         // An SQL file without CREATE DATABASE does not say which database a switch is to replace.
         let isNameNeeded: Bool = copy.definition.replaces != nil
+        // A dump applies the settings of its database before it creates the tables.
+        let writable: String = " -c default_transaction_read_only=off"
         let variables: [String] = [
             "bin=\(copy.definition.programsPath)", "file=\(file)", "reader=\(reader)", "survey=\(Self.survey)",
             "filter=\(Self.filter)", "trailer=\(dump.trailer)", "superuser=\(copy.definition.superuser)",
@@ -50,8 +52,8 @@ struct DumpLoad: Sendable {
             "key=backups.\(copy.backups).restore.database", "jobs=\(dump.format == .tar ? 1 : CopyDirectory.jobs)",
             "replaces=\(copy.definition.replaces?.rawValue ?? "")",
             "lenient=\(skipsBrokenViews ? "yes" : "")",
-            "admin=\(copy.session.connection(to: "template1"))",
-            "target=\(copy.session.connection(to: copy.definition.queried))",
+            "admin=\(copy.session.connection(to: "template1", adding: writable))",
+            "target=\(copy.session.connection(to: copy.definition.queried, adding: writable))",
         ]
         let shell: [String] =
             ["env"] + variables + ["bash", "-euo", "pipefail", "-c", String(cString: script_load_dump), "bash"]

@@ -36,9 +36,9 @@ struct SuperuserSession: Sendable {
         return self
     }
 
-    func connection(to database: String) -> String {
+    func connection(to database: String, adding more: String = "") -> String {
         if let login { return login.using(database: database).withoutPassword }
-        let options: String = Self.options
+        let options: String = Self.options + more
         return [("host", host), ("port", "\(port)"), ("user", superuser), ("dbname", database), ("options", options)]
             .map { "\($0)=\(ConnectionString.quoted($1))" }.joined(separator: " ")
     }
