@@ -108,7 +108,8 @@ def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float
         engine.run("bash", "-eo", "pipefail", "-c", RESTIC + script, "bash", servers.directory / "by-hand", plan.password)
 
     def downtimes() -> list[float]:
-        return [downtime(lambda: plan.run(*plan.take), blog.serves) for _ in range(runs)]
+        # A recovery takes the repository over.
+        return [downtime(lambda: plan.run(*plan.take, "--take-over"), blog.serves) for _ in range(runs)]
 
     by_hand(BACKUP, blog.engine)
     samples = {"dump": downtimes()}
