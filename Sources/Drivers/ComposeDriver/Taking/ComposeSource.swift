@@ -49,6 +49,7 @@ struct ComposeSource: ResticSource {
             try await save(found, to: writer)
         }
         if !writers.joined().isEmpty {
+            if !isFinal { await awaitListeners(of: manifest.deployment, context) }
             let downtime: String = (SystemTime().instant - start).rough
             context.print("the services were stopped for \(downtime)")
             context.output("downtime", downtime)
@@ -58,6 +59,23 @@ struct ComposeSource: ResticSource {
         try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)
         for warning in manifest.warnings { context.print("warning: \(warning)") }
         return [StoredBackup.projectKey: manifest.deployment.name]
+    }
+
+    /// The backup is sound even if a service does not come back.
+    private func awaitListeners(of deployment: Deployment, _ context: StepContext) async {
+        do throws(PortError) {
+            try await context.wait(.steady, within: site.definition.startLimit) {
+                () async throws(PortError) -> String? in
+                let project: LiveProject = try await LiveProject(site.definition, site.docker)
+                return deployment.services.first { service in
+                    !Set(service.listeningPorts).isSubset(
+                        of: project.containers(of: service.name).flatMap(\.listeningPorts)
+                    )
+                }.map { "waiting for \($0.name) to listen again" }
+            }
+        } catch {
+            context.print("warning: \(error.message)")
+        }
     }
 
     /// The first pass may have taken hours.

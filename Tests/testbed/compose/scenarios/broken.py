@@ -40,10 +40,11 @@ def expect_rehearsal_to_fail(plan: Plan, cause: str) -> None:
     """Like the rehearsal of a cold standby, this drill restores a copy without switching to it."""
     file = plan.project.file(plan.file)
     original = file.read_text()
-    discard = "\n      - {id: discard, uses: backup.discard, with: {region: home, backup: app}, teardown: true}"
+    discard = "\n      - {id: discard, uses: backup.discard, with: {region: home, backup: app}, needs: test-app}"
     file.write_text(changed(changed(original, "backup.test", "backup.restore"), "\n  restore:", discard + "\n  restore:"))
     plan.attempt(*plan.drill).must_be(FAILED, cause)
     file.write_text(original)
+    plan.run("agent", "backup", "discard", *plan.take[3:])
 
 
 def run(servers: Servers) -> None:
