@@ -58,7 +58,13 @@ struct StepContractTests {
     }
 
     @Test func noBackupIsWrittenAfterTheEpoch() async throws {
-        let script = #"[ $1 = backup ] || exec echo "[]"; cat; echo '{"message_type":"summary"}'"#
+        // It lists its last snapshot, because a backup reads that back.
+        let script = #"""
+            [ $1 = backup ] || exec echo "[$(cat $0.last 2>/dev/null)]"
+            tags=$(printf '%s\n' "$@" | sed -n 's/^--tag=\(.*\)/"\1"/p' | paste -sd ,)
+            echo '{"id":"1","tree":"1","paths":["/"],"tags":['"$tags"']}' >$0.last
+            cat; echo '{"message_type":"summary"}'
+            """#
         _ = try scratch.script("restic", "echo $1 >> \(scratch.file("calls")); \(script)")
         let restic = "{repository: /none, password_file: none, environment: {PATH: '\(scratch.path):/usr/bin:/bin'}}"
         let driver = try read(BackupDefinition.self, "{files: {path: ., restic: \(restic)}, take: {}}").makeDriver(
