@@ -19,7 +19,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
             command continues.
 
             It needs root, Docker with Compose, and restic. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
-            It refuses a server that already has the application's containers or data: use holdfast run there.
+            It refuses a server that already has the application's containers or data: restore in place there.
             """
     )
 
