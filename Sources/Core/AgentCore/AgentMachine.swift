@@ -17,6 +17,7 @@ package struct AgentMachine: Sendable {
     private var nextChangeReport = Instant.boot
     /// The same for a change of a fence or an epoch.
     private var nextLeaseReport: Instant = .boot
+    private var isLeaseReportPostponed: Bool = false
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
     /// The controller that requested each hook, and so receives its result.
@@ -116,7 +117,7 @@ package struct AgentMachine: Sendable {
         for leaseHolder in leaseHolders.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
         // A batched report may fall due while the shell sleeps.
-        if batches { next = min(next, now + Self.batchInterval) }
+        if batches { next = min(next, now + Self.minBatchInterval) }
         return next
     }
 
@@ -142,6 +143,7 @@ package struct AgentMachine: Sendable {
         }
         nextReport = nextReport.next
         reportDue = now + reportEvery
+        if isLeaseReportPostponed { (nextLeaseReport, isLeaseReportPostponed) = (now + batchInterval, false) }
         host = HostReport()
         return [.send(.report(report), to: nil)]
     }
@@ -161,15 +163,19 @@ package struct AgentMachine: Sendable {
     /// - Returns: whether the report was postponed.
     private mutating func postponeLeaseReport(at now: Instant) -> Bool {
         guard leaseHolders.count > Self.maxUnbatchedFences, now < nextLeaseReport else {
-            nextLeaseReport = now + Self.batchInterval
+            nextLeaseReport = now + batchInterval
             return false
         }
         reportDue = min(reportDue ?? nextLeaseReport, nextLeaseReport)
+        isLeaseReportPostponed = true
         return true
     }
 
+    /// Grows with the cost of a report. Otherwise, reporting the fences that overload has closed would prolong it.
+    private var batchInterval: Duration { max(Self.minBatchInterval, .milliseconds(4 * leaseHolders.count)) }
+
     private static var maxUnbatchedFences: Int { 10 }
-    private static var batchInterval: Duration { .milliseconds(100) }
+    private static var minBatchInterval: Duration { .milliseconds(100) }
 
     private var hostReport: HostReport {
         var report = host

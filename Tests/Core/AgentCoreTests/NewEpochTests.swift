@@ -53,20 +53,25 @@ struct NewEpochTests {
         #expect(reports(machine.handle(.ticked, at: .at(1))) == 1, "the next one is not put off")
     }
 
-    @Test func changesOfManyFencesShareReports() {
-        let fences = (1...50).map {
+    /// Every fence changes within one second.
+    @Test(arguments: [(50, 6), (250, 2)]) func changesOfManyFencesShareReports(count: Int, expected: Int) {
+        let fences = (1...count).map {
             FenceDescription(application: ApplicationID("app\($0)"), kind: "test", bound: .seconds(1))
         }
         var machine = AgentMachine(
             AgentSettings(id: "west-1", region: "west", fences: fences, savedState: SavedLeaseState(process: 1))
         )
-        _ = machine.handle(.started, at: .at(0))
-        let effects = fences.flatMap {
-            machine.handle(.leaseHolderEvent($0.application, .fenceClosed), at: .at(0.1))
-                + machine.handle(makeRequest(epoch: 2, for: $0.application), at: .at(0.1))
+        var now = Instant.at(0)
+        _ = machine.handle(.started, at: now)
+        var effects: [AgentMachine.Effect] = []
+        for fence in fences {
+            effects += machine.handle(.leaseHolderEvent(fence.application, .fenceClosed), at: now)
+            effects += machine.handle(makeRequest(epoch: 2, for: fence.application), at: now)
+            #expect(reports(effects) > 0, "the first change is reported at once")
+            now = now + .milliseconds(1000 / count)
+            effects += machine.handle(.ticked, at: now)
         }
-        #expect(reports(effects) == 1)
-        #expect(reports(machine.handle(.ticked, at: .at(0.25))) == 1)
+        #expect(reports(effects) == expected)
     }
 
     @Test func theFirstRequestUnderANewEpochIsReportedOnWhereItsApplicationIsGuarded() {
