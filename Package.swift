@@ -493,6 +493,7 @@ let unitSuites: [Target] = [
     suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures", "NetworkFixtures"]),
     suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),
     suite("Drivers/PostgresDriverTests", ["PostgresDriver", "TestSupport"]),
+    suite("Node/AgentTests", ["Agent", "LeaseFixtures", "TestSupport"]),
     suite("Node/ChecksTests", ["Checks", "HostFixtures", "NetworkFixtures", "Runbook"]),
     suite("Node/EvidenceTests", ["Evidence", "TestSupport"]),
     suite("Node/FencesTests", ["Fences", "HostFixtures"]),

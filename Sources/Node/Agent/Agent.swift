@@ -227,8 +227,10 @@ package actor Agent {
         case .run(let key, let check): running.add(.check(key, check))
         case .send(let message, let controller): ports.link.send(message, to: controller)
         case .remember(let seen): memoryQueue(of: seen.application).add(effect)
-        case .saveLeaseForSuccessor(.some, let application), .open(let application, _),
-            .sendAfterFence(let application, _, _):
+        case .saveLeaseForSuccessor(.some, let application):
+            guarded[application]?.unstoredLeases += 1
+            memoryQueue(of: application).add(effect)
+        case .open(let application, _), .sendAfterFence(let application, _, _):
             memoryQueue(of: application).add(effect)
         case .carryOut(let command): memoryQueue(of: command.application).add(effect)
         case .close(let application):
@@ -345,9 +347,16 @@ package actor Agent {
             case .remember(let seen):
                 await writes.add(command)
                 epoch = seen.epoch
-            case .saveLeaseForSuccessor(let lease, _):
+            case .saveLeaseForSuccessor(let lease?, _):
+                guarded[application]?.unstoredLeases -= 1
+                if guarded[application]?.unstoredLeases == 0 {
+                    await writes.add(command)
+                } else {
+                    writes.postpone(lease)
+                }
+            case .saveLeaseForSuccessor(nil, _):
                 await writes.add(command)
-                if lease == nil { try await reportClosed(application, writes: &writes) }
+                try await reportClosed(application, writes: &writes)
             case .open:
                 guard mayProceed(application, ifStored: await writes.areDone(), epoch, writes) else { break }
                 guarded[application]?.fence.add(command)

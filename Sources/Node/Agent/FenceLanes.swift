@@ -14,4 +14,6 @@ struct FenceLanes: Sendable {
     var storedEpoch: Epoch?
     /// The newest pending renewal. A slow fence skips earlier ones.
     var renewal: Instant?
+    /// How many leases wait to be stored. A slow disk skips all but the newest.
+    var unstoredLeases: Int = 0
 }

@@ -22,6 +22,9 @@ struct PendingWrites: Sendable {
         _ = await areDone()
     }
 
+    /// The lease is written only if a step needs it before another replaces it.
+    mutating func postpone(_ lease: InheritedLease) { pendingLeases[lease.application] = lease }
+
     /// Performs the pending writes. Returns whether all succeeded.
     mutating func areDone() async -> Bool {
         guard await areEpochsRemembered() else { return false }
