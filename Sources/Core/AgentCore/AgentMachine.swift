@@ -157,6 +157,10 @@ package struct AgentMachine: Sendable {
         return report(at: now)
     }
 
+    private mutating func reportLease(at now: Instant) -> [Effect] {
+        postponeLeaseReport(at: now) ? [] : report(at: now)
+    }
+
     /// Hundreds of applications may move together, and each report renews all of their leases. So after the first change, an agent
     /// with many fences batches further ones.
     ///
@@ -364,13 +368,13 @@ package struct AgentMachine: Sendable {
         let effects = carryOut(holderEffects, of: application)
         watches.change(application) { $0.follow(after, from: before, at: now) }
         // Reported at once: a controller waits for it before voting, and an operator before the next step.
-        if case .releaseEnded(_, isConfirmed: true) = event { return effects + report(at: now) }
+        if case .releaseEnded(_, isConfirmed: true) = event { return effects + reportLease(at: now) }
         return before == after ? effects : effects + reportFence(of: application, at: now)
     }
 
     private mutating func reportFence(of application: ApplicationID, at now: Instant) -> [Effect] {
         switch leaseHolders[application]?.fenceState {
-        case .fenced, .open: postponeLeaseReport(at: now) ? [] : report(at: now)
+        case .fenced, .open: reportLease(at: now)
         case .withheld, .opening, .closing, nil: []
         }
     }

@@ -67,6 +67,8 @@ struct NewEpochTests {
         for fence in fences {
             effects += machine.handle(.leaseHolderEvent(fence.application, .fenceClosed), at: now)
             effects += machine.handle(makeRequest(epoch: 2, for: fence.application), at: now)
+            let release = LeaseHolder.Event.releaseEnded(Permit(process: 1, report: 1), isConfirmed: true)
+            effects += machine.handle(.leaseHolderEvent(fence.application, release), at: now)
             #expect(reports(effects) > 0, "the first change is reported at once")
             now = now + .milliseconds(1000 / count)
             effects += machine.handle(.ticked, at: now)
