@@ -62,7 +62,8 @@ struct BackupListCommand: AsyncParsableCommand {
 struct BackupTestCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "test",
-        abstract: "Restores the newest backup into a temporary copy, verifies the copy, and removes it."
+        abstract: "Restores the newest backup into a temporary copy, verifies the copy, and removes it.",
+        discussion: "For files that it does not restore, it only verifies checksums."
     )
 
     @OptionGroup var options: BackupOptions

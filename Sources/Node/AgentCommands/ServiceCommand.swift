@@ -75,7 +75,7 @@ struct ScaleCommand: AsyncParsableCommand {
         abstract:
             "Scales an ECS service, an Auto Scaling group or a Kubernetes workload, and waits until that capacity is healthy.",
         discussion:
-            "If there is an autoscaler, the command also adjusts its minimum. Interrupting the wait does not undo the change."
+            "It also adjusts an autoscaler's minimum, and may raise its maximum. Interrupting the wait does not undo the change."
     )
 
     @OptionGroup var service: ServiceWorkOptions

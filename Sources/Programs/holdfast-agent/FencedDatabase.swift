@@ -26,8 +26,8 @@ struct FencedDatabase: ParsableArguments {
 
     @Option(
         help: """
-            A file with the connection string of a role that owns the tables. By default, the command connects as the \
-            agent does or, with an nftables fence, as the server's owner (usually postgres).
+            A file with the connection string of the tables' owner (default: the agent's login) or, with an nftables \
+            fence, of a superuser (default: the server's owner).
             """
     )
     var ownerDsnFile: String?

@@ -126,7 +126,8 @@ struct ConfirmPrimaryStoppedCommand: AsyncParsableCommand {
         discussion: """
             Use it when Holdfast refuses to switch regions because a former primary may still be writable. This can \
             happen if the database fails over within its region while Holdfast is paused, or while the plan has \
-            fencing: confirmed. In both cases, the old primary's permission to write never expires.
+            fencing: confirmed. In both cases, the old primary's permission to write never expires. Only a fence of \
+            kind postgres needs this command.
 
             Make sure that every former primary has stopped or restarted since it was replaced. Then run this command \
             on one agent's host in that region. An unreachable server may still be running, and confirming it by \
