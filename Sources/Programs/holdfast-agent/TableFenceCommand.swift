@@ -150,7 +150,7 @@ struct RemoveFenceCommand: AsyncParsableCommand {
         discussion: """
             For a fence of kind postgres, first remove it from agent.yaml on all hosts, and restart their agents. Then \
             run this command with --owner-dsn-file, naming a file with the connection string of the role that owns the \
-            tables.
+            tables. With that option and no --database, only the database in the connection string is changed.
             """
     )
 
