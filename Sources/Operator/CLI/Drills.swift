@@ -11,7 +11,7 @@ struct DrillCommand: ParsableCommand {
         abstract: "Lists drills, shows overdue ones, and runs one now.",
         discussion: """
             A drill tests one of the plan's recovery procedures while everything is healthy. If the procedure moves \
-            the application to another region, the drill also moves it back. Without a subcommand it lists the drills.
+            the application to another region, the drill also moves it back.
             """,
         subcommands: [DrillListCommand.self, DrillDueCommand.self, DrillRunCommand.self],
         defaultSubcommand: DrillListCommand.self
@@ -83,9 +83,9 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
         commandName: "run",
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
         discussion: """
-            Run a drill after you change the procedure that it tests. The drill fails if its verification fails, or if \
-            it misses the RTO or the RPO. A cluster starts it only while the application is healthy and no other drill \
-            or recovery of it is running.
+            A drill uses the defaults of its scenario's inputs: --input only sets the outputs of manual steps. The \
+            drill fails if its verification fails, or if it misses the RTO or the RPO. A cluster starts it only while \
+            the application is healthy and no other drill or recovery of it is running.
 
             Drills that do not move the application give way to real events. Holdfast cancels them if the active \
             region becomes unhealthy, a recovery or a change of region starts, or you freeze or pause the application.

@@ -10,8 +10,7 @@ struct ExecutionsCommand: ParsableCommand {
         commandName: "executions",
         abstract: "Lists executions; shows, follows, aborts, repairs or undoes one.",
         discussion: """
-            An execution is one run of a runbook, the list of steps in a recovery or drill. Without a subcommand, the \
-            command lists the executions.
+            An execution is one run of a runbook, the list of steps in a recovery or drill.
             """,
         subcommands: [
             ExecutionsListCommand.self, ExecutionsShowCommand.self, ExecutionsFollowCommand.self,

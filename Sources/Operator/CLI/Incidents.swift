@@ -120,8 +120,7 @@ private struct IncidentsResolveCommand: MutatingCommand {
         commandName: "resolve",
         abstract: "Resolves an incident by hand.",
         discussion: """
-            Incidents are resolved automatically when the problem clears. Use this command for one that stays open \
-            although it needs no more attention.
+            Use it for an incident that stays open although it needs no more attention.
             """
     )
 

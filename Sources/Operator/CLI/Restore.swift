@@ -78,9 +78,9 @@ struct BreakGlassCommand: RunnableCommand {
             controllers and their etcd members are shut down and cannot restart: otherwise two regions may write at \
             once.
 
-            The surviving controller becomes the only one, using its local copy of the cluster's state. That copy may \
-            be out of date, so writes stay blocked until you name each application's active region with holdfast \
-            declare. This cannot be undone.
+            Stop the surviving controller, run the command on its host, then start the controller. It becomes the only \
+            one, using its local copy of the cluster's state. That copy may be out of date, so writes stay blocked \
+            until you name each application's active region with holdfast declare. This cannot be undone.
             """
     )
 

@@ -12,7 +12,7 @@ struct TokenCommand: ParsableCommand {
         abstract: "Adds, lists and removes the tokens with which programs use the API.",
         discussion: """
             Give each program its own token: Holdfast records the token's name with each change that the program \
-            makes. Without a subcommand, the command lists the tokens.
+            makes.
             """,
         subcommands: [TokenListCommand.self, TokenAddCommand.self, TokenRemoveCommand.self],
         defaultSubcommand: TokenListCommand.self

@@ -93,8 +93,9 @@ struct ScheduleRunCommand: RunnableCommand {
         commandName: "run",
         abstract: "Takes the backups and runs the drills that are due; the timer calls it.",
         discussion: """
-            It runs only drills that do not change production, and stops them if you start a recovery. It also runs \
-            the plan's backup checks: after each backup, and every 5 to 60 minutes, depending on the RPO.
+            It runs only drills that neither change production nor need an operator, and stops them if you start a \
+            recovery. It also runs the plan's backup checks: after each backup, and every 5 to 60 minutes, depending \
+            on the RPO.
 
             You get one notification when a problem appears, and another when it clears. The command prints nothing if \
             nothing is due, and exits with code 1 if any task fails.

@@ -59,7 +59,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "How long Holdfast waits for the application to restart before failing over. The default is 2m with --needs-database, otherwise 0s. With standard timings, the minimum is 5s.",
+            "How long Holdfast waits for the application to restart before failing over. The default is 2m with --needs-database or on Kubernetes, otherwise 0s. With standard timings, the minimum is 5s.",
             valueName: "duration"
         )
     )

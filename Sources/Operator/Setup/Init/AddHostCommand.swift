@@ -8,8 +8,8 @@ struct AddHostCommand: RunnableCommand {
         commandName: "add-host",
         abstract: "Generates setup scripts (bundles) for additional hosts.",
         discussion: """
-            Run it in the directory that holdfast init created. It writes a setup script (bundle) for each new host, \
-            and leaves existing scripts unchanged. Each script installs agents/REGION.yaml as the host's agent.yaml.
+            Run it in the directory that holdfast init created. Existing scripts stay unchanged. Each script installs \
+            agents/REGION.yaml as the host's agent.yaml.
 
             To rebuild a lost host, run its existing setup script (bundle) on the replacement. If the certificates in \
             the script have expired, first run this command with --renew.

@@ -14,8 +14,7 @@ struct InitCommand: RunnableCommand {
             eu-west-1=10.3.0.5,10.3.0.6
 
             It creates a directory with a setup script (bundle) for each host, and changes nothing else. It then \
-            prints the commands that install the bundles. If you lose your place, holdfast check shows the next one. \
-            You can extend the cluster later with holdfast add-host and holdfast add-application.
+            prints the commands that install the bundles. If you lose your place, holdfast check shows the next one.
 
             With --postgres and --repository, the cluster also takes backups, copies them to the other region, and \
             tests a restore every week:
@@ -26,14 +25,14 @@ struct InitCommand: RunnableCommand {
             With --from, it creates a cluster for a plan that you have been running without one. The plan keeps its \
             commands and history, but from then on runs only through the cluster.
 
-            Such a cluster has one controller. It monitors the application, does not block writes, and asks for \
-            approval before every failover. One server is enough:
+            Such a cluster has one controller. It monitors the application, has no split-brain protection, and asks \
+            for approval before every failover. One server is enough:
 
             holdfast init acme --from shop.yaml --active 10.1.0.5
 
             Add --aws monitored or --aws automatic to generate CloudFormation for the hosts, networks and IAM roles, and \
-            to see the monthly cost. The first has one controller. The second has three, and the split-brain protection \
-            that the plan specifies:
+            to see the monthly cost. With monitored, you get one controller. With automatic, you get three and the \
+            plan's split-brain protection, but the history is not carried over:
 
             holdfast init acme --from shop.yaml --aws automatic
 
@@ -52,9 +51,9 @@ struct InitCommand: RunnableCommand {
 
             holdfast init --repository s3:s3.amazonaws.com/acme-backups/shop --files /srv/uploads --job shop
 
-            Beside a Compose file, or with --compose, it backs up the whole application: databases, volumes, files and \
-            images. It shows what it has found, takes the first backup, and installs the timer. Each backup stops the \
-            services briefly. Name a page that shows your data, so that drills can verify it:
+            Beside a Compose file, or with --compose, it backs up the whole application (databases, volumes, files and \
+            images), unless you pass --files or a database option. It takes the first backup and installs the timer. \
+            Each backup stops the services briefly. Name a page that shows your data, so that drills can verify it:
 
             holdfast init --repository s3:s3.amazonaws.com/acme-backups/blog --web http://127.0.0.1:8080/ --contains Welcome
             """
@@ -237,7 +236,10 @@ struct InitOptions: ParsableArguments {
     @Argument(help: "The cluster's name; one cluster guards all your applications.")
     var cluster: String?
 
-    @Option(help: "The first application; by default named after the cluster or, without one, the database.")
+    @Option(
+        help:
+            "The first application; by default named after the cluster or, without one, the Compose project or database."
+    )
     var application: String?
 
     @Option(

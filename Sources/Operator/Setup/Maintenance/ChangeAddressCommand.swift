@@ -12,11 +12,11 @@ struct ChangeAddressCommand: RunnableCommand {
         abstract: "Updates the cluster after a host's IP address has changed.",
         discussion: """
             If the host is in the active region or runs the only controller, run holdfast pause before you change its \
-            address. Otherwise, writes may be blocked.
+            address, or writes may be blocked. When you are done, run holdfast resume.
 
-            The command connects to the hosts by ssh as root, and pauses failovers while it works. It updates the \
-            address in agent and controller files, setup scripts, plans, DNS records, etcd, pg_hba.conf and \
-            PostgreSQL's settings. The host's agent keeps its ID.
+            The command connects to the hosts by ssh as root. It pauses failovers while it works, unless the host runs \
+            the only controller. It updates the address in agent and controller files, setup scripts, plans, DNS \
+            records, etcd, pg_hba.conf and PostgreSQL's settings. The host's agent keeps its ID.
 
             If the command fails, fix the problem that it reports and run it again.
             """

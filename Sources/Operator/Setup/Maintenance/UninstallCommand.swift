@@ -13,7 +13,8 @@ struct UninstallCommand: RunnableCommand {
         discussion: """
             First remove load balancer health checks of the agents' /active endpoint, which will stop responding. The \
             command connects to the hosts by ssh as root, and refuses to uninstall if that would make a standby \
-            writable. Packages, Holdfast's journal, DNS records and PostgreSQL replication stay in place.
+            writable. The agents' backups and file replication stop. Packages, Holdfast's journal, DNS records and \
+            PostgreSQL replication stay in place.
 
             If the command fails, fix the problem that it reports and run it again.
             """

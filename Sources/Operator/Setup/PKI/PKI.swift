@@ -73,7 +73,7 @@ private struct PKIListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists certificates, and warns of those that expire within 30 days.",
         discussion: """
-            Renew a certificate with holdfast pki issue and --renew. Programs refuse expired ones.
+            It does not warn of auto-renewing certificates. Renew the others with holdfast pki issue and --renew.
             """
     )
 

@@ -49,7 +49,7 @@ private struct PKIIssueControllerCommand: RunnableCommand {
         discussion: """
             Copy the generated files to the controller's host. --dns and --ip are optional, because agents and the \
             holdfast command do not check a certificate's host names or addresses. A renewal keeps the previous values \
-            unless you pass new ones.
+            only if you pass neither option.
             """
     )
 
