@@ -139,6 +139,7 @@ struct UninstallCommand: RunnableCommand {
 
     private static let farewell: String = """
         Holdfast is stopped and disabled, and its fences are removed. Nothing fails over or replicates files any more.
+        Its scheduled backups have stopped too: if you relied on them, set up another backup job now.
         In the active region, enable the services that only hooks or command fences started, so that they start at boot.
         Cron jobs that test /run/holdfast/active would stop at the next reboot: remove that test there.
         Discard your copies of the bundles. You can now remove the packages, the _holdfast TXT records and the DNS key.
