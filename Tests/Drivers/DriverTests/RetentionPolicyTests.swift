@@ -25,6 +25,7 @@ struct RetentionPolicyTests {
         of hours: [Int] = daily,
         unusable: [Int] = [],
         restoring: Set<String> = [],
+        wipedAt: Int = .max,
         change: (inout TakenBackup) -> Void = { _ in }
     ) throws -> [Int] {
         var backups = hours.map {
@@ -34,6 +35,7 @@ struct RetentionPolicyTests {
         let usable = hours.filter { !unusable.contains($0) }.map { hour in
             var point = RecoveryPoint(backup: "\(hour)", time: time(hour))
             point.ended = point.time + .seconds(1800)
+            point.bytes = hour < wipedAt ? 1000 : 499
             return point
         }
         let policy = try #require(RetentionPolicy(try take("{every: 1d, retention: {\(retention)}}")))
@@ -59,6 +61,12 @@ struct RetentionPolicyTests {
     @Test func suspectBackupsStayUntilUsableOnesCoverThePeriod() throws {
         #expect(try kept("within: 7d", of: [0, 24, 48], unusable: [0]) == [0, 24, 48])
         #expect(try kept("within: 23h", of: [0, 24, 48], unusable: [0]) == [24, 48])
+    }
+
+    @Test func lastBackupBeforeAWipeStaysThirtyDaysLonger() throws {
+        #expect(try kept(wipedAt: 50) == [48, 192, 216, 240])
+        #expect(try kept(of: [48, 744, 768, 792], wipedAt: 50) == [48, 744, 768, 792])
+        #expect(try kept(of: [48, 768, 792, 816], wipedAt: 50) == [768, 792, 816])
     }
 
     @Test func jumpOfTheClockExpiresOnlyTwoDays() throws {

@@ -165,6 +165,9 @@ struct CopyPreparation: Sendable {
             }
             return "suspect: \(failure)"
         }
+        if request.shrinkage != nil {
+            context.print("warning: production has shrunk too; if that was not intended, restore an earlier backup")
+        }
         if let warning = try await reviewOutdatedFiles(comparison?.outdated ?? []) {
             context.print("warning: \(warning)")
             return "differs from production: \(([warning] + (comparison?.differences ?? [])).excerpt())"

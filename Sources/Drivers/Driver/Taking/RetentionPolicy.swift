@@ -8,6 +8,7 @@ struct RetentionPolicy {
         case recent = "within the retention period"
         case daily, weekly, monthly
         case verified = "the last to pass a drill"
+        case beforeShrinkage = "the last before the data shrank to under half"
         case uncopied = "not yet in every repository"
         case restoring = "a restore uses it"
         case dependency = "a later backup depends on it"
@@ -48,6 +49,7 @@ struct RetentionPolicy {
         let verified: [String] = newestFirst.filter { $0.isVerified && $0.author != nil }.map(\.name)
         let sound: Set<String> = Set(points.map(\.backup))
         keep([verified.first, verified.first(where: sound.contains)].compactMap(\.self), .verified)
+        keep(lastBeforeShrinkage(among: points), .beforeShrinkage)
         keep(backups.filter { !$0.isCopied }.map(\.name), .uncopied)
         keep(restoring.sorted(), .restoring)
         for backup in newestFirst where kept[backup.name] != nil { keep(backup.dependencies, .dependency) }
@@ -65,6 +67,16 @@ struct RetentionPolicy {
         }
         return nil
     }
+
+    /// An unattended drill accepts a shrunken backup that matches production, although production may have been wiped.
+    private func lastBeforeShrinkage(among newestFirst: [RecoveryPoint]) -> [String] {
+        guard let newest = newestFirst.first else { return [] }
+        let period: Duration = (retention.within?.value ?? .zero) + Self.shrinkageGrace
+        let sized: [RecoveryPoint] = newestFirst.filter { $0.bytes != nil && newest.time - $0.time <= period }
+        return zip(sized, sized.dropFirst()).filter { $0.bytes ?? 0 < ($1.bytes ?? 0) / 2 }.map { $1.backup }
+    }
+
+    private static let shrinkageGrace: Duration = CommandLimits.day * 30
 
     /// `period` numbers the day, week or month of a day since 1970. Periods without a backup do not count.
     private static func newest(of newestFirst: [RecoveryPoint], inEachOf count: Int?, period: (Int64) -> Int64)
