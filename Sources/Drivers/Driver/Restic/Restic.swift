@@ -31,9 +31,21 @@ package struct Restic: Sendable, CustomStringConvertible {
         return isLoopback ? .sameHost : .remote
     }
 
+    /// restic prefers an inherited key to the configured file, so a drill would not test the key that a recovery has.
+    var storageVariables: [String: String] {
+        let configured: [String: String] = definition.environment ?? [:]
+        guard configured["AWS_SHARED_CREDENTIALS_FILE"] != nil else { return configured }
+        return configured.merging(Self.keyVariables.map { ($0, "") }) { own, _ in own }
+    }
+
+    private static let keyVariables: [String] = [
+        "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_ACCESS_KEY", "AWS_SECRET_KEY",
+        "MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ACCESS_KEY", "MINIO_SECRET_KEY",
+    ]
+
     /// The location may contain a password, so it is not an argument. Without a lock, read access is enough.
     package func command(_ arguments: [String], locks: Bool = false) -> Command {
-        var environment: [String: String] = definition.environment ?? [:]
+        var environment: [String: String] = storageVariables
         environment["RESTIC_REPOSITORY"] = definition.repository
         environment["RESTIC_PASSWORD_FILE"] = definition.passwordFile.path
         // A system service has no home directory.

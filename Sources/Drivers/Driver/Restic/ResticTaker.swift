@@ -217,7 +217,7 @@ package struct ResticTaker: BackupTaker {
 extension Restic {
     /// The variables with which a command on another repository reads from this one.
     fileprivate var asSource: [String: String] {
-        var environment: [String: String] = definition.environment ?? [:]
+        var environment: [String: String] = storageVariables
         environment["RESTIC_FROM_REPOSITORY"] = definition.repository
         environment["RESTIC_FROM_PASSWORD_FILE"] = definition.passwordFile.path
         return environment
