@@ -15,8 +15,7 @@ extension AgentConfiguration {
         else {
             return []
         }
-        let standalone: StandaloneFiles? = FileManager.default.contents(atPath: StandaloneFiles.path(beside: path))
-            .flatMap { try? JSONDecoder().decode(StandaloneFiles.self, from: $0) }
+        let standalone = StandaloneFiles(beside: path)
         let program: String? = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
         let settings: PathSettings? = try? JSONDecoder().decode(PathSettings.self, from: JSONEncoder().encode(self))
         var paths: [ProtectedPath] = standalone?.protectedPaths ?? agentPaths(in: path)
@@ -37,32 +36,6 @@ extension AgentConfiguration {
             ProtectedPath(tls.certificate.path, "tls.certificate"),
             ProtectedPath(tls.key.path, "tls.key"),
             ProtectedPath(tls.trust.path, "tls.trust"),
-        ]
-    }
-}
-
-/// The files of a standalone plan. Built-in steps are other processes, so this is stored beside their configuration.
-package struct StandaloneFiles: Codable {
-    private let plan: String
-    private let commands: String
-    private let state: String
-
-    package init(plan: String, commands: String, state: String) {
-        (self.plan, self.commands, self.state) = (plan, commands, state)
-    }
-
-    package static func path(beside configuration: String) -> String { "\(configuration).standalone" }
-
-    fileprivate var protectedPaths: [ProtectedPath] {
-        [
-            ProtectedPath(
-                plan,
-                "the plan",
-                remedy: "move it elsewhere with its commands file and .holdfast",
-                isPlanFile: true
-            ),
-            ProtectedPath(commands, "the commands file", isPlanFile: true),
-            ProtectedPath(state, "the journal", remedy: "move it elsewhere and pass --state-dir"),
         ]
     }
 }

@@ -25,6 +25,8 @@ struct BackupTakeCommand: AsyncParsableCommand {
 
     func run() async throws {
         let (driver, context, _) = try options.load()
+        // Steps and the timer have just generated it.
+        if context.origin == nil, !ifDue { try StandaloneFiles(beside: options.config)?.requireCurrent(options.config) }
         var request = TakeWorkflow.Options()
         (request.isScheduled, request.createsRepositories, request.takesOver) = (ifDue, createsRepositories, takeOver)
         request.isFinal = try preparesMove(context)
@@ -60,6 +62,7 @@ struct BackupExpireCommand: AsyncParsableCommand {
 
     func run() async throws {
         let (driver, context, _) = try options.load()
+        try StandaloneFiles(beside: options.config)?.requireCurrent(options.config)
         try await unlessStopped { [dryRun] in
             try await context.run { try await TakeWorkflow(of: driver, context: context).expire(isDryRun: dryRun) }
         }

@@ -24,16 +24,20 @@ struct CommandsFile {
     }
 
     private let paths: StandalonePaths
+    private let files: StandaloneFiles
+    private let fingerprint: String?
     private let contents: SideBySide<Sections, RegionSection>
 
     init(_ paths: StandalonePaths, of plan: Plan) throws(PortError) {
         self.paths = paths
         if let conflict = paths.commandsConflict { throw PortError(.rejected, conflict) }
+        files = StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state)
         let empty = SideBySide(Sections(HookSection(), AgentResources()), RegionSection())
         contents =
             Client.TextFile.exists(paths.commands)
             ? try ConfigurationFile.read(SideBySide<Sections, RegionSection>.self, from: paths.commands, ifEmpty: empty)
             : empty
+        fingerprint = files.commandsFingerprint
         if let unknown = contents.shared.regions?.keys.sorted().first(where: { plan.region($0) == nil }) {
             let remedy: String = unknown.rawValue.remedy(among: plan.regions.map(\.id.rawValue))
             throw located("regions.\(unknown): the plan has no such region; \(remedy)")
@@ -50,10 +54,7 @@ struct CommandsFile {
         let resources: AgentResources = contents.own.shared.overridden(by: own?.shared)
         var configuration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
         try DurableFile.createDirectory(paths.agent(of: region))
-        try write(
-            StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state),
-            to: StandaloneFiles.path(beside: paths.agentFile(of: region))
-        )
+        try write(files, to: StandaloneFiles.path(beside: paths.agentFile(of: region)))
         let withoutHooks: AgentConfiguration = configuration
         configuration.own.hooks = try hooks(of: contents.own, at: "")
             .merging(try hooks(of: own, at: "regions.\(region).")) { $1 }
@@ -69,6 +70,11 @@ struct CommandsFile {
         }
         // Only valid settings: the schedule gets here while the steps of a recovery read that file.
         try write(withoutHooks, to: paths.agentFile(of: region))
+        // A full disk must not prevent a recovery.
+        try? DurableFile.update(
+            StandaloneFiles.fingerprintPath(beside: paths.agentFile(of: region)),
+            to: fingerprint ?? ""
+        )
         return capabilities
     }
 

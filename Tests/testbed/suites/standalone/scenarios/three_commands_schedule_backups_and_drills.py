@@ -26,6 +26,7 @@ def run(laptop):
     pager = Pager("127.0.0.1", 9099)
     pager.listen()
     set_up(laptop)
+    outdated_retention_deletes_nothing(laptop)
     install(laptop)
     pages_once(laptop, pager)
     a_failing_check_pages(laptop, pager)
@@ -53,6 +54,15 @@ def set_up(laptop):
     laptop.type(TICK).must_be(DONE, "shop-1 passed")
     idle = laptop.type(TICK).must_be(DONE)
     expect(idle.text + idle.error == "", "it is silent when nothing is due")
+
+
+def outdated_retention_deletes_nothing(laptop):
+    edit(laptop, "shop.commands.yaml", "within: 7d", "within: 90d")
+    command = "holdfast agent backup {} main --config .holdfast/shop/agents/home/agent.json"
+    for action in "take", "expire":
+        refusal = laptop.type(command.format(action)).must_be(FAILED, "has changed since")
+    laptop.type(refusal.error.split("first run: ")[1])
+    laptop.type(command.format("expire --dry-run")).must_be(DONE, "keep")
 
 
 def install(laptop):

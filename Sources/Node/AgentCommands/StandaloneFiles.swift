@@ -1,0 +1,57 @@
+import Domain
+import FileDriver
+import FoundationEssentials
+import Ports
+
+/// The files of a standalone plan. Built-in steps are other processes, so this is stored beside their configuration.
+package struct StandaloneFiles: Codable {
+    private let plan: String
+    private let commands: String
+    private let state: String
+
+    package init(plan: String, commands: String, state: String) {
+        (self.plan, self.commands, self.state) = (plan, commands, state)
+    }
+
+    /// `nil` for the configuration of a real agent.
+    init?(beside configuration: String) {
+        guard let json = FileManager.default.contents(atPath: Self.path(beside: configuration)),
+            let files = try? JSONDecoder().decode(Self.self, from: json)
+        else { return nil }
+        self = files
+    }
+
+    package static func path(beside configuration: String) -> String { "\(configuration).standalone" }
+
+    /// Has the ``commandsFingerprint`` from which the configuration was generated.
+    package static func fingerprintPath(beside configuration: String) -> String { "\(configuration).source" }
+
+    package var commandsFingerprint: String? { Self.text(of: commands).map { String($0.fingerprint) } }
+
+    /// An outdated retention would delete backups that the operator has just decided to keep.
+    func requireCurrent(_ configuration: String) throws(PortError) {
+        guard let current = commandsFingerprint, let used = Self.text(of: Self.fingerprintPath(beside: configuration)),
+            current != used
+        else { return }
+        let root: String = ShellText.word(URL(filePath: state).deletingLastPathComponent().path)
+        let remedy: String = "first run: holdfast ready \(ShellText.word(plan)) --state-dir \(root)"
+        throw PortError(.rejected, "\(commands) has changed since \(configuration) was generated; \(remedy)")
+    }
+
+    private static func text(of path: String) -> String? {
+        FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    var protectedPaths: [ProtectedPath] {
+        [
+            ProtectedPath(
+                plan,
+                "the plan",
+                remedy: "move it elsewhere with its commands file and .holdfast",
+                isPlanFile: true
+            ),
+            ProtectedPath(commands, "the commands file", isPlanFile: true),
+            ProtectedPath(state, "the journal", remedy: "move it elsewhere and pass --state-dir"),
+        ]
+    }
+}
