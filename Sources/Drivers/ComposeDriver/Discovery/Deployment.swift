@@ -63,6 +63,17 @@ struct Deployment: Codable, Sendable {
         return tiers
     }
 
+    /// What a plain `docker compose up` also reads, if it exists. One that is newer than a backup would undo its restore.
+    var implicitFiles: [Directory] {
+        func paths(_ infix: String) -> [Directory] {
+            ["compose", "docker-compose"].flatMap { ["\($0)\(infix).yaml", "\($0)\(infix).yml"] }.map(
+                directory.appending
+            )
+        }
+        guard files.contains(where: { paths("").contains(Directory(resolving: $0)) }) else { return [] }
+        return paths(".override") + [directory.appending(".env")]
+    }
+
     /// The volume's name in the Compose file.
     func key(ofVolume name: String) -> String? { model.entries("volumes").first { $0.value.text("name") == name }?.key }
 

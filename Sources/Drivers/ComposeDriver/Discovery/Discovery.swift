@@ -9,9 +9,13 @@ import Ports
 struct Discovery: Sendable {
     let project: LiveProject
     private(set) var manifest: Manifest
+    private var memoryStores: [String] = []
     private let site: ComposeSite
     private let engine: Docker.Engine
     private var deployment: Deployment { manifest.deployment }
+
+    /// The services that a backup does not stop.
+    var keptRunning: [String] { manifest.dumps.map(\.service) + memoryStores }
 
     init(of site: ComposeSite) async throws(PortError) {
         self.site = site
@@ -47,9 +51,32 @@ struct Discovery: Sendable {
         for container in project.containers where container.isRunning && container.isOneOff {
             manifest.warnings.append("\(container.name) was not stopped, so the backup may be inconsistent")
         }
-        if !site.definition.stopsServices {
+        for service in deployment.services { await spareMemoryStore(service) }
+        if site.definition.stopsServices {
+            manifest.warnings += await Self.pruneJobs().map {
+                "\($0) prunes containers; during a backup, that deletes the stopped services, and with --volumes their data"
+            }
+        } else {
             manifest.warnings.append("no service was stopped, so the backup may be inconsistent")
         }
+    }
+
+    private mutating func spareMemoryStore(_ service: Deployment.Service) async {
+        let saved: [Directory] = service.mounts.filter { manifest.store(of: $0)?.omission == nil }.map {
+            Directory(path: $0.target)
+        }
+        guard let store = project.containers(of: service.name).first(where: \.isRunning).flatMap(MemoryStore.init),
+            let reason = await store.reasonToKeepRunning(savedPaths: saved, site.docker)
+        else { return }
+        memoryStores.append(service.name)
+        manifest.warnings.append("\(service.name) keeps running, and what it holds in memory is not covered: \(reason)")
+    }
+
+    /// The crontabs and units that remove stopped containers. Scripts that they call are not searched.
+    private static func pruneJobs() async -> [String] {
+        let script: String = #"grep -rlsE "$0" /etc/cron* /var/spool/cron /etc/systemd/system; true"#
+        let search = Command(["sh", "-c", script, "^[^#]*docker +(system|container) +prune"])
+        return (await search.outputLines(within: .seconds(10)) ?? []).filter { !$0.isEmpty }
     }
 
     /// The containerd image store drops a running container's image when a build replaces it (docker/compose issue 14028).

@@ -26,7 +26,7 @@ extension ComposeBackups {
             await found.project.objection(to: check, among: tested)
         }
         survey.files = manifest.deployment.files
-        survey.items = try await manifest.serviceItems + manifest.storeItems()
+        survey.items = try await found.serviceItems + manifest.storeItems()
         for path in site.excludedPaths(in: manifest.deployment).unique
         where !manifest.stores.contains(where: { $0.path == path }) {
             survey.items.append(
@@ -64,15 +64,17 @@ extension ComposeSite {
     }
 }
 
-extension Manifest {
+extension Discovery {
     fileprivate var serviceItems: [ComposeSurvey.Item] {
-        deployment.services.map { (service: Deployment.Service) -> ComposeSurvey.Item in
+        manifest.deployment.services.map { (service: Deployment.Service) -> ComposeSurvey.Item in
             var state: String = service.isIdle ? "not running" : "stopped during a backup"
-            if dumps.contains(where: { $0.service == service.name }) { state = "keeps running" }
+            if keptRunning.contains(service.name) { state = "keeps running" }
             return ComposeSurvey.Item("service", service.name, method: "image saved; \(state)")
         }
     }
+}
 
+extension Manifest {
     fileprivate func storeItems() async throws(PortError) -> [ComposeSurvey.Item] {
         var items: [ComposeSurvey.Item] = []
         for dump in dumps {

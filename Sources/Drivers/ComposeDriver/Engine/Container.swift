@@ -5,6 +5,13 @@ import Host
 
 /// A container, as `docker inspect` and its own /proc show it.
 struct Container: Sendable {
+    struct Process {
+        let program: String
+        /// Its working directory inside the container.
+        let directory: String
+        let session: Substring?
+    }
+
     let json: JSON
 
     var id: String { json.text("Id") }
@@ -20,6 +27,7 @@ struct Container: Sendable {
     var exitCode: Int { json[["State", "ExitCode"]]?.int ?? 0 }
     /// `docker stop` ends many programs with SIGTERM or SIGKILL.
     var hasFailed: Bool { ![0, 137, 143].contains(exitCode) || json[["State", "OOMKilled"]] == true }
+    var wasKilled: Bool { exitCode == 137 }
     var pid: Int { json[["State", "Pid"]]?.int ?? 0 }
     var startedAt: String { json.text("State", "StartedAt") }
 
@@ -57,18 +65,24 @@ struct Container: Sendable {
         { !$0.isEmpty } ?? "127.0.0.1"
     }
 
-    /// Its first process that is no init, with its working directory inside the container.
-    var mainProcess: (program: String, directory: String)? {
+    /// All but an init, ordered by PID.
+    var processes: [Process] {
         let table = Directory(path: "/proc/\(pid)/root/proc")
-        for process in ((try? table.entries()) ?? []).compactMap({ Int($0) }).sorted() {
-            guard let program = TextFile.read("\(table)/\(process)/comm")?.trimmed else { continue }
-            if ["docker-init", "tini", "dumb-init"].contains(program) { continue }
-            return (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(table)/\(process)/cwd")).map {
-                (program, $0)
-            }
+        return ((try? table.entries()) ?? []).compactMap { Int($0) }.sorted().compactMap { (number: Int) -> Process? in
+            guard let program = TextFile.read("\(table)/\(number)/comm")?.trimmed,
+                !["docker-init", "tini", "dumb-init"].contains(program),
+                let directory = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(table)/\(number)/cwd"),
+                let status = TextFile.read("\(table)/\(number)/stat")?.split(separator: ")").last
+            else { return nil }
+            return Process(
+                program: program,
+                directory: directory,
+                session: status.split(separator: " ").dropFirst(3).first
+            )
         }
-        return nil
     }
+
+    var mainProcess: Process? { processes.first }
 
     var needsTimeToStop: Bool {
         guard json[["Config", "StopTimeout"]] == nil, let program = mainProcess?.program else { return false }

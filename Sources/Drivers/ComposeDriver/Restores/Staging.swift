@@ -59,9 +59,10 @@ struct Staging: Codable, Sendable {
                 area: base.appending("\(Self.name)/\(label)")
             )
         }
-        let stores: [Directory] = manifest.savedStores.filter {
+        let saved: [Directory] = manifest.savedStores.filter {
             !manifest.isMaintainedByHost($0) || !$0.path.hasContent
-        }.map(\.path).outermost
+        }.map(\.path)
+        let stores: [Directory] = (saved + manifest.deployment.implicitFiles.filter { !$0.isDirectory }).outermost
         replaced = (stores + roots.map(\.source).filter { $0.isWithin(stores) }).unique.filter { !$0.isWithin(paths) }
         project = manifest.deployment.directory
         preserved = (manifest.omitted + paths).map(production(of:)) + areas.map(\.parent)

@@ -45,8 +45,13 @@ struct ComposeSource: ResticSource {
         }
         let start: Instant = SystemTime().instant
         let pause = ServicePause(site, in: context.directories)
-        let manifest: Manifest = try await pause.hold(writers) { () async throws(PortError) in
-            try await save(found, to: writer)
+        let manifest: Manifest = try await pause.hold(writers) {
+            (stopped: [Container]) async throws(PortError) -> Manifest in
+            var manifest: Manifest = try await save(found, to: writer)
+            manifest.warnings += stopped.filter(\.wasKilled).map(\.service).unique.map {
+                "\($0) was killed, and lost any unsaved data; let it handle SIGTERM, or raise its stop_grace_period"
+            }
+            return manifest
         }
         if !writers.joined().isEmpty {
             if !isFinal { await awaitListeners(of: manifest.deployment, context) }
@@ -87,9 +92,10 @@ struct ComposeSource: ResticSource {
         else {
             throw PortError(.unavailable, "the application was redeployed during the backup; try again")
         }
-        let dumped: [String] = found.manifest.dumps.map(\.service)
         return found.manifest.deployment.tiers.map { tier in
-            tier.filter { !dumped.contains($0.name) }.flatMap { now.containers(of: $0.name) }.filter(\.isRunning)
+            tier.filter { !found.keptRunning.contains($0.name) }.flatMap { now.containers(of: $0.name) }.filter(
+                \.isRunning
+            )
         }
     }
 

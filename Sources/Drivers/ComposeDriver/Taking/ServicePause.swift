@@ -23,15 +23,15 @@ struct ServicePause: Sendable {
     /// The IDs of the stopped containers.
     var stopped: String { TextFile.read(list) ?? "" }
 
-    /// `tiers` are in the order in which they start.
+    /// `tiers` are in the order in which they start. `work` gets their containers once they have stopped.
     func hold<Value: Sendable>(
         _ tiers: [[Container]],
-        during work: @escaping @Sendable () async throws(PortError) -> Value
+        during work: @escaping @Sendable ([Container]) async throws(PortError) -> Value
     )
         async throws(PortError) -> Value
     {
         let ids: [[String]] = tiers.map { $0.map(\.id) }.filter { !$0.isEmpty }
-        guard !ids.isEmpty else { return try await work() }
+        guard !ids.isEmpty else { return try await work([]) }
         let lock: FileLock = try await self.lock()
         defer { lock.release() }
         let detached: [String] = [
@@ -69,17 +69,17 @@ struct ServicePause: Sendable {
         try await start()
     }
 
-    private func stopping<Value>(_ tiers: [[Container]], _ work: () async throws(PortError) -> Value)
+    private func stopping<Value>(_ tiers: [[Container]], _ work: ([Container]) async throws(PortError) -> Value)
         async throws(PortError) -> Value
     {
         for tier in tiers.reversed() { try await site.docker.stop(tier) }
         let before: [Container] = try await LiveProject(site.definition, site.docker).containers
-        let value: Value = try await work()
+        let value: Value = try await work(before.filter { one in tiers.joined().contains { $0.id == one.id } })
         let after: [Container] = try await LiveProject(site.definition, site.docker).containers
         for container in tiers.joined() where !after.contains(where: { $0.id == container.id }) {
             throw PortError(
                 .unavailable,
-                "\(container.name) was removed during the backup; start its service, and try again"
+                "\(container.name) was removed during the backup, so its service is down; check its volumes, and run docker compose up --detach"
             )
         }
         for container in after {

@@ -1,0 +1,46 @@
+import Domain
+import FileDriver
+
+/// A container that runs nothing but Redis, Valkey or memcached. Stopping it for a backup may empty it.
+struct MemoryStore {
+    private let container: Container
+    private let server: Container.Process
+    /// A shell does not pass SIGTERM on, so the server would be killed before it saves.
+    private let isBehindShell: Bool
+
+    init?(_ container: Container) {
+        let processes: [Container.Process] = container.processes
+        // Health checks have sessions of their own.
+        let own: [Container.Process] = processes.filter {
+            $0.session == processes.first?.session && !Self.shells.contains($0.program) && !$0.program.hasSuffix(".sh")
+        }
+        guard let server = own.first, own.allSatisfy({ Self.servers.contains($0.program) }) else { return nil }
+        (self.container, self.server, isBehindShell) = (container, server, processes.first?.program != server.program)
+    }
+
+    /// Why it must keep running; `nil` if it saves its data to one of these paths in the container when it stops.
+    func reasonToKeepRunning(savedPaths: [Directory], _ docker: Docker) async -> String? {
+        guard server.program != "memcached", Directory(path: server.directory).isWithin(savedPaths) else {
+            return "its data is on no volume that is backed up"
+        }
+        let settings: String = await settings(docker)
+        if settings.contains(#/appendonly\s+["']?yes/#) { return nil }
+        if settings.contains(#/(?m)save\s(""|''|$)/#) { return "its persistence is off" }
+        return isBehindShell ? "its shell would not let it save on shutdown (start it with exec)" : nil
+    }
+
+    /// With a password, only its command line is known.
+    private func settings(_ docker: Docker) async -> String {
+        let client: String = server.program.replacing("-server", with: "-cli")
+        let script: String = #""$0" config get save && "$0" config get appendonly"#
+        let answer: String? = try? await docker.run(
+            ["exec", container.id, "sh", "-c", script, client],
+            within: .seconds(10)
+        )
+        if let answer, answer.hasPrefix("save") { return answer }
+        return container.json.strings("Args").joined(separator: "\n")
+    }
+
+    private static let shells: Set<String> = ["sh", "ash", "dash", "bash"]
+    private static let servers: Set<String> = ["redis-server", "valkey-server", "memcached"]
+}
