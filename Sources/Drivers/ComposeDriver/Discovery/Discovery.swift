@@ -9,13 +9,14 @@ import Ports
 struct Discovery: Sendable {
     let project: LiveProject
     private(set) var manifest: Manifest
-    private var memoryStores: [String] = []
+    /// By service.
+    private(set) var memoryStores: [String: MemoryStore.Risk] = [:]
     private let site: ComposeSite
     private let engine: Docker.Engine
     private var deployment: Deployment { manifest.deployment }
 
     /// The services that a backup does not stop.
-    var keptRunning: [String] { manifest.dumps.map(\.service) + memoryStores }
+    var keptRunning: [String] { manifest.dumps.map(\.service) + memoryStores.keys }
 
     init(of site: ComposeSite) async throws(PortError) {
         self.site = site
@@ -66,10 +67,12 @@ struct Discovery: Sendable {
             Directory(path: $0.target)
         }
         guard let store = project.containers(of: service.name).first(where: \.isRunning).flatMap(MemoryStore.init),
-            let reason = await store.reasonToKeepRunning(savedPaths: saved, site.docker)
+            let risk = await store.risk(savedPaths: saved, site.docker)
         else { return }
-        memoryStores.append(service.name)
-        manifest.warnings.append("\(service.name) keeps running, and what it holds in memory is not covered: \(reason)")
+        memoryStores[service.name] = risk
+        manifest.warnings.append(
+            "\(service.name) keeps running, and what it holds in memory is not covered: \(risk.rawValue)"
+        )
     }
 
     /// The crontabs and units that remove stopped containers. Scripts that they call are not searched.

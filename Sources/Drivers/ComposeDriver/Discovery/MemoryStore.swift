@@ -3,6 +3,12 @@ import FileDriver
 
 /// A container that runs nothing but Redis, Valkey or memcached. Stopping it for a backup may empty it.
 struct MemoryStore {
+    enum Risk: String {
+        case noVolume = "its data is on no volume that is backed up"
+        case noPersistence = "its persistence is off"
+        case shell = "its shell would not let it save on shutdown (start it with exec)"
+    }
+
     private let container: Container
     private let server: Container.Process
     /// A shell does not pass SIGTERM on, so the server would be killed before it saves.
@@ -19,14 +25,14 @@ struct MemoryStore {
     }
 
     /// Why it must keep running; `nil` if it saves its data to one of these paths in the container when it stops.
-    func reasonToKeepRunning(savedPaths: [Directory], _ docker: Docker) async -> String? {
+    func risk(savedPaths: [Directory], _ docker: Docker) async -> Risk? {
         guard server.program != "memcached", Directory(path: server.directory).isWithin(savedPaths) else {
-            return "its data is on no volume that is backed up"
+            return .noVolume
         }
         let settings: String = await settings(docker)
         if settings.contains(#/appendonly\s+["']?yes/#) { return nil }
-        if settings.contains(#/(?m)save\s(""|''|$)/#) { return "its persistence is off" }
-        return isBehindShell ? "its shell would not let it save on shutdown (start it with exec)" : nil
+        if settings.contains(#/(?m)save\s(""|''|$)/#) { return .noPersistence }
+        return isBehindShell ? .shell : nil
     }
 
     /// With a password, only its command line is known.

@@ -39,6 +39,9 @@ struct ComposeSource: ResticSource {
         if isFinal, let job = found.project.containers.first(where: { $0.isOneOff && $0.isRunning }) {
             throw PortError(.rejected, "\(job.name) could write after the final backup; wait for it, or stop it")
         }
+        if isFinal, let (service, risk) = found.memoryStores.first(where: { $0.value == .shell }) {
+            throw PortError(.rejected, "the move would lose the last writes to \(service): \(risk.rawValue)")
+        }
         if site.definition.stopsServices || isFinal {
             for snapshot in found.manifest.snapshots { try await writer.upload(part(snapshot, of: found.manifest)) }
             writers = try await self.writers(of: found)
