@@ -26,7 +26,9 @@ struct BackupTakeCommand: AsyncParsableCommand {
     func run() async throws {
         let (driver, context, _) = try options.load()
         // Steps and the timer have just generated it.
-        if context.origin == nil, !ifDue { try StandaloneFiles(beside: options.config)?.requireCurrent(options.config) }
+        if context.settings["execution"] == nil {
+            try StandaloneFiles(beside: options.config)?.requireCurrent(options.config)
+        }
         var request = TakeWorkflow.Options()
         (request.isScheduled, request.createsRepositories, request.takesOver) = (ifDue, createsRepositories, takeOver)
         request.isFinal = try preparesMove(context)
