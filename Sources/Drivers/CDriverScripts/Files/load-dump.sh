@@ -34,11 +34,14 @@ load_archive() {
         "$bin/pg_restore" --create --list "$file" | sed -E "$omitted" >list
         set -- "$@" --use-list=list
     fi
+    # --no-tablespaces does not apply to CREATE DATABASE, so the default tablespace borrows the name.
+    [ ! -e tablespace ] || "$bin/psql" -Xq -v ON_ERROR_STOP=1 --dbname="$admin" -f tablespace
     ( test_data_files ) >tested 2>&1 &
     setpriv --pdeathsig KILL "$bin/pg_restore" "$@" --clean --if-exists --no-tablespaces --exit-on-error --jobs="$jobs" "$file" &&
         status=0 || status=$?
     wait $! || { tail -1 tested; exit 1; }
     [ "$status" = 0 ] || exit "$status"
+    [ ! -e tablespace ] || "$bin/psql" -Xq --dbname="$admin" -c "UPDATE pg_tablespace SET spcname = 'pg_default' WHERE oid = 1663"
     if [ -e foreign ]; then set -- --dbname="$target"; else set -- --dbname="$admin" -f connects; fi
     [ ! -e public ] || "$bin/psql" -Xq -v ON_ERROR_STOP=1 "$@" -f public
     [ -n "$lenient" ] || exit 0

@@ -140,6 +140,10 @@ struct DumpLoad: Sendable {
         !fence && /^CREATE TRIGGER "?holdfast_lease"? / { print "" >"orphans" }
         /^SET client_encoding = / && !encoded++ { split($0, part, "'"); print part[2] >"encoding" }
         /^CREATE DATABASE / && match($0, / (LOCALE|LC_COLLATE) = '/) { split(substr($0, RSTART), part, "'"); print part[2] >"locales" }
+        /^-- Name: / { database = /; Type: DATABASE;/ }
+        database && /^CREATE DATABASE / && match($0, / TABLESPACE = (("[^"]*")+|[a-z_][a-z0-9_$]*);$/) {
+            print "ALTER TABLESPACE pg_default RENAME TO " substr($0, RSTART + 14) >"tablespace"
+        }
         /^ALTER / { after(" OWNER TO ") }
         /^(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|CREATE POLICY) / { after(" TO "); after(" FROM "); after(" FOR ROLE ") }
         /^ALTER ROLE / { after("ROLE ") }
