@@ -72,6 +72,11 @@ struct SwitchPreflight: Sendable {
 
     private func requireOwnCommands() throws(PortError) {
         for (name, command) in [("stop", files.definition.stop), ("start", files.definition.start)] {
+            if let dropped = DebianCluster.all(in: command.words.joined(separator: " ")).first(where: isDropped) {
+                let problem: String =
+                    "\(server.key).\(name) names another cluster, and \(dropped.configuration) is missing"
+                throw PortError(.rejected, "\(problem): name the cluster in \(files.data)")
+            }
             let named: [String] = Self.directories(in: command.words).filter {
                 (try? files.exists("\($0)/PG_VERSION")) == true
             }
@@ -83,6 +88,15 @@ struct SwitchPreflight: Sendable {
                 "\(server.key).\(name) controls the server in \(other), not \(files.data): correct it"
             )
         }
+    }
+
+    /// Whether it is gone, and the running server is another Debian cluster, as after an upgrade.
+    private func isDropped(_ cluster: DebianCluster) -> Bool {
+        let options: String = TextFile.read("\(files.data)/postmaster.opts") ?? ""
+        guard let used = options.firstMatch(of: #/=(/etc/postgresql/\d+/[\w-]+/postgresql\.conf)/#)?.1 else {
+            return false
+        }
+        return server.isReady && used != cluster.configuration && (try? files.exists(cluster.configuration)) == false
     }
 
     /// The data directories that a call of `pg_ctl`, or of Debian's `pg_ctlcluster` or unit, names.

@@ -27,6 +27,7 @@ def run(laptop):
     pager.listen()
     set_up(laptop)
     outdated_retention_deletes_nothing(laptop)
+    a_command_for_a_dropped_cluster_is_reported(laptop)
     install(laptop)
     pages_once(laptop, pager)
     a_failing_check_pages(laptop, pager)
@@ -63,6 +64,13 @@ def outdated_retention_deletes_nothing(laptop):
         refusal = laptop.type(command.format(action)).must_be(FAILED, "has changed since")
     laptop.type(refusal.error.split("first run: ")[1])
     laptop.type(command.format("expire --dry-run")).must_be(DONE, "keep")
+
+
+def a_command_for_a_dropped_cluster_is_reported(laptop):
+    edit(laptop, "shop.commands.yaml", '"main", "start"', '"old", "start"')
+    answer = laptop.type("holdfast ready shop.yaml")
+    expect(answer.code != DONE and "/etc/postgresql/15/old/" in answer.text, f"ready names the missing cluster: {answer.text}")
+    edit(laptop, "shop.commands.yaml", '"old", "start"', '"main", "start"')
 
 
 def install(laptop):
