@@ -105,7 +105,7 @@ import Testing
         await site.expectRefusal("it lacks shop.public.users") { try await site.drill(site.backups(database: "shop")) }
     }
 
-    @Test func switchKeepsEveryPropertyOfTheDatabase() async throws {
+    @Test(arguments: ["plain", "custom"]) func switchKeepsEveryPropertyOfTheDatabase(format: String) async throws {
         try site.shell(#"mkdir "$1""#, site.path("spare"))
         try site.server.execute(
             "CREATE TABLESPACE spare LOCATION '\(site.path("spare"))'",
@@ -131,7 +131,7 @@ import Testing
             SELECT n_distinct FROM pg_stats WHERE tablename = 'orders'
             """
         let before = try shop(properties)
-        try site.backUp("pg_dump shop >one")
+        try site.backUp("pg_dump --format=\(format) shop >one")
         try await site.backups().discard(try await recover(), site.context())
         #expect(try shop(properties) == before)
         let items = try #require(try await site.backups().profileProduction()).items
