@@ -92,7 +92,7 @@ enum PlanReference {
         let head =
             common.isEmpty
             ? ""
-            : "\nSeveral kinds share these parameters. Each kind lists the ones that it accepts after `common`:\n\n"
+            : "\nSeveral kinds share these parameters. Under each kind below, the line `common:` names those that it accepts.\n\n"
                 + common.joined()
         let texts = SomeKind.allCases.map { kind in
             let own = defaults(kind).joined(separator: ", ")
@@ -116,8 +116,8 @@ enum PlanReference {
         entry.parameters.map { parameter in
             let meaning =
                 parameter.name == "region"
-                ? "whose agents run the step; default: the active one, [with exceptions](../plans/writing.md#steps)"
-                : parameter.meaning
+                ? "the region whose agents run the step; default: the active one, [with exceptions](../plans/writing.md#steps)"
+                : parameter.meaning.replacing("its name", with: "the \(parameter.name)'s name")
             let note = parameter.isRequiredInFile ? "required" : nil
             return (
                 "`\(parameter.name)`", line(parameter.name, value: parameter.type.text, note: note, meaning: meaning)
