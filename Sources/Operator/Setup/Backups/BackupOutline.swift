@@ -274,6 +274,11 @@ extension BackupOutline {
             SELECT 'readable tables: ' || count(query_to_xml(format('SELECT 1 FROM %s LIMIT 1', oid::regclass), false, false, '')) \
             FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
             """
-        return found["client"] + ["-d", database, "-c", "CREATE TEMP TABLE holdfast_verify ()", "-c", read]
+        // A database may be read-only by default on purpose, and its event triggers must not see the test.
+        let writable: String =
+            "SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'default_transaction_read_only' AND source = 'database'"
+        let write: String =
+            "BEGIN; SET LOCAL session_replication_role = replica; CREATE TEMP TABLE holdfast_verify (); ROLLBACK"
+        return found["client"] + ["-d", database, "-c", writable, "-c", write, "-c", read]
     }
 }

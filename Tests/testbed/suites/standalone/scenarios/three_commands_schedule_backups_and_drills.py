@@ -23,6 +23,9 @@ def run(laptop):
     laptop.do("pg_ctlcluster 15 main start")
     server.sql("CREATE DATABASE shop")
     server.sql("CREATE TABLE orders AS SELECT generate_series(1, 1000) AS id", "shop")
+    server.sql("CREATE TABLE audit (); CREATE FUNCTION audit() RETURNS event_trigger LANGUAGE plpgsql AS "
+               "'BEGIN INSERT INTO public.audit DEFAULT VALUES; END'", "shop")
+    server.sql("CREATE EVENT TRIGGER audit ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION audit()", "shop")
     pager = Pager("127.0.0.1", 9099)
     pager.listen()
     set_up(laptop)
@@ -117,8 +120,10 @@ drills:
             edit(laptop, "shop.commands.yaml", "every: 10s", "every: 10m")
             before = laptop.do("date -u +%FT%TZ").strip()
             server.sql("UPDATE orders SET id = 0", "shop")
+            server.sql("ALTER DATABASE shop SET default_transaction_read_only = on")
             laptop.type(f"holdfast run shop.yaml restore --input to={before}").must_be(DONE, "a scheduled drill was running")
             expect(server.sql("SELECT max(id) FROM orders", "shop") == "1000", "the data is restored")
+            expect(server.sql("SELECT count(*) FROM audit", "shop") == "0", "the verification leaves no trace")
             tick.wait(programs.DEADLINE)
         finally:
             tick.terminate()
