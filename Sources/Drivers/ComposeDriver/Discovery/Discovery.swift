@@ -11,12 +11,14 @@ struct Discovery: Sendable {
     private(set) var manifest: Manifest
     /// By service.
     private(set) var memoryStores: [String: MemoryStore.Risk] = [:]
+    /// The services in whose namespaces a container keeps running.
+    private(set) var namespaceOwners: [String] = []
     private let site: ComposeSite
     private let engine: Docker.Engine
     private var deployment: Deployment { manifest.deployment }
 
     /// The services that a backup does not stop.
-    var keptRunning: [String] { manifest.dumps.map(\.service) + memoryStores.keys }
+    var keptRunning: [String] { manifest.dumps.map(\.service) + memoryStores.keys + namespaceOwners }
 
     init(of site: ComposeSite) async throws(PortError) {
         self.site = site
@@ -54,6 +56,7 @@ struct Discovery: Sendable {
         }
         for service in deployment.services { await spareMemoryStore(service) }
         if site.definition.stopsServices {
+            try await spareNamespaceOwners()
             manifest.warnings += await Self.pruneJobs().map {
                 "\($0) prunes containers; during a backup, that deletes the stopped services, and with --volumes their data"
             }
@@ -73,6 +76,26 @@ struct Discovery: Sendable {
         manifest.warnings.append(
             "\(service.name) keeps running, and what it holds in memory is not covered: \(risk.rawValue)"
         )
+    }
+
+    private mutating func spareNamespaceOwners() async throws(PortError) {
+        let stopped: [Container] = project.containers.filter { !$0.isOneOff && !keptRunning.contains($0.service) }
+        let others: [Container] = try await site.docker.containers().filter { other in
+            !stopped.contains { $0.id == other.id }
+        }
+        for owner in stopped {
+            guard let other = others.first(where: { $0.joins(owner) }) else { continue }
+            guard manifest.coldCopies[owner.service] == nil else {
+                throw PortError(
+                    .rejected,
+                    "stopping \(owner.service) for a backup would break \(other.name), which shares its namespace; move that into the project"
+                )
+            }
+            namespaceOwners.append(owner.service)
+            manifest.warnings.append(
+                "\(owner.service) keeps running, so the backup may be inconsistent: \(other.name) shares its namespace"
+            )
+        }
     }
 
     /// The crontabs and units that remove stopped containers. Scripts that they call are not searched.
@@ -221,6 +244,9 @@ struct Discovery: Sendable {
         var obstacle: String? = site.definition.coldCopy?.contains(service.name) == true ? "cold_copy names it" : nil
         if service.mounts.contains(where: { $0.target != mount.target && inner.contains(Directory(path: $0.target)) }) {
             obstacle = "it has mounts inside its data directory"
+        }
+        if site.definition.stopsServices, let owner = project.containers.first(where: container.joins) {
+            obstacle = "it shares a namespace of \(owner.service)"
         }
         if obstacle == nil {
             let rows: [[String]] = (try? await kind.ask(["probe", inner.path], in: container, site.docker)) ?? []

@@ -145,9 +145,7 @@ extension Deployment.Volume {
 extension Deployment.Service {
     fileprivate init(_ container: Container, _ declared: JSON, volumes: [String: Deployment.Volume]) {
         self.init(name: container.service, model: declared, image: container.json.text("Image"), mounts: [])
-        // They may have come from a shell, or the files may have changed since.
-        let variables: [String: String] = container.variables
-        for key in declared.entries("environment").keys { model.set("environment", key, variables[key].map(JSON.text)) }
+        adoptSettings(of: container)
         for found in container.json.items("Mounts") where ["bind", "volume"].contains(found.text("Type")) {
             let (written, volume): (Directory, String?) = (Directory(path: found.text("Source")), found["Name"]?.string)
             let source: Directory = volume.flatMap { volumes[$0]?.path } ?? Directory(resolving: written.path)
@@ -164,6 +162,21 @@ extension Deployment.Service {
         isDatabase = container.mainProcess.flatMap { Dump.Engine(program: $0.program) } != nil
         // The host's own listeners would count too.
         if declared["network_mode"] == nil { listeningPorts = container.listeningPorts.filter(container.exposes) }
+    }
+
+    /// Their variables may have come from a shell, or the files may have changed since.
+    private mutating func adoptSettings(of container: Container) {
+        let variables: [String: String] = container.variables
+        for key in model.entries("environment").keys { model.set("environment", key, variables[key].map(JSON.text)) }
+        for key in model.entries("labels").keys { model.set("labels", key, container.json[["Config", "Labels", key]]) }
+        for (key, field) in [("command", "Cmd"), ("entrypoint", "Entrypoint"), ("user", "User")]
+        where model[key] ?? .null != .null {
+            if let value = container.json[["Config", field]], value != .null { model.set(key, value) }
+        }
+        if model[["healthcheck", "test"]] != nil, let test = container.json[["Config", "Healthcheck", "Test"]] {
+            model.set("healthcheck", "test", test)
+        }
+        if !container.publishedPorts.isEmpty { model.set("ports", .list(container.publishedPorts)) }
     }
 
     private var restarts: Bool { ["always", "unless-stopped"].contains(model.text("restart")) }

@@ -40,6 +40,32 @@ struct Container: Sendable {
         }
     }
 
+    /// As entries of a service's `ports`.
+    var publishedPorts: [JSON] {
+        var ports: [JSON] = []
+        for (key, bindings) in json.entries("HostConfig", "PortBindings").sorted(by: { $0.key < $1.key }) {
+            guard let target = Int(key.prefix { $0 != "/" }) else { continue }
+            let transport: Substring = key.split(separator: "/").dropFirst().first ?? "tcp"
+            for binding in bindings.elements {
+                var port: JSON = ["target": .integer(target), "protocol": .text(String(transport))]
+                for (name, field) in [("published", "HostPort"), ("host_ip", "HostIp")]
+                where !binding.text(field).isEmpty {
+                    port.set(name, binding[field])
+                }
+                ports.append(port)
+            }
+        }
+        return ports
+    }
+
+    /// Whether it runs in a namespace of that container, and so would not survive its restart.
+    func joins(_ owner: Container) -> Bool {
+        isRunning
+            && ["NetworkMode", "PidMode", "IpcMode"].contains { (key: String) -> Bool in
+                ["container:\(owner.id)", "container:\(owner.name)"].contains(json.text("HostConfig", key))
+            }
+    }
+
     /// The TCP ports that have a listener.
     var listeningPorts: [Int] { Set(listeners.map(\.port)).sorted() }
 

@@ -135,6 +135,17 @@ struct ApplicationSwitch: Sendable {
                 "the volume \(name) has been removed since the switch; to go on without its data, create it again"
             )
         }
+        // The original's mount of a link that was missing would now show the copy's data.
+        let sources: [Directory] = deployment.services.flatMap(\.mounts).map(\.source)
+        for mount in record.manifest.deployment.services.flatMap(\.mounts) {
+            guard let link = mount.link, sources.contains(link), !link.parent.isWithin(replaced),
+                Directory(resolving: link.path) == staging.production(of: mount.source)
+            else { continue }
+            throw PortError(
+                .rejected,
+                "the restore has created the link \(link); remove it, and put back what was there before"
+            )
+        }
         for service in deployment.services where await docker.imageID(service.image) == nil {
             copy.context.print(
                 "warning: the image of \(service.name) has been removed; run docker compose up --detach after the undo"

@@ -10,8 +10,11 @@ extension ComposeSite {
         let directory = Directory(resolving: definition.directory.path)
         let names: [String] = deployment.services.map { $0.model.text("container_name") }
         let published: [JSON] = deployment.services.filter { !$0.isIdle }.flatMap { $0.model.items("ports") }
-        for other in try await docker.containers() where other.label(ApplicationCopy.labelKey).isEmpty {
-            if other.directory == directory, other.project == definition.project ?? other.project { continue }
+        func isOwn(_ one: Container) -> Bool {
+            one.directory == directory && one.project == definition.project ?? one.project
+        }
+        let all: [Container] = try await docker.containers()
+        for other in all where other.label(ApplicationCopy.labelKey).isEmpty && !isOwn(other) {
             if names.contains(other.name)
                 || other.project == deployment.name && !other.label(Container.directoryLabel).isEmpty
             {
@@ -21,6 +24,12 @@ extension ComposeSite {
                 )
             }
             guard other.isRunning else { continue }
+            if let owner = all.first(where: { other.joins($0) && isOwn($0) }) {
+                throw PortError(
+                    .rejected,
+                    "the container \(other.name) shares a namespace of \(owner.name); stop it, and recreate it afterwards"
+                )
+            }
             if let port = published.first(where: other.occupies) {
                 throw PortError(.rejected, "the container \(other.name) uses port \(port.text("published")); stop it")
             }

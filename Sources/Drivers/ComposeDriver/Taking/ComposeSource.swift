@@ -39,6 +39,12 @@ struct ComposeSource: ResticSource {
         if isFinal, let job = found.project.containers.first(where: { $0.isOneOff && $0.isRunning }) {
             throw PortError(.rejected, "\(job.name) could write after the final backup; wait for it, or stop it")
         }
+        if isFinal, let service = found.namespaceOwners.first {
+            throw PortError(
+                .rejected,
+                "\(service) could write after the final backup; stop the containers that share its namespace"
+            )
+        }
         if isFinal, let (service, risk) = found.memoryStores.first(where: { $0.value == .shell }) {
             throw PortError(.rejected, "the move would lose the last writes to \(service): \(risk.rawValue)")
         }

@@ -79,7 +79,7 @@ struct ServicePause: Sendable {
         for container in tiers.joined() where !after.contains(where: { $0.id == container.id }) {
             throw PortError(
                 .unavailable,
-                "\(container.name) was removed during the backup, so its service is down; check its volumes, and run docker compose up --detach"
+                "\(container.name) was removed during the backup, so its service may be down; check its volumes, and run docker compose up --detach"
             )
         }
         for container in after {

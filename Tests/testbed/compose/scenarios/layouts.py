@@ -32,6 +32,8 @@ def expect_state(blog: Blog, value: str, records: list[int]) -> None:
     expect(found == ["/srv/storage/linked", value, f"FROM_FILE={value}", "ran"], f"the files agree, and the job ran once: {found}")
     found = blog.inside("web", 'printf "%s\\n" "$PRICE" "$FROM_SHELL" "$FROM_FILE"').splitlines()
     expect(found == ["$5 or ${MORE} or $$", "typed", "saved"], f"the variables are those of the first container: {found}")
+    shown = blog.shell("docker inspect -f '{{.Config.Cmd}} {{.Config.Labels.origin}}' blog-web-1; docker port blog-web-1 81")
+    expect(shown.endswith("-r typed] typed\n127.0.0.1:8081\n"), f"so are its command, labels and ports: {shown}")
     expect(blog.read() == records, f"the blog has the records {records}")
 
 
@@ -40,9 +42,9 @@ def run(servers: Servers) -> None:
     blog.install()
     shutil.copy(EXAMPLES / "layouts/compose.override.yaml", blog.file("."))
     blog.shell(SET_UP)
-    blog.engine.environment["FROM_SHELL"] = "typed"
+    blog.engine.environment |= {"FROM_SHELL": "typed", "ADDRESS": "127.0.0.1"}
     blog.up().write(1)
-    del blog.engine.environment["FROM_SHELL"]
+    del blog.engine.environment["FROM_SHELL"], blog.engine.environment["ADDRESS"]
     change(blog, "saved")
     plan = Plan(blog).init()
     plan.configure(exclude=["./data/cache"], cold_copy=["db"])

@@ -1,4 +1,4 @@
-"""A backup empties no Redis and warns of what its downtime puts at risk; a restore leaves no newer override file."""
+"""A backup empties no Redis, breaks no shared network, and warns of its risks; a restore leaves no newer override file."""
 
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
@@ -12,6 +12,8 @@ SERVICES = """\
   wrapped: {image: "redis:7", command: [bash, -c, "redis-server; echo ended"], stop_grace_period: 1s}
   unsaved: {image: "redis:7", command: [redis-server, --save, ""]}
   locked: {image: "redis:7", command: [redis-server, --save, "", --requirepass, secret]}
+  vpn: {image: "web:1", command: [sleep, 1d], init: true}
+  gateway: {image: "web:1", command: [sleep, 1d], init: true}
   deaf: {image: "web:1", command: [sleep, 1d], stop_grace_period: 1s}
 """
 CLIENTS = dict.fromkeys(("saving", "wrapped", "unsaved"), "redis-cli") | {"locked": "REDISCLI_AUTH=secret redis-cli"}
@@ -22,8 +24,10 @@ def run(servers: Servers) -> None:
     blog.install()
     blog.engine.load("redis:7")
     file = blog.file("compose.yaml")
-    file.write_text(file.read_text().replace("services:\n", "services:\n" + SERVICES, 1))
+    text = file.read_text().replace("services:\n", "services:\n" + SERVICES, 1).replace("PGHOST: db", "PGHOST: vpn")
+    file.write_text(text.replace("image: postgres:15", "image: postgres:15\n    network_mode: service:vpn"))
     blog.up().write(1)
+    blog.shell("docker run --detach --name guest --network container:blog-gateway-1 web:1 sleep 1d")
     plan = Plan(blog).init()
 
     blog.shell("mount -t tmpfs none /var/spool; mkdir /var/spool/cron; echo '0 3 * * * docker system prune -f' >/var/spool/cron/root")
@@ -33,6 +37,10 @@ def run(servers: Servers) -> None:
     expect("saving keeps running" not in taken.text, "a Redis that saves is stopped")
     for service, client in CLIENTS.items():
         expect(blog.inside(service, f"{client} get job") == "queued\n", f"{service} keeps its data")
+
+    expect(blog.read() == [1], "the database is still reachable")
+    expect("eth0" in blog.shell("docker exec guest cat /proc/net/dev"), "the outside container keeps its network")
+    blog.shell("docker rm --force guest")
 
     override = blog.file("compose.override.yaml")
     override.write_text("volumes: {uploads: {name: empty}}\n")

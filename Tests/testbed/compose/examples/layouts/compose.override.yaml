@@ -5,6 +5,9 @@ services:
     environment:
       PRICE: $$5 or $${MORE} or $$$$
       FROM_SHELL: ${FROM_SHELL:-unset}
+    command: httpd -f -p 80 -u www-data -h /site -r ${FROM_SHELL:-unset}
+    labels: {origin: "${FROM_SHELL:-unset}"}
+    ports: ["${ADDRESS:-0.0.0.0}:8081:81"]
     secrets: [token]
     volumes:
       - ./data:/mnt/outer
