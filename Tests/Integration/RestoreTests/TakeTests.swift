@@ -56,6 +56,23 @@ struct TakeTests {
         await host.fail("take", with: "is another host's")
     }
 
+    @Test func danglingLinkIsNoBackup() async throws {
+        try configure("allow_local: true")
+        try await host.sh("rm -r data; ln -s gone data")
+        await host.fail("take --init", with: "is missing")
+    }
+
+    @Test func ownerWithAnotherIDIsReported() async throws {
+        try configure("allow_local: true")
+        try await host.sh("chown daemon data/value")
+        _ = try await take("--init")
+        #expect(try await !host.succeed("test").text.contains("UID"))
+        try await host.sh(
+            "\(restic("east")) tag --tag owners=1:daemon --remove owners=1:daemon --add owners=1:nobody; rm -r state"
+        )
+        #expect(try await host.succeed("test").text.contains("UID 1, which is not nobody"))
+    }
+
     @Test func retentionWaitsForCopiesAndKnowsOfRemoteDrills() async throws {
         let settings = "every: 1h, retention: {daily: 1}, copies: [\(repository("west"))]"
         try configure(settings)

@@ -19,12 +19,19 @@ struct TakenFiles: FileArchive, ResticSource {
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let backups: [ResticBackup] = try await Restic(restic).backups(of: name, within: request.limit)
+        var warnings: [String: String] = [:]
+        for owners in Set(backups.compactMap { $0[Self.ownersKey] }) {
+            warnings[owners] = Self.ownerWarning(for: owners)
+        }
         return BackupListing(
             backups.compactMap { (backup: ResticBackup) -> BackupFacts? in
                 guard var facts = backup.facts(for: self, condition: .unread), let part = backup.parts.first else {
                     return nil
                 }
                 (facts.details[Self.snapshotKey], facts.root) = (part.id, part.paths.first.map { Directory(path: $0) })
+                if let warning = backup[Self.ownersKey].flatMap({ warnings[$0] }) {
+                    facts.warning = facts.warning.map { "\($0); \(warning)" } ?? warning
+                }
                 if let mount = backup[Self.unmountedKey] {
                     facts.doubt = "the mount point \(mount) was empty; mount it again, or remove that directory"
                 }
@@ -53,10 +60,34 @@ struct TakenFiles: FileArchive, ResticSource {
 
     func content() async throws(PortError) -> ResticContent {
         let directory = Directory(resolving: files.path.path)
-        guard directory.exists else {
-            throw PortError(.rejected, "backups.\(name).files.path: \(directory) is missing")
+        // This fails for a dangling link too.
+        guard directory.identity != nil else {
+            throw PortError(.rejected, "backups.\(name).files.path: \(directory) is missing, or is not a directory")
         }
-        return ResticContent([.directory(directory.path)], facts: try await mountFacts(of: directory))
+        var facts: [String: String] = try await mountFacts(of: directory)
+        facts[Self.ownersKey] = await Self.owners(in: directory)
+        return ResticContent([.directory(directory.path)], facts: facts)
+    }
+
+    /// Up to ten named owners of its top two levels, as `UID:NAME`.
+    private static func owners(in directory: Directory) async -> String? {
+        let script: String =
+            #"find "$0" -maxdepth 2 ! -uid 0 -printf '%U:%u\n' 2>/dev/null | grep -v ':[0-9]*$' | sort -u | head"#
+        let lines: [String] =
+            await Command(["sh", "-c", script, directory.path]).outputLines(within: .seconds(10)) ?? []
+        let owners: [String] = lines.filter { !$0.isEmpty }
+        return owners.isEmpty ? nil : owners.joined(separator: separator)
+    }
+
+    /// restic restores owners by number.
+    private static func ownerWarning(for owners: String) -> String? {
+        for owner in owners.split(separator: separator) {
+            let (id, name): (Substring, Substring) = (owner.prefix { $0 != ":" }, owner.drop { $0 != ":" }.dropFirst())
+            guard Account(name: String(name)).map({ String($0.id) }) != String(id) else { continue }
+            return
+                "the files of \(name) are restored with UID \(id), which is not \(name) on this host; give the user that UID, or chown them"
+        }
+        return nil
     }
 
     /// A lost mount looks like deleted files, and retention would expire the last backups that have them. So each manifest
@@ -86,6 +117,7 @@ struct TakenFiles: FileArchive, ResticSource {
     }
 
     private static let snapshotKey: String = "snapshot"
+    private static let ownersKey: String = "owners"
     private static let mountsKey: String = "mounts"
     private static let unmountedKey: String = "unmounted"
     /// No normalised path contains it.
