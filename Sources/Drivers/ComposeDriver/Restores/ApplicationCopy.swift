@@ -19,6 +19,7 @@ struct ApplicationCopy: Sendable {
         var inactive: [Directory] = []
         /// Set when a switch begins.
         var before: Before?
+        var hasReportedLinks: Bool?
     }
 
     struct Before: Codable, Sendable {

@@ -85,6 +85,7 @@ struct ApplicationSwitch: Sendable {
         guard let before = record.before else { return outputs(keeping: .copy) }
         if let deployment = before.deployment {
             try await requireRemains(of: deployment)
+            try reportCreatedLinks(to: deployment)
             try await createVolumes(of: deployment)
         }
         try await activate(.original)
@@ -135,22 +136,28 @@ struct ApplicationSwitch: Sendable {
                 "the volume \(name) has been removed since the switch; to go on without its data, create it again"
             )
         }
-        // The original's mount of a link that was missing would now show the copy's data.
-        let sources: [Directory] = deployment.services.flatMap(\.mounts).map(\.source)
-        for mount in record.manifest.deployment.services.flatMap(\.mounts) {
-            guard let link = mount.link, sources.contains(link), !link.parent.isWithin(replaced),
-                Directory(resolving: link.path) == staging.production(of: mount.source)
-            else { continue }
-            throw PortError(
-                .rejected,
-                "the restore has created the link \(link); remove it, and put back what was there before"
-            )
-        }
         for service in deployment.services where await docker.imageID(service.image) == nil {
             copy.context.print(
                 "warning: the image of \(service.name) has been removed; run docker compose up --detach after the undo"
             )
         }
+    }
+
+    /// Where a missing link used to lead is unknown, so the first attempt at an undo stops to ask.
+    private mutating func reportCreatedLinks(to original: Deployment) throws(PortError) {
+        let sources: [Directory] = original.services.flatMap(\.mounts).map(\.source)
+        let replaced: [Directory] = record.staging.replaced.map(record.staging.production(of:))
+        let links: [Directory] = record.manifest.deployment.services.flatMap(\.mounts).compactMap(\.link).filter {
+            sources.contains($0) && !$0.parent.isWithin(replaced)
+        }
+        guard !links.isEmpty, record.hasReportedLinks != true else { return }
+        record.hasReportedLinks = true
+        try copy.store(record)
+        let names: String = links.map(\.path).unique.joined(separator: ", ")
+        throw PortError(
+            .rejected,
+            "the restore has created the link \(names); point it to the original data, and retry"
+        )
     }
 
     private func requireInactiveData() throws(PortError) {

@@ -5,7 +5,7 @@ import shutil
 from testbed.compose.plans import Plan
 from testbed.compose.projects import EXAMPLES, Blog
 from testbed.compose.servers import Servers
-from testbed.support.answer import expect
+from testbed.support.answer import FAILED, expect
 
 SECONDS = 180
 
@@ -54,11 +54,14 @@ def run(servers: Servers) -> None:
     blog.wait()
     blog.write(2)
     change(blog, "later")
+    blog.shell("rm link")
     plan.run(*plan.restore)
     expect_state(blog, "saved", [1])
     expect(blog.shell("cat data/cache/value") == "later\n", "a restore keeps what is excluded")
 
-    plan.execution("undo", plan.last_execution())
+    undo = ("executions", "undo", plan.last_execution(), "--plan", plan.file, "--reason", "a test")
+    plan.attempt(*undo).must_be(FAILED, "has created the link")
+    plan.run(*undo, "--retry", "switch-app")
     expect_state(blog, "later", [1, 2])
     expect(blog.shell("cat data/cache/value") == "later\n", "an undo keeps what is excluded")
 
