@@ -92,3 +92,6 @@ const char *const script_ssh_connection = (const char[]){
 const char *const script_stop_remote_hook = (const char[]){
 #embed "Files/stop-remote-hook.sh" suffix(, 0)
 };
+const char *const script_take_dump = (const char[]){
+#embed "Files/take-dump.sh" suffix(, 0)
+};

@@ -31,3 +31,4 @@ extern const char *_Nonnull const script_save_own_file;
 extern const char *_Nonnull const script_show_setting;
 extern const char *_Nonnull const script_ssh_connection;
 extern const char *_Nonnull const script_stop_remote_hook;
+extern const char *_Nonnull const script_take_dump;

@@ -1,4 +1,5 @@
 import AgentFile
+import CDriverScripts
 import Domain
 import Driver
 import Glibc
@@ -84,15 +85,18 @@ struct DumpSource: ResticSource {
         let definition: RestoreDefinition = try backups.requireDefinition()
         let encoding: String = try await serverEncoding()
         // Uncompressed, so that restic stores only what has changed.
-        let dump: Command = try await client(
+        var dump: Command = try await client(
             "pg_dump",
             ["--format=custom", "--compress=0", "--lock-wait-timeout=5min", "--encoding=\(encoding)"]
         )
+        let psql: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
+        let line: String = psql.arguments.map(ShellText.word).joined(separator: " ")
+        dump.arguments = ["bash", "-c", String(cString: script_take_dump), "bash", line] + dump.arguments
         var parts: [ResticContent.Part] = [.output(of: dump, named: TakenDumps.dumpFile)]
         if try backups.production() != nil {
             let script: String =
                 "SELECT \(RoleScript.beginning(overPlaceholders: true).sqlLiteral); \(RoleScript.rolesAndLogins)"
-            var roles: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
+            var roles: Command = psql
             roles.environment["PGCLIENTENCODING"] = encoding
             roles.arguments =
                 ["bash", "-c", #""$@" <<<"$0""#, "SET search_path = pg_catalog, pg_temp; \(script)"] + roles.arguments

@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from testbed.services.pager import Pager
 from testbed.services.postgres import DebianServer
@@ -30,6 +31,7 @@ def run(laptop):
     pager.listen()
     set_up(laptop)
     outdated_retention_deletes_nothing(laptop)
+    a_migration_empties_no_table(laptop, server)
     a_command_for_a_dropped_cluster_is_reported(laptop)
     install(laptop)
     pages_once(laptop, pager)
@@ -74,6 +76,18 @@ def a_command_for_a_dropped_cluster_is_reported(laptop):
     answer = laptop.type("holdfast ready shop.yaml")
     expect(answer.code != DONE and "/etc/postgresql/15/old/" in answer.text, f"ready names the missing cluster: {answer.text}")
     edit(laptop, "shop.commands.yaml", '"old", "start"', '"main", "start"')
+
+
+def a_migration_empties_no_table(laptop, server):
+    """It commits when pg_dump has its snapshot, and waits for the table."""
+    with ThreadPoolExecutor(1) as pool:
+        migration = pool.submit(server.sql, """DO 'BEGIN ALTER TABLE orders ALTER id TYPE bigint;
+            WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP PERFORM pg_sleep(0.1); END LOOP; END'""", "shop")
+        wait_for("the migration", lambda: server.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"))
+        laptop.do("holdfast agent backup take main --config .holdfast/shop/agents/home/agent.json")
+        migration.result()
+    dump = "restic -r /var/backups/shop -p shop.password dump --path /database.dump latest /database.dump | pg_restore -f -"
+    expect("\n1000\n" in laptop.do(dump), "the dump has the rows")
 
 
 def install(laptop):
