@@ -137,6 +137,7 @@ package final class FileBackups: BackupDriver {
         let (space, bytes): (FreeSpace, UInt64) = (places.production.siblingSpace, request.backup.space ?? 0)
         try space.require(Int64(clamping: bytes))
 
+        let missing: [Directory] = Array(sequence(first: places.production.parent) { $0.parent }.prefix { !$0.exists })
         // Other users must not see, or redirect, files that do not have their owners and modes yet.
         try await BackupTool.run("mkdir", "-p", "--", places.production.parent.path)
         try await BackupTool.run("mkdir", "-m", "700", "--", places.staging.path)
@@ -153,6 +154,12 @@ package final class FileBackups: BackupDriver {
         if request.backup.hasImplicitRoot { try Permissions.copyACLs(from: places.production, to: files) }
         for query in queries { try query.verify(in: files) }
         try await BackupTool.run("sync", "--file-system", "--", files.path)
+        // A private parent may be all that protects the files.
+        for parent in missing where root == places.production && archive is TakenFiles {
+            for tool in ["chown", "chmod"] {
+                try await BackupTool.run(tool, "--reference=\(top)\(parent)", "--", parent.path)
+            }
+        }
         try await files.move(to: places.restored)
         try await places.staging.remove()
         var restored = RestoredCopy(

@@ -56,6 +56,15 @@ struct TakeTests {
         await host.fail("take", with: "is another host's")
     }
 
+    @Test func missingParentGetsItsOwnerAndMode() async throws {
+        try await host.sh("install -d -o daemon -m 750 private; mv data private")
+        try host.configure("{files: {path: private/data, restic: \(repository("east"))}, take: {}}")
+        _ = try await take("--init")
+        try await host.sh("rm -r private")
+        try await host.succeed("restore")
+        #expect(try await host.sh("stat -c %U:%a private") == "daemon:750")
+    }
+
     @Test func danglingLinkIsNoBackup() async throws {
         try configure("allow_local: true")
         try await host.sh("rm -r data; ln -s gone data")
