@@ -279,6 +279,8 @@ extension BackupOutline {
             "SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'default_transaction_read_only' AND source = 'database'"
         let write: String =
             "BEGIN; SET LOCAL session_replication_role = replica; CREATE TEMP TABLE holdfast_verify (); ROLLBACK"
-        return found["client"] + ["-d", database, "-c", writable, "-c", write, "-c", read]
+        // psql takes a name with "=" or "://" for a connection string.
+        let connection: String = "dbname='\(database.escaping(["\\": "\\\\", "'": "\\'"]))'"
+        return found["client"] + ["-d", connection, "-c", writable, "-c", write, "-c", read]
     }
 }
