@@ -10,8 +10,9 @@ shift
 rewritten=75
 
 list_files() {
-    eval "$psql" <<<"SELECT pg_catalog.encode(pg_catalog.textsend(oid::regclass::text), 'hex'), relfilenode
-        FROM pg_catalog.pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384"
+    eval "$psql" <<<"BEGIN; SET LOCAL search_path = pg_catalog, pg_temp;
+        SELECT encode(textsend(oid::regclass::text), 'hex'), relfilenode
+        FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384; COMMIT"
 }
 
 pass_on() {

@@ -91,7 +91,9 @@ struct DumpSource: ResticSource {
         )
         let psql: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
         let line: String = psql.arguments.map(ShellText.word).joined(separator: " ")
-        dump.arguments = ["bash", "-c", String(cString: script_take_dump), "bash", line] + dump.arguments
+        let wrapper: [String] = ["bash", "-c", String(cString: script_take_dump), "bash", line]
+        dump.arguments = Command.withoutSecrets + Command.endingWithThis + wrapper + dump.arguments
+        dump.environment["PGCLIENTENCODING"] = encoding
         var parts: [ResticContent.Part] = [.output(of: dump, named: TakenDumps.dumpFile)]
         if try backups.production() != nil {
             let script: String =

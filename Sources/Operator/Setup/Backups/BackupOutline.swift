@@ -281,6 +281,8 @@ extension BackupOutline {
             "BEGIN; SET LOCAL session_replication_role = replica; CREATE TEMP TABLE holdfast_verify (); ROLLBACK"
         // psql takes a name with "=" or "://" for a connection string.
         let connection: String = "dbname='\(database.escaping(["\\": "\\\\", "'": "\\'"]))'"
-        return found["client"] + ["-d", connection, "-c", writable, "-c", write, "-c", read]
+        return found["client"] + [
+            "-d", connection, "-c", "SET search_path = pg_catalog, pg_temp", "-c", writable, "-c", write, "-c", read,
+        ]
     }
 }
