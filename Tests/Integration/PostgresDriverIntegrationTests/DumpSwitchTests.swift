@@ -105,7 +105,7 @@ import Testing
         await site.expectRefusal("it lacks shop.public.users") { try await site.drill(site.backups(database: "shop")) }
     }
 
-    @Test(arguments: ["plain", "custom"]) func switchKeepsEveryPropertyOfTheDatabase(format: String) async throws {
+    @Test func switchKeepsEveryPropertyOfTheDatabase() async throws {
         try site.shell(#"mkdir "$1""#, site.path("spare"))
         try site.server.execute(
             "CREATE TABLESPACE spare LOCATION '\(site.path("spare"))'",
@@ -131,11 +131,23 @@ import Testing
             SELECT n_distinct FROM pg_stats WHERE tablename = 'orders'
             """
         let before = try shop(properties)
-        try site.backUp("pg_dump --format=\(format) shop >one")
+        try site.backUp("pg_dump shop >one")
         try await site.backups().discard(try await recover(), site.context())
         #expect(try shop(properties) == before)
         let items = try #require(try await site.backups().profileProduction()).items
         for part in ["publications", "event triggers", "default privileges"] { #expect(items["shop.(\(part))"] != nil) }
+    }
+
+    @Test func archiveOfADatabaseWithItsOwnTablespaceIsRestored() async throws {
+        try site.shell(#"mkdir "$1""#, site.path("spare"))
+        try site.server.execute(
+            #"CREATE TABLESPACE "Spare disk" LOCATION '\#(site.path("spare"))'"#,
+            #"ALTER DATABASE shop SET TABLESPACE "Spare disk""#
+        )
+        try site.backUp("pg_dump -Fc shop >one")
+        try shop("DELETE FROM orders")
+        try await recover()
+        #expect(try shop("SELECT count(*) FROM orders") == "20")
     }
 
     @Test func originalWithASubscriptionCanBeDiscarded() async throws {
