@@ -119,9 +119,10 @@ struct FollowedJournal: Sendable {
     /// is queried for what follows it.
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
         guard limit > 0 else { return [] }
+        // First, because the watch appends to the copy concurrently: `held` must reach at least this far.
+        let before = try await copy.end().position
         let held = try await copy.records(after: position, limit: limit)
         if held.count == limit { return held }
-        let before = try await copy.end().position
         guard try await catchUp().position > before else { return held }
         return try await copy.records(after: position, limit: limit)
     }

@@ -25,6 +25,18 @@ import Testing
         return try server.longTimeoutSettings()
     }
 
+    @Test func aReadIncludesRecordsThatAreCopiedMeanwhile() async throws {
+        try await withEtcdStores(1, settings(), controllers: ["c1"]) { stores throws in
+            try await Scene(stores[0]).append([.noted("1"), .noted("2")])
+            let (remote, copy) = (stores[0].journal.remote, MemoryJournalCopy())
+            await copy.appendAfterNextRead(try await remote.entries(after: .empty, limit: 10, for: nil))
+
+            let read = try await FollowedJournal(remote: remote, copy: copy).records(after: 2, limit: 10)
+
+            #expect(read.map(\.event) == [.noted("1"), .noted("2")])
+        }
+    }
+
     @Test func aControllersCopyFollowsAndAnswersAfterARestart() async throws {
         let settings = try await settings()
         try await withDirectory { directory in

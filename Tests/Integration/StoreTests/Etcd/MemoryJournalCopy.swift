@@ -8,6 +8,10 @@ actor MemoryJournalCopy: JournalCopy {
     private var chain = JournalChain.empty
     private var stored: [JournalRecord] = []
     private var raw: [StoredEntry] = []
+    private var arriving: [StoredEntry] = []
+
+    /// As the watch might: between a read of records and the reader's next call.
+    func appendAfterNextRead(_ entries: [StoredEntry]) { arriving = entries }
 
     func end() async throws(PortError) -> JournalChain { chain }
 
@@ -28,6 +32,8 @@ actor MemoryJournalCopy: JournalCopy {
     }
 
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
-        Array(stored.dropFirst(Int(min(position.rawValue, UInt64(stored.count)))).prefix(limit))
+        let records = Array(stored.dropFirst(Int(min(position.rawValue, UInt64(stored.count)))).prefix(limit))
+        try await append(arriving)
+        return records
     }
 }
