@@ -276,7 +276,7 @@ extension BackupOutline {
             """
         // A database may be read-only by default on purpose, and its event triggers must not see the test.
         let writable: String =
-            "SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'default_transaction_read_only' AND source = 'database'"
+            "SELECT name || ' for this test: ' || set_config(name, 'off', false) FROM pg_settings WHERE name = 'default_transaction_read_only' AND source = 'database'"
         let write: String =
             "BEGIN; SET LOCAL session_replication_role = replica; CREATE TEMP TABLE holdfast_verify (); ROLLBACK"
         // psql takes a name with "=" or "://" for a connection string.
