@@ -42,7 +42,8 @@ struct MySQLTests {
         }
     }
 
-    @Test func tableThatMovesDuringTheDumpFailsTheBackup() async throws {
+    @Test(arguments: ["zoo.moved TO shop.moved", "zoo.moved TO zoo.t, zoo.other TO zoo.moved, zoo.t TO zoo.other"])
+    func tableThatMovesDuringTheDumpFailsTheBackup(renames: String) async throws {
         try await TestedSource.mariadb.withHost { host in
             let path: String = host.scratch.path
             try host.configure(
@@ -51,7 +52,10 @@ struct MySQLTests {
                 password_file: password, environment: {RESTIC_CACHE_DIR: \(path)/cache}}}
                 """
             )
-            try await sql("CREATE DATABASE zoo; CREATE TABLE zoo.moved (id int)", on: host)
+            try await sql(
+                "CREATE DATABASE zoo; CREATE TABLE zoo.moved (id int); CREATE TABLE zoo.other (id int)",
+                on: host
+            )
             // The lock holds the dump in the first database.
             let migration: String = try host.scratch.script(
                 "migrate",
@@ -60,7 +64,7 @@ struct MySQLTests {
                 {
                     echo 'LOCK TABLE shop.kept WRITE;'
                     while list=$(sql -e 'SHOW PROCESSLIST') && ! echo "$list" | grep -q 'metadata lock'; do sleep 0.1; done
-                    sql -e 'RENAME TABLE zoo.moved TO shop.moved'
+                    sql -e 'RENAME TABLE \(renames)'
                 } | sql
                 """
             )

@@ -14,10 +14,12 @@ shift 8
 
 if command -v mariadbd >/dev/null; then
     server=mariadbd client=mariadb dumper=mariadb-dump replication='ALL SLAVES' administrator=$(id -un)
+    dictionary=innodb_sys_tables
     # Without grant tables, MariaDB does not fill information_schema.events.
     events='(SELECT db AS event_schema, name AS event_name FROM mysql.event) e'
 else
     server=mysqld client=mysql dumper=mysqldump replication=REPLICA administrator=root events=information_schema.events
+    dictionary=innodb_tables
 fi
 # System databases, and those in which a switch keeps tables.
 internal="'^(mysql|sys|information_schema|performance_schema|#mysql50#.*|holdfast_[0-9a-f]+_(original|copy))$'"
@@ -132,13 +134,17 @@ table_names() {
     sql production "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_schema NOT RLIKE $internal" | sort
 }
 
+# A table keeps its ID when it is renamed. Names with "#sql" belong to an ALTER TABLE in progress.
+table_ids() { sql production "SELECT table_id, name FROM information_schema.$dictionary WHERE name NOT LIKE '%#sql%'"; }
+
 # Only InnoDB has snapshots. Other engines need a lock, which blocks all writes.
 take() {
-    local consistency before changed options=(--all-databases --routines --events --triggers)
+    local consistency before ids changed options=(--all-databases --routines --events --triggers)
     require_production
     require_complete_dumps
     [ $server != mariadbd ] || options+=('--ignore-database=#mysql50#lost+found')
     before=$(table_names)
+    ids=$(table_ids)
     consistency=$(sql production "SELECT IF(count(*), '--lock-all-tables', '--single-transaction')
         FROM information_schema.tables WHERE engine <> 'InnoDB' AND table_schema NOT RLIKE $internal")
     dump production "${options[@]}" "$consistency"
@@ -146,6 +152,9 @@ take() {
     # A snapshot does not cover the list of tables, so one that moves between databases may be dumped in neither.
     # Only creating or only dropping tables is harmless.
     changed=$(table_names | comm -3 - <(printf %s "$before") | awk '/^\t/ { gone = 1; next } { new = $0 } END { if (gone) print new }')
+    # If two tables swap names, one may be dumped twice.
+    [ -n "$changed" ] ||
+        changed=$({ echo "$ids"; table_ids; } | awk -F '\t' '$1 in name && name[$1] != $2 { new = $2 } { name[$1] = $2 } END { print new }')
     [ -z "$changed" ] || fail "$changed may have been renamed during the dump, which may be incomplete; take the backup again"
 }
 
