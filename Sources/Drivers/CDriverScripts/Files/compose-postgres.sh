@@ -55,7 +55,21 @@ END
                 OR classid = 'pg_rewrite'::regclass AND EXISTS (TABLE pg_matviews)) LIMIT 1;"
 }
 
-dump() { pg_dumpall --no-password --lock-wait-timeout=60000; }
+table_files() {
+    in_each_database "SELECT encode(textsend(current_database() || '.' || oid::regclass), 'hex'), relfilenode
+        FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384;"
+}
+
+# A table that is rewritten between pg_dump's snapshot and its lock is dumped empty, without an error.
+dump() {
+    before=$(table_files)
+    pg_dumpall --no-password --lock-wait-timeout=60000
+    after=$(table_files)
+    rewritten=$(printf '%s\n' "$before" "$after" | sort -u | cut -f 1 | uniq -d)
+    [ -n "$rewritten" ] || return 0
+    echo 'a table was rewritten or truncated during the dump, which may lack its rows; take the backup again' >&2
+    exit 1
+}
 
 # Prints each table with its rows, up to a limit.
 count() {
