@@ -95,7 +95,6 @@ struct RecoverCommand: RunnableCommand, Sendable {
         environment.print(
             StyledText("\(files.plan.application) is restored. Point its DNS records to this server.", .good)
         )
-        environment.print(StyledText("Do not undo this run: the server had no earlier data to return to."))
         try await resumeBackups(stored.backup, of: files, in: environment)
         try? FileManager.default.removeItem(atPath: files.paths.recovery)
     }
@@ -206,5 +205,5 @@ struct RecoverCommand: RunnableCommand, Sendable {
 
 extension StandalonePaths {
     /// Exists until a recovery is finished. It names the execution, and then says that the restore is complete.
-    fileprivate var recovery: String { "\(state)/recovery" }
+    var recovery: String { "\(state)/recovery" }
 }

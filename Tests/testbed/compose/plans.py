@@ -63,7 +63,8 @@ class Plan:
 
     def recover(self, blank: Engine) -> None:
         expect(not blank.run("docker", "images", "--quiet"), "the new server has no images")
-        holdfast(blank, "recover", self.repository, "--password-file", str(self.password), "--source-stopped").must_be(DONE)
+        done = holdfast(blank, "recover", self.repository, "--password-file", str(self.password), "--source-stopped").must_be(DONE)
+        expect("to undo" not in done.text, "no undo is offered on a blank server")
 
     def manifest(self) -> Any:
         """That of the newest backup, as plain restic reads it."""

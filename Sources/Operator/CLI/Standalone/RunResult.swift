@@ -58,7 +58,9 @@ struct RunResult {
     }
 
     private func nextSteps(after view: ExecutionView, _ header: ExecutionHeader) -> [StyledText] {
-        RunText.nextSteps(after: view, undo: session.command("executions", "undo", view.id.rawValue)) { step in
+        // A blank server has no earlier data to return to.
+        if view.canBeUndone, (try? TextFile.read(session.paths.recovery)) == view.id.rawValue { return [] }
+        return RunText.nextSteps(after: view, undo: session.command("executions", "undo", view.id.rawValue)) { step in
             guard let action = header.runbook.first(where: { $0.id == step })?.action, let backup = action.backup,
                 let region = action.text("region", in: header.scope)
             else { return nil }
