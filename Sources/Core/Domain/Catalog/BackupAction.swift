@@ -46,7 +46,11 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
         .required("backup", .agents(.backup), "its name in agent.yaml"),
     ]
     private static let queries: ParameterDescription =
-        .optional("queries", .list(.text), "queries that must not return NULL, false, 0 or nothing; for files, paths")
+        .optional(
+            "queries",
+            .list(.text),
+            "queries that must not return NULL, false, 0 or nothing; paths for files, `SERVICE: COMMAND` for Compose"
+        )
     private static let copyName: ParameterDescription =
         .optional(copy, .text, "the name of the restored copy; default: derived from the execution's ID")
     /// All data must be copied, and days of WAL may have to be replayed.

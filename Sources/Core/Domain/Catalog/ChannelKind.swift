@@ -37,7 +37,7 @@ package enum ChannelKind: String, Kind {
             .required("key_file", .file, "a file with the API key, in one line"),
             .optional("components", .list(.text), "the ids of the components that are affected"),
             .optional("url", .url, "another address of the service; default: https://api.statuspage.io"),
-            .optional("timeout", .duration, "for one request"),
+            .optional("timeout", .duration, "per request; default: 10s"),
         ],
         actsOutside: true
     )
@@ -47,7 +47,7 @@ package enum ChannelKind: String, Kind {
         parameters: [
             .required("url", .url, "the account's server, such as https://mastodon.social"),
             .required("token_file", .file, "a file with the access token of the account, in one line"),
-            .optional("timeout", .duration, "for one request"),
+            .optional("timeout", .duration, "per request; default: 10s"),
         ],
         actsOutside: true
     )
@@ -56,10 +56,10 @@ package enum ChannelKind: String, Kind {
         meaning: "Posts a JSON object to a URL.",
         parameters: [
             .optional("url", .url, "the URL to post to"),
-            .optional("url_file", .file, "a file with that URL, in one line: for a URL that contains a key"),
+            .optional("url_file", .file, "a one-line file with the URL, if that is secret"),
             .credentialsFile,
             .optional("secret_file", .file, "the key that signs the body"),
-            .optional("timeout", .duration, "for one request"),
+            .optional("timeout", .duration, "per request; default: 10s"),
         ],
         alternatives: [["url"], ["url_file"]],
         actsOutside: true
@@ -75,7 +75,7 @@ package enum ChannelKind: String, Kind {
                 "a read-only API key, in one line: lets Holdfast see acknowledgements made in PagerDuty"
             ),
             .optional("url", .url, "another address of PagerDuty, such as https://events.eu.pagerduty.com"),
-            .optional("timeout", .duration, "for one request"),
+            .optional("timeout", .duration, "per request; default: 10s"),
         ],
         actsOutside: true
     )
@@ -87,7 +87,7 @@ package enum ChannelKind: String, Kind {
             .optional("token_file", .file, "the bot token of an app, in one line: each incident becomes one thread"),
             .optional("channel", .text, "with a token: the channel's id, such as C024BE91L"),
             .optional("url", .url, "with a token: another address of Slack; default: https://slack.com"),
-            .optional("timeout", .duration, "for one request"),
+            .optional("timeout", .duration, "per request; default: 10s"),
         ],
         alternatives: [["url_file"], ["token_file", "channel"]],
         actsOutside: true
@@ -102,13 +102,13 @@ package enum ChannelKind: String, Kind {
             .optional(
                 "login_file",
                 .file,
-                "a file with USER:PASSWORD, in one line; TLS is required only with it, or on port 465"
+                "a one-line file with USER:PASSWORD; without it, TLS is optional except on port 465"
             ),
             .optional("trust_file", .file, "the CA certificates to trust; default: the system's"),
             .optional(
                 "timeout",
                 .duration,
-                "for one e-mail; default: 30s, but the controller's effect_window ends it sooner"
+                "per e-mail; default: 30s, capped by the controller's `effect_window`"
             ),
         ],
         actsOutside: true

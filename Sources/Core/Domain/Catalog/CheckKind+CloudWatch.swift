@@ -92,7 +92,7 @@ extension CheckKind {
                 .optional(
                     "no_data",
                     .choice(["passes", "fails"]),
-                    "the result if the metric has no data; default: unknown"
+                    "the result if the metric has no data; if unset, the check neither passes nor fails"
                 ),
             ] + ParameterDescription.ofCloudWatch,
             alternatives: [["above"], ["below"]],

@@ -161,7 +161,8 @@ extension CheckKind {
 
     private static let hookTraits = Traits(
         entry: CatalogEntry(
-            meaning: "Runs a hook of the agent: exit code 0 passes, 1 warns, 2 fails, and others are unknown.",
+            meaning:
+                "Runs a hook: exit code 0 passes, 1 warns, and 2 or a timeout fails. Other codes count as unknown.",
             parameters: [
                 .required("hook", .agents(.hook), "its name in agent.yaml"),
                 .optional("parameters", .settings, "passed to the command as HOLDFAST_NAME environment variables"),
@@ -179,12 +180,12 @@ extension CheckKind {
                 .optional(
                     "writes",
                     .flag,
-                    "false: no test write; otherwise each check writes an empty message to the WAL"
+                    "false: skip the test write, which adds a little WAL"
                 ),
                 .optional(
                     "latency_above",
                     .duration,
-                    "fails if the test write (on a standby, connecting) takes longer than this"
+                    "fails if the test write (or, without one, connecting) takes longer"
                 ),
                 .optional(
                     "connections_above",
@@ -200,7 +201,7 @@ extension CheckKind {
                 .optional(
                     "hang_timeout",
                     .duration,
-                    "with `supervise`: how long it may hang after a failed check; default: 6s"
+                    "with `supervise`: how long the server may hang after a failed check; default: 6s"
                 ),
             ]
         ),
@@ -210,7 +211,7 @@ extension CheckKind {
     private static let postgresReplicationTraits = Traits(
         entry: CatalogEntry(
             meaning:
-                "Measures a PostgreSQL standby's replication lag. On a primary, checks that its standbys replicate.",
+                "Measures a PostgreSQL standby's replication lag. On a primary, warns of idle or lost slots.",
             parameters: [
                 .required("database", .agents(.database), "its name in agent.yaml"),
                 .optional("warn_above", .duration, "warns if the replication lag may exceed this"),
@@ -311,7 +312,7 @@ extension ParameterDescription {
             .file,
             "an AWS credentials file; default: the environment, ~/.aws, or the host's role"
         ),
-        .optional("profile", .text, "the profile in that file; default: default"),
+        .optional("profile", .text, "the profile in `credentials_file`, ignored without it; default: `default`"),
         .optional("endpoint", .url, "a custom endpoint URL for the AWS service"),
     ]
 
@@ -321,7 +322,7 @@ extension ParameterDescription {
         .optional("contains", .text, "text that the response body must contain"),
         .credentialsFile,
         .optional("trust_file", .file, "the CA certificates to trust; default: the system's"),
-        .optional("certificate_days_left", .number(0...3650), "warns if the certificate has fewer days left"),
+        .optional("certificate_days_left", .number(0...3650), "checks only: warns if the certificate expires sooner"),
     ]
 
     static let credentialsFile = optional(

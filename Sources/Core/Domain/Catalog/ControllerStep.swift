@@ -54,7 +54,7 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
             .optional(
                 "ends",
                 .flag,
-                "true: announces that the outage is over, and resolves the incident on a status page"
+                "true: on a `statuspage` channel, resolves the incident"
             ),
         ],
         actsOutside: true,

@@ -23,9 +23,9 @@ package enum DNSProviderKind: String, Kind {
             .optional(
                 "authoritative",
                 .list(.host),
-                "all name servers of the zone; a failover waits until the reachable ones have the new records"
+                "the name servers that a failover waits for, if reachable; default: `server` and the zone's"
             ),
-            .optional("timeout", .duration, "for one message"),
+            .optional("timeout", .duration, "per message; default: 3s"),
         ],
         actsOutside: true,
         isFenced: true
@@ -38,7 +38,7 @@ package enum DNSProviderKind: String, Kind {
             .optional(
                 "zone_id",
                 .text,
-                "its id, where the account has several public zones of that name, or for a private one"
+                "required for a private zone, or if several public zones have that name"
             ),
             .optional(
                 "steered",
@@ -50,7 +50,7 @@ package enum DNSProviderKind: String, Kind {
                 .host,
                 "with `steered`: the DNS resolver that verifies the records; default: the controller's own"
             ),
-        ] + ParameterDescription.ofAWS + [.optional("timeout", .duration, "for one request; default: 10s")],
+        ] + ParameterDescription.ofAWS + [.optional("timeout", .duration, "per request; default: 10s")],
         actsOutside: true,
         isFenced: true
     )
@@ -60,15 +60,15 @@ package enum DNSProviderKind: String, Kind {
         parameters: [
             .required("zone", .zone, "the zone of all records of the group"),
             .required("token_file", .file, "an API token with Zone Read and DNS Edit for the zone, in one line"),
-            .optional("zone_id", .text, "the zone's id; default: that of the active zone of that name"),
+            .optional("zone_id", .text, "the zone's id; default: looked up by name"),
             .optional("proxied", .flag, "true: a missing name is created as proxied; existing names keep their status"),
             .optional(
                 "authoritative",
                 .list(.host),
-                "the name servers that must have the new records before a failover continues; default: the zone's"
+                "the name servers that a failover waits for, if reachable; default: the zone's"
             ),
             .optional("endpoint", .url, "the API; default: `https://api.cloudflare.com/client/v4`"),
-            .optional("timeout", .duration, "for one request; default: 10s"),
+            .optional("timeout", .duration, "per request; default: 10s"),
         ],
         actsOutside: true,
         isFenced: true

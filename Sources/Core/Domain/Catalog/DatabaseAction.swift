@@ -74,14 +74,14 @@ extension DatabaseAction {
         case .fence:
             entry(
                 "Blocks writes to a \(product) server, even after a restart. RDS and Aurora need a fence of `kind: postgres`.",
-                .optional("stop", .flag, "true: leave the server stopped"),
+                .optional("stop", .flag, "true: leave a self-hosted server stopped"),
                 timeout: .seconds(60),
                 requirement: "with its server",
                 summary: { "Ends all writes to the database \($0.database)." }
             )
         case .unfence:
             entry(
-                "Makes a fenced \(product) server accept writes again.",
+                "Makes a fenced, self-hosted \(product) server accept writes again.",
                 timeout: .seconds(300),
                 requirement: "with its server",
                 summary: { "Lets the database \($0.database) take writes again." }

@@ -72,7 +72,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         .optional(
             "version",
             .text,
-            "a specific version, such as 41; to undo an earlier rollback step, pass its `left` output"
+            "a specific version, such as 41. The step reports the version that it replaced in an output named `left`"
         ),
         outputs: .namedByStep,
         timeout: .seconds(120),

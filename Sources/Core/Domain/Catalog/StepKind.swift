@@ -59,7 +59,7 @@ package enum StepKind: Kind {
     )
 
     private static let approvalEntry = CatalogEntry(
-        meaning: "Waits for an operator's approval, and fails if the operator rejects the request.",
+        meaning: "Waits for an operator's approval, and fails on a rejection.",
         parameters: [.required("question", .text, "the question")],
         outputs: .namedByStep,
         // Operators need far longer than automated steps.
@@ -71,7 +71,7 @@ package enum StepKind: Kind {
     )
 
     private static let manualEntry = CatalogEntry(
-        meaning: "Asks an operator to do something, and waits for the confirmation. The operator supplies its outputs.",
+        meaning: "Waits until an operator confirms a task and supplies the step's outputs.",
         parameters: [
             .required("instructions", .text, "what to do"),
             .optional("checklist", .list(.text), "what the operator confirms"),

@@ -59,7 +59,7 @@ extension Detection {
                 "handover",
                 \.handOver,
                 .duration,
-                "how long a controller's final leases last when it shuts down cleanly, so that writes continue while it restarts",
+                "the length of the leases that a stopping controller grants, so that writes continue while it restarts",
                 default: Detection.defaultHandOver.text
             )
         )

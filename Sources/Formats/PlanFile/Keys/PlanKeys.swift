@@ -104,7 +104,7 @@ extension PlannedRegion {
             "run_from",
             \.runFrom,
             .name,
-            "for a cold region: the witness that runs the steps that no agent in the cold region can run",
+            "the witness that runs a cold region's steps when its own agents cannot",
             default: "the first witness"
         )
     )
@@ -237,7 +237,7 @@ extension Rota {
             \.zone,
             .timeZone,
             "the time zone of `from`, or of calendar events that have none",
-            default: "UTC, or the calendar's own"
+            default: "the calendar's own; UTC for `from`"
         ),
         .optional(
             "calendar",

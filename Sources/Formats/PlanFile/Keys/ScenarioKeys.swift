@@ -87,7 +87,7 @@ extension ScenarioInput {
 extension Trigger {
     static let keys = KeyTable(
         Trigger(verdicts: []),
-        .constant("region", "active", "a scenario is about the region in which the application is active") {
+        .constant("region", "active", "always the currently active region") {
             "invalid region \($0); a scenario is always about the active region, write region: active"
         },
         .optional(
