@@ -48,6 +48,16 @@ import Testing
         #expect(cluster.briefing?.unchecked?.contains { $0.contains("database") } == false)
     }
 
+    @Test(arguments: [false, true]) func coldStandbyNeedsABackup(hasBackup: Bool) throws {
+        let web = "web: {uses: http, with: {url: 'http://a/'}, critical: true, from: [local, vantage]}"
+        let move = "move: {failover: true, runbook: [{id: r, uses: backup.restore, with: {backup: main}}]}"
+        let plan = PlanSections(checks: [PlanSections.backups, web], scenarios: [move], hasStandby: true)
+        let cluster = try plan.running(hooks: Self.hooks)
+        cluster.backups.bad = hasBackup ? [] : ["a", "b"]
+        cluster.run(for: .seconds(32))
+        #expect(covered(try cluster.readiness()).contains(.region) == hasBackup)
+    }
+
     @Test func realFailoverCountsAsARehearsal() throws {
         let cluster = Cluster.healthy()
         #expect(covered(try cluster.readiness()) == [.region, .host])

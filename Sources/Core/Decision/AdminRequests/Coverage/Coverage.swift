@@ -102,10 +102,11 @@ struct Coverage {
             step.onFailure != .continue && step.action.agentStep?.hook(step.action.with).map(canRun) == false
         }
         if let missing { return "no agent can run the step \(missing.id) of \(scenario.id)" }
+        let restores: Bool = !scenario.movesRegion || scenario.work.contains { $0.action.backupAction == .restore }
+        if restores, let empty = scenario.usedBackups.first(where: isEmpty) { return "\(empty) has no usable backup" }
         if scenario.movesRegion {
             return failure == .database ? unsupervisedDatabase.map { "database \($0) is not supervised" } : nil
         }
-        if let empty = scenario.usedBackups.first(where: isEmpty) { return "\(empty) has no usable backup" }
         guard failure == .host else { return nil }
         let backups: [BackupName] = scenario.usedBackups
         return (backups.isEmpty ? plan.usedBackups : backups).firstNonNil { name -> String? in
