@@ -102,7 +102,8 @@ struct EtcdMemberTests {
         let authority = bench.path("acme/pki/etcd")
         let issued = try FileManager.default.contentsOfDirectory(atPath: "\(authority)/issued").sorted()
         let revoked = "\(authority)/issued/\(try #require(issued.last { $0.hasSuffix(".crt") }).dropLast(4))"
-        #expect(await bench.run(["pki", "revoke", "\(revoked).crt", "--dir", authority], time: SystemTime()).code == 0)
+        let revocation = await bench.run(["pki", "revoke", "\(revoked).crt", "--dir", authority], time: SystemTime())
+        #expect(revocation.code == 0 && revocation.output.contains("setup script"))
         try ClusterDirectory(path: bench.path("acme")).renew(try HostAddress(Self.host), now: SystemTime().wall)
         try runBundle()
         let script = #"""

@@ -146,10 +146,9 @@ private struct PKIRevokeCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let entry = try pki.directory.revoke(subject, all: all, now: environment.now)
-        let list = pki.directory.listFile
         let lines = [
             StyledText("\(entry.kind.rawValue) \(entry.name) is revoked, serial \(entry.serial)"),
-            StyledText("to make this effective, copy \(list) to every host"),
+            StyledText("to make this effective, \(pki.directory.listDistribution)"),
         ]
         try output.show(entry, in: environment, as: lines)
         let others: [PKIIndex.Entry] = try pki.directory.index().certificates.filter {
@@ -185,7 +184,7 @@ private struct PKIRevocationListCommand: RunnableCommand {
         try directory.change { (index, authority) throws(CommandFailure) in
             try directory.writeList(of: &index, signedBy: authority, days: days, now: now)
         }
-        let message = "\(directory.listFile) is renewed: copy it to every host"
+        let message = "the revocation list is renewed: \(directory.listDistribution)"
         try output.confirm(OperatorAnswer(.done, message), in: environment)
     }
 }

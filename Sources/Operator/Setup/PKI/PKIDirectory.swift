@@ -20,6 +20,15 @@ struct PKIDirectory: Hashable, Sendable {
     var indexFile: String { "\(path)/index.json" }
     var lockFile: String { "\(path)/.lock" }
 
+    /// How a new revocation list reaches the hosts. A copy of etcd's would replace Holdfast's own, which has the same name.
+    var listDistribution: String {
+        let own: String? = try? TextFile.read(certificateFile)
+        guard TextFile.exists("\(path)/../index.json"), (try? TextFile.read("\(path)/../etcd/ca.crt")) == own else {
+            return "copy \(listFile) to every host"
+        }
+        return "renew each controller's setup script (add-host --renew), and run them one at a time"
+    }
+
     /// Makes the directory with a new authority and an empty revocation list.
     func create(cluster: String, days: Int, now: Timestamp) throws(CommandFailure) {
         guard !TextFile.exists(indexFile), !TextFile.exists(keyFile) else {
