@@ -107,6 +107,22 @@ import Testing
         _ = try await site.restore(damaged, query: "SELECT count(*) = 100 FROM orders")
     }
 
+    @Test func backupsOfCorruptPagesDoNotDisplaceASoundOne() async throws {
+        let backups = try region(1, within: nil, fullEvery: .zero)
+        let file = try site.server.execute("SELECT pg_relation_filepath('orders')")
+        try restart(daysAgo: 0, promoting: false, meanwhile: "pg_checksums --enable --no-sync")
+        try await take(backups, isFirst: true)
+        let sound = try await site.points(of: backups).map(\.backup)
+        try site.shell("echo garbage | dd of=$PGDATA/$1 bs=1 seek=8000 conv=notrunc", file)
+
+        for _ in 1...2 { try await take(backups) }
+
+        #expect(try await site.points(of: backups).map(\.backup) == sound)
+        let judgement = try await BackupSet(backups).judge(by: BackupLimits(), within: .seconds(120)).get()
+        #expect(judgement.problems.joined().contains("page checksum errors"))
+        _ = try await site.restore(backups, query: "SELECT count(*) = 100 FROM orders")
+    }
+
     @Test func drillThatEndsDuringABackupIsRecorded() async throws {
         let backups = try region(1, within: nil, fullEvery: .zero)
         try await take(backups, isFirst: true)
@@ -292,9 +308,10 @@ import Testing
     }
 
     /// Also dates the WAL of the day that ends.
-    private func restart(daysAgo days: Int, promoting: Bool) throws {
+    private func restart(daysAgo days: Int, promoting: Bool, meanwhile command: String = "true") throws {
         let script: String = #"""
             pg_ctl -s stop
+            $3
             find . -path '*/archive/main/*' -type f -mmin -600 -exec touch -d "$(($1 + 1)) days ago 1 minute" {} +
             if $2; then touch "$PGDATA/standby.signal"; fi
             # Foundation waits for a descriptor that the server would inherit.
@@ -303,6 +320,6 @@ import Testing
                 FAKETIME_DONT_FAKE_MONOTONIC=1 pg_ctl -s -l "$PGDATA.moved.log" start
             if $2; then pg_ctl -s promote; fi
             """#
-        try site.shell(script, "\(days)", "\(promoting)")
+        try site.shell(script, "\(days)", "\(promoting)", command)
     }
 }

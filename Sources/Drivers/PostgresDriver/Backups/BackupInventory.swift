@@ -84,7 +84,7 @@ struct BackupInventory: Sendable {
             let gap: String? = log?.earlyGaps[backup.name].map {
                 "the WAL archive lacks \($0), written during \(backup.name): put it back, or take a new base backup"
             }
-            facts.problem = backup.problem ?? log?.wal.defect ?? gap
+            facts.problem = log?.wal.defect ?? gap
             facts.dependencies = backup.dependencies
         }
         (facts.condition, facts.origin, facts.doubt) = (backup.condition, backup.origin, backup.doubt)

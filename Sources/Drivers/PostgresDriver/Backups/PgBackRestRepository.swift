@@ -139,7 +139,7 @@ struct PgBackRestRepository: BackupSource {
             backup.dependencies = set.reference ?? []
             backup.author = PgBackRestBackup.author(in: set.annotation ?? [:])
             backup.lacksVerifiedMark = set.annotation?[PgBackRestBackup.Annotation.verified.rawValue] == nil
-            if set.error == true { backup.problem = "\(set.label) has page checksum errors: see pgbackrest info --set" }
+            if set.error == true { backup.doubt = "it has page checksum errors: see pgbackrest info --set" }
             // A label begins with that of its full backup.
             if let full = damaged.first(where: { set.label.hasPrefix($0) }) {
                 backup.doubt = "pgbackrest verify has found damage in \(full)"
