@@ -35,7 +35,7 @@ probe() {
     command -v $dumper >/dev/null || printf '=\tobstacle\tthe image has no %s\n' $dumper
     sql <<END
 SELECT '=', 'settings', CONCAT('--lower-case-table-names=', @@lower_case_table_names), CONCAT('--innodb-page-size=', @@innodb_page_size),
-    CONCAT('--innodb-data-file-path=', @@innodb_data_file_path), CONCAT('--innodb-strict-mode=', @@innodb_strict_mode + 0);
+    CONCAT('--innodb-data-file-path=', @@innodb_data_file_path), '--innodb-strict-mode=0';
 $(obstacle 'it is older than MariaDB 10.5 or MySQL 8' "'$server' = 'mysqld' AND @@version NOT RLIKE '^[89][.]'")
 $(obstacle 'sql_select_limit would truncate a dump' '@@GLOBAL.sql_select_limit < ~0')
 $(obstacle 'it has files outside its data directory' \

@@ -272,6 +272,8 @@ with_placeholders() {
 
 # load_server READER VERSION
 load_server() {
+    # The dump does not say which tables were created without it.
+    sql copy 'SET GLOBAL innodb_strict_mode = OFF'
     load with_accounts "$1"
     stop_copy TERM
     # The dump's passwords are unknown. Only the server's user and root can reach the socket.
