@@ -86,7 +86,7 @@ package struct AgentInvocation: Sendable {
 
     /// Those that messages suggest. The CLI cannot import the agent's commands.
     private static let actions: [Substring: Set<Substring>] = [
-        "database": ["promote", "rejoin"], "backup": ["list", "restore", "switch", "undo", "discard"],
+        "database": ["promote", "rejoin"], "backup": ["take", "list", "restore", "switch", "undo", "discard"],
         "parameter": ["set"], "service": ["rollback", "move_alias", "restore", "scale"], "files": ["accept"],
     ]
 }

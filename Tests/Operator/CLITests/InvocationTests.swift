@@ -56,6 +56,10 @@ struct InvocationTests {
                 "holdfast-agent backup list db",
                 "holdfast agent backup list db --config /s/shop/agents/REGION/agent.json"
             ),
+            (
+                "run holdfast-agent backup take db --take-over",
+                "run holdfast agent backup take db --config /s/shop/agents/REGION/agent.json --take-over"
+            ),
         ]
         for (written, printed) in cases {
             #expect([written, printed].map(context.completing) == [printed, printed])

@@ -66,7 +66,7 @@ struct PgBackRestRepository: BackupSource {
             }
             return backups
         } catch {
-            let remedy: String = error.isOurs ? "" : "; if it is new, run holdfast-agent backup take with --init"
+            let remedy: String = error.isOurs ? "" : "; if it is new, take a backup with --init"
             throw PortError(.unavailable, "repo\(number) of \(description): \(error.message)\(remedy)")
         }
     }
