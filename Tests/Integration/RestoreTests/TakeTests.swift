@@ -128,6 +128,31 @@ struct TakeTests {
         #expect(try await judge().points.map(\.backup) == [first, second, third])
     }
 
+    @Test func anotherPlansCopyIsLeftAlone() async throws {
+        let settings = "retention: {daily: 1}, copies: [\(repository("shared"))]"
+        try configure(settings)
+        let theirs = try await take("--init")
+        try await host.sh("rm -r state")
+        try configure("", in: "west")
+        _ = try await take("--init")
+
+        try configure(settings, in: "west")
+        await host.fail("take --take-over", with: "name a separate repository")
+        try await host.succeed("expire")
+
+        #expect(try await !judge().points.map(\.backup).contains(theirs))
+        try configure("", in: "shared")
+        #expect(try await judge().points.map(\.backup) == [theirs])
+    }
+
+    @Test func newHostRefillsALostRepositoryFromItsCopy() async throws {
+        try configure("copies: [\(repository("west"))]")
+        let first = try await take("--init")
+        try await host.sh("rm -r state east")
+        let second = try await take("--init --take-over")
+        #expect(try await judge().points.map(\.backup) == [first, second])
+    }
+
     @Test func damagedRepositoryStopsRetentionAndKeepsFailing() async throws {
         try configure("")
         let sound = try await take("--init")

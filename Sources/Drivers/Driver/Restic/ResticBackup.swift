@@ -100,6 +100,9 @@ package struct ResticBackup: Sendable {
         )
     }
 
+    /// The author of the set's first backup. It is passed on through takeovers, and so outlasts retention.
+    var firstAuthor: String? { author.map { self["first_author"] ?? $0.id } }
+
     var isVerified: Bool { snapshots.contains { $0.role == .verified } }
 
     /// What `other`, the same backup in another repository, lacks.

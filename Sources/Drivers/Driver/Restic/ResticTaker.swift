@@ -56,11 +56,12 @@ package struct ResticTaker: BackupTaker {
     }
 
     package func inventory() async throws(PortError) -> [TakenBackup] {
-        var (all, isWhole): ([ResticBackup], Bool) = try await listing(of: own)
+        let here: (backups: [ResticBackup], isWhole: Bool) = try await listing(of: own)
+        var (all, isWhole): ([ResticBackup], Bool) = here
         for copy in copies {
             let found: (backups: [ResticBackup], isWhole: Bool)? = try? await listing(
-                of: copy,
-                within: Self.copyListingLimit
+                ofCopy: copy,
+                matching: here.backups
             )
             all += found?.backups ?? []
             isWhole = isWhole && found?.isWhole == true
@@ -86,7 +87,9 @@ package struct ResticTaker: BackupTaker {
         (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(parts)", "\(bytes)")
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
         facts["origin"] = source.origin
-        guard let saved = try await backups(in: own).first(where: { $0.name == label }), saved.parts.count >= parts
+        let here: [ResticBackup] = try await backups(in: own)
+        facts["first_author"] = await firstAuthor(among: here) ?? author.id
+        guard let saved = here.first(where: { $0.name == label }), saved.parts.count >= parts
         else {
             throw PortError(.unavailable, "\(own) does not list every snapshot of \(label); check its storage")
         }
@@ -100,8 +103,8 @@ package struct ResticTaker: BackupTaker {
         var failures: [String] = []
         for copy in copies {
             do throws(PortError) {
-                let there: [ResticBackup] = try await listing(of: copy, within: Self.copyListingLimit).backups
                 let here: [ResticBackup] = try await backups(in: own)
+                let there: [ResticBackup] = try await listing(ofCopy: copy, matching: here).backups
                 try await transfer(here, from: own, to: copy, having: there)
                 try await transfer(there, from: copy, to: own, having: here)
                 context.print("\(copy) has every backup")
@@ -186,6 +189,31 @@ package struct ResticTaker: BackupTaker {
         }
         guard let id = missing(from: try await backups(in: target)).first else { return }
         throw PortError(.unavailable, "snapshot \(id.prefix(8)) has not arrived in \(target)")
+    }
+
+    /// A new repository continues the backups in its copies.
+    private func firstAuthor(among here: [ResticBackup]) async -> String? {
+        var first: String? = here.firstNonNil(\.firstAuthor)
+        for copy in copies where first == nil {
+            first = try? await listing(ofCopy: copy, matching: here).backups.firstNonNil(\.firstAuthor)
+        }
+        return first
+    }
+
+    /// Refuses a copy that another plan uses for a set of the same name: each would restore and expire the other's data.
+    private func listing(ofCopy copy: Restic, matching here: [ResticBackup]) async throws(PortError)
+        -> (backups: [ResticBackup], isWhole: Bool)
+    {
+        func authors(of backups: [ResticBackup]) -> Set<String> {
+            Set(backups.compactMap(\.firstAuthor) + backups.compactMap(\.author?.id))
+        }
+        let found: (backups: [ResticBackup], isWhole: Bool) = try await listing(of: copy, within: Self.copyListingLimit)
+        let (ours, theirs): (Set<String>, Set<String>) = (authors(of: here), authors(of: found.backups))
+        if ours.isEmpty || theirs.isEmpty || !ours.isDisjoint(with: theirs) { return found }
+        throw PortError(
+            .rejected,
+            "it has another host's or plan's backups; name a separate repository in backups.\(name).take.copies"
+        )
     }
 
     private func backups(in repository: Restic) async throws(PortError) -> [ResticBackup] {
