@@ -23,10 +23,12 @@ struct MySQLTests {
             try await sql("SET GLOBAL sql_select_limit = DEFAULT", on: host)
             try await sql("CREATE TABLE days (at timestamp, day date AS (date(at)) STORED)", on: host)
             try await sql("CREATE TABLE carts (id int) ENGINE = MEMORY", on: host)
+            try await sql("SET NAMES utf8mb4; CREATE TABLE moods (icon enum('😎')) CHARSET utf8mb4", on: host)
             let columns = (1...70).map { "c\($0) varchar(40)" }.joined(separator: ", ")
             try await sql("SET innodb_strict_mode = OFF; CREATE TABLE wide (\(columns)) CHARSET utf8mb4", on: host)
             try await host.succeed("take --init")
             let summary: String = try #require(try await host.succeed("test")["summary"])
+            #expect(summary.contains("shop.moods.icon"))
             for name in ["prices.net", "days.day", "carts"] { #expect(summary.contains("such as shop.\(name)")) }
             try await sql("UPDATE kept SET value = 'bad'; CREATE USER late@localhost", on: host)
             await host.fail("restore --copy a", with: "lacks the account late@localhost")

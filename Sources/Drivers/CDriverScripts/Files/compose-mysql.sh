@@ -42,6 +42,8 @@ $(obstacle 'it has files outside its data directory' \
         "CONCAT_WS('', @@innodb_data_home_dir, @@innodb_log_group_home_dir, @@innodb_undo_directory) NOT RLIKE '^([.]/)*\$'")
 $(obstacle 'a dump would round its FLOAT columns' \
         "EXISTS (SELECT 1 FROM information_schema.columns WHERE $own AND data_type = 'float' AND numeric_scale IS NULL)")
+$(obstacle 'a dump may lose ENUM, SET or default values with emoji' "EXISTS (SELECT 1 FROM information_schema.columns WHERE $own
+        AND character_set_name IN ('utf8mb4', 'utf16', 'utf16le', 'utf32') AND CONCAT_WS('', column_type, column_default) LIKE '%?%')")
 $(obstacle 'a generated column depends on the time zone' "EXISTS (SELECT 1 FROM information_schema.columns
         LEFT JOIN (SELECT DISTINCT table_schema, table_name, column_name AS source FROM information_schema.columns
             WHERE data_type = 'timestamp') t USING (table_schema, table_name) WHERE $own AND generation_expression <> ''

@@ -241,10 +241,14 @@ inexact_data() {
     # The copy substitutes InnoDB for an engine whose plugin it lacks.
     if [ "$(state 2>&1)" = $'=\tup' ]; then sql production "$omitted"; else sql copy "$omitted"; fi
     # The server prints a FLOAT without a declared scale with six significant digits, but stores about seven.
+    # In a table's definition, it prints "?" for a character that utf8mb3 lacks.
     sql copy "SELECT '=', CONCAT('MEMORY tables, such as ', $table, ', can lose their rows in a restore; InnoDB keeps them')
             FROM information_schema.tables WHERE $scope AND engine = 'MEMORY' ORDER BY 2 LIMIT 1;
         SELECT '=', CONCAT('dumps round FLOAT columns, such as ', $table, '.', column_name, ', to six digits; DOUBLE is exact')
             FROM information_schema.columns WHERE $scope AND data_type = 'float' AND numeric_scale IS NULL ORDER BY 2 LIMIT 1;
+        SELECT '=', CONCAT('dumps lose ENUM, SET and default values with emoji, and ', $table, '.', column_name, ' may have some')
+            FROM information_schema.columns WHERE $scope
+                AND character_set_name IN ('utf8mb4', 'utf16', 'utf16le', 'utf32') AND CONCAT_WS('', column_type, column_default) LIKE '%?%' ORDER BY 2 LIMIT 1;
         SELECT '=', CONCAT('generated columns that depend on the time zone, such as ', $table, '.', column_name, ', are recomputed in UTC')
             FROM information_schema.columns LEFT JOIN (SELECT DISTINCT table_schema, table_name, column_name AS source
                 FROM information_schema.columns WHERE data_type = 'timestamp') t USING (table_schema, table_name)
