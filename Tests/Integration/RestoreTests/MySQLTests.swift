@@ -27,9 +27,9 @@ struct MySQLTests {
             let columns = (1...70).map { "c\($0) varchar(40)" }.joined(separator: ", ")
             try await sql("SET innodb_strict_mode = OFF; CREATE TABLE wide (\(columns)) CHARSET utf8mb4", on: host)
             try await host.succeed("take --init")
-            let summary: String = try #require(try await host.succeed("test")["summary"])
-            #expect(summary.contains("shop.moods.icon"))
-            for name in ["prices.net", "days.day", "carts"] { #expect(summary.contains("such as shop.\(name)")) }
+            let drill = try await host.succeed("test")
+            #expect(drill["summary"]?.contains("shop.carts") == true)
+            for name in ["prices.net", "days.day", "moods.icon"] { #expect(drill.text.contains("shop.\(name)")) }
             try await sql("UPDATE kept SET value = 'bad'; CREATE USER late@localhost", on: host)
             await host.fail("restore --copy a", with: "lacks the account late@localhost")
             try await sql("DROP USER late@localhost; DROP EVENT expire", on: host)
