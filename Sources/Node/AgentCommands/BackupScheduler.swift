@@ -6,6 +6,7 @@ import Driver
 import Host
 import Logging
 import Ports
+import Synchronization
 
 /// Starts the backups that are due on this host (safety contract, 3.16). Each runs in a process of its own, and none of
 /// their failures ends the agent, which holds the leases.
@@ -98,9 +99,18 @@ package struct ScheduledBackup: Sendable {
         // Like a step, it uses the last good configuration.
         let tool = BackupTool(Command(command, environment: ["HOLDFAST_EXECUTION": "schedule"]), named: "backup take")
         let prefix: String = "\(StepContext.outputMark) summary="
-        return try await tool.reduce(into: String?.none) { summary, line in
-            if line.hasPrefix(prefix) { summary = String(line.trimmingPrefix(prefix)) }
-            return line.hasPrefix(StepContext.outputMark)
+        // A tool's lines are shortened, which would cut off the remedy at the end of the command's own error.
+        let reported: Mutex<String?> = Mutex(nil)
+        do throws(PortError) {
+            return try await tool.reduce(into: String?.none) { summary, line in
+                if line.hasPrefix(prefix) { summary = String(line.trimmingPrefix(prefix)) }
+                if line.hasPrefix("error: ") {
+                    reported.withLock { $0 = String(line.asShown.trimmingPrefix("error: ")) }
+                }
+                return line.hasPrefix(StepContext.outputMark)
+            }
+        } catch {
+            throw PortError(error.code, reported.withLock { $0 } ?? error.message)
         }
     }
 }

@@ -35,6 +35,7 @@ def run(laptop):
     a_command_for_a_dropped_cluster_is_reported(laptop)
     install(laptop)
     pages_once(laptop, pager)
+    a_new_host_is_told_how_to_take_over(laptop)
     a_failing_check_pages(laptop, pager)
     recovery_stops_the_drill(laptop, server)
 
@@ -109,6 +110,12 @@ def pages_once(laptop, pager):
     expect([page.title for page in pager.pages] == ["shop: backup main failed"], "one page arrives, at the second attempt")
     laptop.do("touch works")
     wait_for("the end of the page", lambda: laptop.type(TICK).code == DONE and not pager.unresolved, pause=1)
+
+
+def a_new_host_is_told_how_to_take_over(laptop):
+    laptop.do("find .holdfast -path '*/main.records/take.json' -delete")
+    refusal = laptop.type(TICK).must_be(FAILED, "another host's")
+    laptop.do(refusal.error.split("here, run ")[1].splitlines()[0])
 
 
 def a_failing_check_pages(laptop, pager):
