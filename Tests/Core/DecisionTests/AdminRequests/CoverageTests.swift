@@ -50,7 +50,8 @@ import Testing
 
     @Test(arguments: [false, true]) func coldStandbyNeedsABackup(hasBackup: Bool) throws {
         let web = "web: {uses: http, with: {url: 'http://a/'}, critical: true, from: [local, vantage]}"
-        let move = "move: {failover: true, runbook: [{id: r, uses: backup.restore, with: {backup: main}}]}"
+        let move =
+            "move: {failover: true, runbook: [{id: r, uses: backup.restore, with: {backup: main, region: '{{target}}'}}]}"
         let plan = PlanSections(checks: [PlanSections.backups, web], scenarios: [move], hasStandby: true)
         let cluster = try plan.running(hooks: Self.hooks)
         cluster.backups.bad = hasBackup ? [] : ["a", "b"]
