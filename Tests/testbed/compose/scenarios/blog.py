@@ -3,7 +3,7 @@
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
 from testbed.compose.servers import Servers
-from testbed.support.answer import expect
+from testbed.support.answer import FAILED, expect
 
 SECONDS = 120
 
@@ -19,6 +19,11 @@ def run(servers: Servers) -> None:
     blog.shell("mv compose.yaml /srv")
     expect(plan.attempt("run", plan.file, "backup").code, "a backup fails without the Compose file, and must not block the restore")
     blog.shell("mv /srv/compose.yaml .")
+
+    wrapper = "/usr/local/bin/pg_dumpall"
+    blog.inside("db", f"echo \"psql -qc 'VACUUM FULL' blog; exec $(command -v pg_dumpall)\" >{wrapper}; chmod +x {wrapper}")
+    plan.attempt(*plan.take).must_be(FAILED, "rewritten or truncated during the dump")
+    blog.inside("db", f"rm {wrapper}")
 
     blog.write(3)
     blog.inside("web", "psql -c 'DELETE FROM posts WHERE number = 1'; rm /uploads/1.txt")

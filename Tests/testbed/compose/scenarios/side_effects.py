@@ -3,7 +3,7 @@
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
 from testbed.compose.servers import Servers
-from testbed.support.answer import DONE, FAILED, expect
+from testbed.support.answer import DONE, expect
 
 SECONDS = 150
 
@@ -41,11 +41,6 @@ def run(servers: Servers) -> None:
     expect(blog.read() == [1], "the database is still reachable")
     expect("eth0" in blog.shell("docker exec guest cat /proc/net/dev"), "the outside container keeps its network")
     blog.shell("docker rm --force guest")
-
-    wrapper = "/usr/local/bin/pg_dumpall"
-    blog.inside("db", f"echo \"psql -qc 'VACUUM FULL' blog; exec $(command -v pg_dumpall)\" >{wrapper}; chmod +x {wrapper}")
-    plan.attempt(*plan.take).must_be(FAILED, "rewritten or truncated during the dump")
-    blog.inside("db", f"rm {wrapper}")
 
     override = blog.file("compose.override.yaml")
     override.write_text("volumes: {uploads: {name: empty}}\n")
