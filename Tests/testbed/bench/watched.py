@@ -71,8 +71,9 @@ def add_agents(lab: Any, number: int) -> None:
     crowd.assigned = crowd.assignment(address)
     figures(crowd.report_to(address, number, 2 * fleet.PATIENCE))
     time.sleep(fleet.SETTLING)
+    # The fleet's plans check only their hosts, so Holdfast does not claim that they serve.
     lab.wait("all to be well again", fleet.PATIENCE, lambda: all(
-        one["briefing"]["service"] == "served" for one in lab.ask("status")["applications"]))
+        one["briefing"]["service"] == "served" or one["briefing"].get("isUnchecked") for one in lab.ask("status")["applications"]))
 
 
 def paint(lab: Any, console: Console) -> tuple[dict[str, Any], str]:
