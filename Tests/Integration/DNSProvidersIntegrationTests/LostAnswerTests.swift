@@ -108,7 +108,7 @@ import Testing
         #expect(try real.dig("www.example.com", "A") == ["198.51.100.7"])
         // Sent once more, blindly, it would be refused and change nothing.
         let again = await failure { () async throws(PortError) in try await provider.replace([change]) }
-        #expect(again?.code == .conditionFailed)
+        #expect(again?.code == .conditionFailed, "\(again?.message ?? "")")
     }
 
     @Test func updateCancelledInFlightHasAnUnknownOutcome() async throws {

@@ -75,7 +75,8 @@ import Testing
         await site.expectRefusal("the copy to repo2 failed") { try await take(backups) }
         #expect(try await types(in: backups) == "FIF")
         let time = try await site.order()
-        try site.shell("mv lost repo2")
+        // A WAL push that was in flight during the first move may have created the directory again.
+        try site.shell("[ ! -e repo2 ] || { cp -a repo2/. lost && rm -r repo2; }; mv -T lost repo2")
         try await take(backups)
         #expect(try await types(in: backups) == "FIF")
         for source in [backups, try region(2, within: nil)] {
