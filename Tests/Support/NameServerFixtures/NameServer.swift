@@ -19,6 +19,9 @@ final class NameServer: Sendable {
 
     static let zone = "example.com"
     static let secret = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE="
+    /// How long a TCP client may wait before it sends. Other tests can block this process for longer than the defaults,
+    /// of which PowerDNS's 5 seconds are the shortest.
+    static let idleSeconds = 60
 
     let kind: Kind
     let port: Int
@@ -139,6 +142,7 @@ extension NameServer {
         options {
             directory "\(directory.path)"; pid-file none; session-keyfile none;
             listen-on port \(port) { 127.0.0.1; }; listen-on-v6 { none; };
+            tcp-initial-timeout \(idleSeconds * 10);
             recursion no; notify no; dnssec-validation no; allow-transfer { any; };
         };
         key "writer" { algorithm \(algorithm); secret "\(secret)"; };
@@ -154,6 +158,7 @@ extension NameServer {
           rundir: \(directory.path)
           udp-workers: 1
           tcp-workers: 1
+          tcp-idle-timeout: \(idleSeconds)
           background-workers: 1
         log:
           - target: stderr

@@ -16,6 +16,7 @@ enum PowerDNS {
             local-address=127.0.0.1
             local-port=\(port)
             socket-dir=\(directory.path)
+            tcp-idle-timeout=\(NameServer.idleSeconds)
             dnsupdate=yes
             cache-ttl=0
             query-cache-ttl=0
