@@ -35,6 +35,7 @@ private struct GuardedEngine: StandaloneEngine {
     let isGuardedOnThisHost: Bool? = false
 
     func ownership(of group: DNSGroup) async -> DNSOwnership { .guarded(evidence: "evidence") }
+    func scheduleStatus(in region: RegionID) async -> ScheduleStatus { ScheduleStatus(backups: [], lastRun: nil) }
     func isFound(within limit: Duration) async -> Bool { true }
     func ask(_ body: [UInt8], timeLimit: Duration) async throws(PortError) -> [UInt8] { [] }
     func run() async throws {}

@@ -16,6 +16,8 @@ struct SystemdTimer {
         self.host = host
     }
 
+    var isInstalled: Bool { TextFile.exists(file("timer")) }
+
     func install(variables: [String: String]) async throws(CommandFailure) {
         var start: [String] = [
             "/usr/bin/env", "--chdir", paths.directory, "PATH=\(variables["PATH"] ?? "/usr/sbin:/usr/bin")",
@@ -47,7 +49,7 @@ struct SystemdTimer {
     func remove() async throws(CommandFailure) -> Bool {
         guard TextFile.exists(file("service")) else { return false }
         try requireOwnUnits()
-        if TextFile.exists(file("timer")) { try await run("systemctl", "disable", "--now", "\(name).timer") }
+        if isInstalled { try await run("systemctl", "disable", "--now", "\(name).timer") }
         try await run("systemctl", "stop", "\(name).service")
         // Otherwise a failed run stays in `systemctl --failed`. This fails if systemd has already unloaded the unit.
         try? await run("systemctl", "reset-failed", "\(name).service")

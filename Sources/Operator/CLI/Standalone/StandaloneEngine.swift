@@ -37,6 +37,9 @@ package protocol StandaloneEngine: OperatorLink {
 
     func ownership(of group: DNSGroup) async -> DNSOwnership
 
+    /// The state of that region's scheduled backups, once the agents are connected.
+    func scheduleStatus(in region: RegionID) async -> ScheduleStatus
+
     /// Whether a cluster's agent fences the application on this host; `nil` if this user may not know.
     var isGuardedOnThisHost: Bool? { get }
 }

@@ -8,6 +8,7 @@ struct StandaloneReadiness: Sendable {
     let session: StandaloneSession
     let ownership: Ownership
     private let plan: Plan
+    private let active: RegionID
 
     /// Returns once every check has a result. They keep running until the session ends.
     init(_ session: StandaloneSession) async throws(CommandFailure) {
@@ -17,7 +18,7 @@ struct StandaloneReadiness: Sendable {
             in: state.plan.regions.map(\.id),
             probeTimeout: .seconds(60)
         )
-        (self.session, plan) = (session, state.plan)
+        (self.session, plan, active) = (session, state.plan, state.active)
         ownership = await Ownership(state, session.engine)
     }
 
@@ -42,9 +43,23 @@ struct StandaloneReadiness: Sendable {
         }
         let isUnmeasured: Bool = view.obstacles.contains { $0.code == .rpoUnmeasured }
         let warnings: [Finding] = session.lintWarnings.filter { $0.code != .lossNotMeasured || !isUnmeasured }
+        let scheduleWarnings: [String] = await scheduleWarning().map { [$0] } ?? []
         view.notes =
-            (view.notes ?? []) + ownership.dnsWarnings
+            scheduleWarnings + (view.notes ?? []) + ownership.dnsWarnings
             + warnings.map { $0.path == .root ? $0.message : "\($0.path): \($0.message)" }
         return view
+    }
+
+    /// It is no obstacle: a recovery works until the RPO is exceeded, and the timer may run on another host.
+    private func scheduleWarning() async -> String? {
+        let status: ScheduleStatus = await session.engine.scheduleStatus(in: active)
+        guard let warning = status.warning(at: session.environment.now), let host = session.environment.host else {
+            return nil
+        }
+        let timer: SystemdTimer = SystemdTimer(of: plan.application, session.paths, on: host)
+        let install: String = session.command("schedule", "install", session.file)
+        return timer.isInstalled
+            ? "\(warning); its timer should start it every minute: systemctl status \(timer.name).timer"
+            : "\(warning); if this host serves production, run: \(install)"
     }
 }

@@ -1,4 +1,7 @@
+import AgentState
+import Client
 import Domain
+import Ports
 
 /// What the schedule remembers between its runs.
 struct ScheduleRecord: Equatable, Codable, Sendable {
@@ -24,6 +27,8 @@ struct ScheduleRecord: Equatable, Codable, Sendable {
         let notification: Domain.Notification
     }
 
+    /// When the schedule last looked for work.
+    var lastRun: Timestamp?
     var backups: [BackupName: Backup] = [:]
     /// The last run of each check, unless a backup was taken since.
     var checks: [CheckID: Check] = [:]
@@ -31,6 +36,15 @@ struct ScheduleRecord: Equatable, Codable, Sendable {
     var problems: Set<String> = []
     /// The oldest first.
     var undelivered: [Delivery] = []
+
+    /// An unreadable record counts as empty: at worst, a page is repeated.
+    static func read(_ paths: StandalonePaths) -> ScheduleRecord {
+        (try? SealedFile.read(ScheduleRecord.self, from: file(paths))) ?? ScheduleRecord()
+    }
+
+    func write(_ paths: StandalonePaths) throws(PortError) { try SealedFile.write(self, to: Self.file(paths)) }
+
+    private static func file(_ paths: StandalonePaths) -> String { "\(paths.schedule)/record.json" }
 
     /// A page replaces what still waits about the same subject, which bounds the queue.
     mutating func queue(_ notification: Domain.Notification, for channels: [Domain.Channel]) {

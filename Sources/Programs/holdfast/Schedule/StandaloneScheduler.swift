@@ -1,6 +1,5 @@
 import AgentCommands
 import AgentFile
-import AgentState
 import Client
 import ConfigurationFile
 import Domain
@@ -23,7 +22,6 @@ actor StandaloneScheduler {
     private let paths: StandalonePaths
     private let program: String
     private let environment: CommandEnvironment
-    private let recordFile: String
     private var plan: Plan
     private var record: ScheduleRecord
     private var saved: ScheduleRecord
@@ -35,14 +33,11 @@ actor StandaloneScheduler {
     private var taken: Set<BackupName> = []
 
     init(of plan: Plan, _ paths: StandalonePaths, program: String, in environment: CommandEnvironment) {
-        let file: String = "\(paths.schedule)/record.json"
-        // Without the record, a page is repeated at worst.
-        let stored: ScheduleRecord = (try? SealedFile.read(ScheduleRecord.self, from: file)) ?? ScheduleRecord()
+        let stored: ScheduleRecord = ScheduleRecord.read(paths)
         self.plan = plan
         self.paths = paths
         self.program = program
         self.environment = environment
-        recordFile = file
         record = stored
         saved = stored
     }
@@ -74,6 +69,7 @@ actor StandaloneScheduler {
     /// Raises and resolves pages, and returns the jobs to start.
     private func review(_ read: Agenda.Read) async -> Jobs {
         hasJobEnded = false
+        record.lastRun = environment.now
         let wasDrilling: Bool = running.contains(Self.drillJob)
         let agenda: Agenda
         let all: Jobs
@@ -112,7 +108,7 @@ actor StandaloneScheduler {
         do throws(PortError) {
             let capabilities: AgentCapabilities = try CommandsFile(paths, of: plan).capabilities(in: region)
             return Jobs(
-                backups: capabilities.scheduledBackups.filter { $0.schedule.definition.every != nil },
+                backups: capabilities.periodicBackups,
                 checks: plan.checks.compactMap { ScheduledCheck($0, of: plan, in: region, runner: capabilities.checks) }
             )
         } catch { throw CommandFailure(.failed, error.message) }
@@ -294,7 +290,7 @@ actor StandaloneScheduler {
     private func save() {
         guard record != saved else { return }
         do throws(PortError) {
-            try SealedFile.write(record, to: recordFile)
+            try record.write(paths)
             saved = record
         } catch { environment.warn(error.message) }
     }
@@ -308,6 +304,11 @@ actor StandaloneScheduler {
     private static let rest: Duration = .seconds(60)
     /// Keeps the record small enough to be rewritten on a full disk.
     private static let maxReasonLength: Int = 1000
+}
+
+extension AgentCapabilities {
+    /// The backups that have `take.every`.
+    var periodicBackups: [ScheduledBackup] { scheduledBackups.filter { $0.schedule.definition.every != nil } }
 }
 
 extension BackupName {

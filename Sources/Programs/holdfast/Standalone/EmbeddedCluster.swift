@@ -1,3 +1,4 @@
+import AgentCommands
 import AgentState
 import CLI
 import Client
@@ -27,6 +28,7 @@ actor EmbeddedCluster: StandaloneEngine {
     private let controller: Controller
     private let logger: Logger
     private var agents: [EmbeddedAgent] = []
+    private var scheduledBackups: [RegionID: [BackupName]] = [:]
     private let starting: WorkQueue<EmbeddedAgent> = WorkQueue()
 
     /// Keeps the journal's lock, or its copy, until ``run()`` returns.
@@ -125,9 +127,11 @@ actor EmbeddedCluster: StandaloneEngine {
         let file = try CommandsFile(paths, of: plan)
         for region in plan.regions.map(\.id) {
             try copy?.copyBackupRecords(of: region)
+            let capabilities: AgentCapabilities = try file.capabilities(in: region)
+            scheduledBackups[region] = capabilities.periodicBackups.map(\.schedule.name)
             agents.append(
                 try await EmbeddedAgent(
-                    try file.capabilities(in: region),
+                    capabilities,
                     in: paths.agent(of: region),
                     link: gateway.connect(region),
                     logger: logger
@@ -149,6 +153,10 @@ actor EmbeddedCluster: StandaloneEngine {
             if copy != nil, await !agent.hasProbedDatabases { isComplete = false }
         }
         return isComplete
+    }
+
+    func scheduleStatus(in region: RegionID) -> ScheduleStatus {
+        ScheduleStatus(backups: scheduledBackups[region] ?? [], lastRun: ScheduleRecord.read(paths).lastRun)
     }
 
     nonisolated var isGuardedOnThisHost: Bool? {

@@ -11,6 +11,7 @@ from testbed.support.answer import DONE, FAILED, REFUSED, USAGE, expect
 from testbed.support.claims import wait_for
 
 SECONDS = 120
+READY = "holdfast ready shop.yaml"
 TICK = "holdfast schedule run shop.yaml"
 UNIT = "/etc/systemd/system/holdfast-schedule-shop"
 
@@ -61,7 +62,9 @@ def set_up(laptop):
     expect(laptop.file("shop.password").stat().st_mode & 0o077 == 0, "the password is private")
     # The default is in /var/tmp, which other tests share.
     edit(laptop, "shop.commands.yaml", "restore: {", "restore: {scratch: /var/lib/postgresql, ")
+    laptop.type(READY).must_be(DONE, "(main) are not being taken", "not run on this host yet", "holdfast schedule install shop.yaml")
     laptop.type(TICK).must_be(DONE, "shop-1 passed")
+    expect("not being taken" not in laptop.do(READY), "ready has seen the schedule run")
     idle = laptop.type(TICK).must_be(DONE)
     expect(idle.text + idle.error == "", "it is silent when nothing is due")
 
@@ -77,7 +80,7 @@ def outdated_retention_deletes_nothing(laptop):
 
 def a_command_for_a_dropped_cluster_is_reported(laptop):
     edit(laptop, "shop.commands.yaml", '"main", "start"', '"old", "start"')
-    answer = laptop.type("holdfast ready shop.yaml")
+    answer = laptop.type(READY)
     expect(answer.code != DONE and "/etc/postgresql/15/old/" in answer.text, f"ready names the missing cluster: {answer.text}")
     edit(laptop, "shop.commands.yaml", '"old", "start"', '"main", "start"')
 
@@ -100,6 +103,8 @@ def install(laptop):
     laptop.write(f"{laptop.directory}/bin/systemctl", f'#!/bin/sh\necho "$@" >> {laptop.home}/calls\n', 0o755)
     laptop.do("mkdir -p /run/systemd/system && holdfast schedule install shop.yaml")
     expect("enable --now holdfast-schedule-shop.timer" in laptop.lines("calls"), "the timer is enabled")
+    laptop.do("rm .holdfast/shop/schedule/record.json")
+    laptop.type(READY).must_be(DONE, "not run on this host yet", "systemctl status holdfast-schedule-shop.timer")
     laptop.do(f"systemd-analyze verify {UNIT}.service {UNIT}.timer && cp shop.yaml staging.yaml")
     laptop.type("holdfast schedule remove staging.yaml").must_be(REFUSED, "another plan")
     laptop.do(f"holdfast schedule remove shop.yaml && test ! -e {UNIT}.timer && rm -r /run/systemd")
