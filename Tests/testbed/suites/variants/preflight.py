@@ -97,7 +97,7 @@ class Preflight:
         # A problem that blocks only planned moves is a note.
         obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
         # A refused move says only that the target is not healthy. A note begins with the root cause, and its evidence follows.
-        faults = [note for note in view["notes"] if re.match(rf"[^:;]*\b{view.get('target')}\b[^:;]*; ", note)]
+        faults = [note for note in view["notes"] if re.match(rf"[^:;]*\b{view.get('target')}\b[^;]*; ", note)]
         for text in obstacles + faults:
             if named := self.named_in(text):
                 self.cluster.holdfast("ready")
