@@ -62,7 +62,7 @@ def set_up(laptop):
     expect(laptop.file("shop.password").stat().st_mode & 0o077 == 0, "the password is private")
     # The default is in /var/tmp, which other tests share.
     edit(laptop, "shop.commands.yaml", "restore: {", "restore: {scratch: /var/lib/postgresql, ")
-    laptop.type(READY).must_be(DONE, "(main) are not being taken", "not run on this host yet", "holdfast schedule install shop.yaml")
+    laptop.type(READY).must_be(DONE, "(files, main) are not being taken", "not run on this host yet", "holdfast schedule install shop.yaml")
     laptop.type(TICK).must_be(DONE, "shop-1 passed")
     expect("not being taken" not in laptop.do(READY), "ready has seen the schedule run")
     idle = laptop.type(TICK).must_be(DONE)
