@@ -1,5 +1,6 @@
 """Fast-booting hosts: each has its own files, processes and packet filter, and a script in place of systemd."""
 
+import errno
 import os
 import shlex
 import shutil
@@ -128,8 +129,17 @@ class NamespaceHost(SiteHost):
     def fill(self, place: str, leaving: float = 0) -> None:
         """Fills the disk with an unrelated log file, leaving that fraction free."""
         with self.file(f"{place}/other.log").open("ab") as log:
-            usage = shutil.disk_usage(self.file(place))
-            os.posix_fallocate(log.fileno(), log.tell(), int(usage.free - usage.total * leaving))
+            while True:
+                usage = shutil.disk_usage(self.file(place))
+                if (size := int(usage.free - usage.total * leaving)) <= 0:
+                    return
+                try:
+                    os.posix_fallocate(log.fileno(), log.tell(), size)
+                    return
+                except OSError as error:
+                    # A running program may have used some of the space since it was measured.
+                    if error.errno != errno.ENOSPC:
+                        raise
 
     # Programs
 
