@@ -36,12 +36,12 @@ final class Inbox<Event: Sendable>: Sendable {
     func push(
         _ event: Event,
         from source: ConnectionID,
-        isReport: Bool = false,
+        as kind: InboxEventKind = .other,
         for resuming: any ReadResuming
     ) -> Bool {
         let (mayReadOn, isFirst) = state.withLock { state in
             guard !state.isFinished else { return (false, false) }
-            state.queue.append(event, from: source, isReport: isReport)
+            state.queue.append(event, from: source, as: kind)
             let isFull = state.queue.isFull(for: source)
             if isFull { state.waiting[ObjectIdentifier(resuming)] = resuming }
             return (!isFull, state.gathering.insert(ObjectIdentifier(resuming)).inserted)
@@ -131,6 +131,16 @@ protocol ReadResuming: AnyObject, Sendable {
     func resumeReading()
 }
 
+/// How an event counts towards the limits of its source.
+enum InboxEventKind: Equatable {
+    /// It replaces a pending one of the same source.
+    case report
+    /// Hundreds arrive together when many applications move, and must not hold up the reports behind them. So they are
+    /// limited by size, not by number.
+    case hookStatus(bytes: Int)
+    case other
+}
+
 /// The queue between connections and their single reader. A newer report replaces an older one of the same source.
 struct InboxQueue<Event> {
     private struct Slot {
@@ -146,6 +156,7 @@ struct InboxQueue<Event> {
     private var newestReports: [ConnectionID: Int] = [:]
     private var counts: [ConnectionID: Int] = [:]
     private var offeredBytes: [ConnectionID: Int] = [:]
+    private var statusBytes: [ConnectionID: Int] = [:]
     private(set) var count = 0
 
     init(capacity: Int, capacityPerSource: Int) {
@@ -157,16 +168,19 @@ struct InboxQueue<Event> {
 
     func isFull(for source: ConnectionID) -> Bool {
         count >= capacity || counts[source, default: 0] >= capacityPerSource
+            || statusBytes[source, default: 0] >= Self.maxStatusBytes
     }
 
-    /// Adds an event even to a full queue: the source was paused, and has few events left. A report replaces a pending
-    /// one of the same source.
-    mutating func append(_ event: Event, from source: ConnectionID, isReport: Bool) {
-        if isReport { forgetOlderReport(of: source) }
+    /// Adds an event even to a full queue: the source was paused, and has few events left.
+    mutating func append(_ event: Event, from source: ConnectionID, as kind: InboxEventKind) {
+        if kind == .report { forgetOlderReport(of: source) }
         slots.append(Slot(source: source, event: event))
         count += 1
-        counts[source, default: 0] += 1
-        if isReport { newestReports[source] = slots.count - 1 }
+        switch kind {
+        case .hookStatus(let bytes): statusBytes[source, default: 0] += max(bytes, Self.minStatusBytes)
+        case .report, .other: counts[source, default: 0] += 1
+        }
+        if kind == .report { newestReports[source] = slots.count - 1 }
         if slots.count > 2 * count + Self.slack { compact() }
     }
 
@@ -185,6 +199,7 @@ struct InboxQueue<Event> {
         newestReports.removeAll(keepingCapacity: true)
         counts.removeAll(keepingCapacity: true)
         offeredBytes = [:]
+        statusBytes = [:]
         count = 0
         return events
     }
@@ -209,5 +224,9 @@ struct InboxQueue<Event> {
 
     /// Per source: the whole streamed output of several hooks.
     private static var maxOfferedBytes: Int { 1 << 20 }
+    /// Per source: the largest status for each of an agent's 256 applications.
+    private static var maxStatusBytes: Int { 16 << 20 }
+    /// A smaller status counts as this much, so that one source cannot fill the whole queue.
+    private static var minStatusBytes: Int { 8 << 10 }
     private static var slack: Int { 64 }
 }

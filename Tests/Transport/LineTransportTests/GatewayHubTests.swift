@@ -52,6 +52,25 @@ struct GatewayHubTests {
         #expect(taken == [true, true, false, true, false, true])
     }
 
+    @Test(arguments: [0, HookValues.maxOutputBytes])
+    func hookResultsOfAMassFailoverDoNotStopReports(outputBytes: Int) async throws {
+        try hub.enter(peer(1))
+        let status = HookStatus(
+            key: HookKey(execution: "e", step: "s", attempt: 1),
+            state: .succeeded(outputs: ["text": String(repeating: "x", count: outputBytes)])
+        )
+        func pausesReading() -> Bool {
+            guard case .delivered(true, _) = hub.deliver(.hookStatus(status), from: peer(1), at: .boot) else {
+                return true
+            }
+            return false
+        }
+        let queued = try #require((1...5000).first { _ in pausesReading() }, "the queue is unbounded")
+        #expect(queued > 256 && (queued - 1) * outputBytes < 16 << 20)
+        #expect(await hub.nextEvents()?.count == 1 + queued)
+        #expect(!pausesReading())
+    }
+
     @Test func readerGetsPendingEventsAndThenTheEnd() async throws {
         try hub.enter(peer(1))
         hub.inbox.finish()

@@ -22,7 +22,7 @@ struct InboxQueueTests {
             let event = Event(source: source, number: number, isReport: Int.random(in: 0..<10, using: &random) < 9)
             if event.isReport { model.removeAll { $0.isReport && $0.source == source } }
             model.append(event)
-            queue.append(event, from: source, isReport: event.isReport)
+            queue.append(event, from: source, as: event.isReport ? .report : .other)
             #expect(queue.count == model.count)
             guard Int.random(in: 0..<200, using: &random) == 0 else { continue }
             #expect(queue.takeAll() == model)
@@ -33,9 +33,9 @@ struct InboxQueueTests {
 
     @Test func floodingSourceReachesItsLimitBeforeTheOthers() {
         var queue = InboxQueue<Int>(capacity: 5, capacityPerSource: 3)
-        for number in 0..<3 { queue.append(number, from: 1, isReport: false) }
+        for number in 0..<3 { queue.append(number, from: 1, as: .other) }
         #expect(queue.isFull(for: 1) && !queue.isFull(for: 2))
-        for number in 0..<2 { queue.append(number, from: 2, isReport: false) }
+        for number in 0..<2 { queue.append(number, from: 2, as: .other) }
         #expect(queue.isFull(for: 3))
         _ = queue.takeAll()
         #expect(!queue.isFull(for: 1))

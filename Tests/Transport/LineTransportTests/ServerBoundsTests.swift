@@ -154,11 +154,11 @@ struct ServerBoundsTests {
         try await TestServer.run(in: cluster, hasReader: false) { test in
             let flooding = try await test.connect(cluster.issue(.agent))
             let text = String(repeating: "x", count: 2000)
-            let count = 1200
+            let count = 3200
             flooding.send(Line.hello)
-            for number in 0..<20 { flooding.send(Line.status(printing: "\(number) \(text)")) }
+            for number in 0..<2000 { flooding.send(Line.status(printing: "\(number) \(text)")) }
             try await flooding.roundTrip(1)
-            for number in 20..<count { flooding.send(Line.status(printing: "\(number) \(text)")) }
+            for number in 2000..<count { flooding.send(Line.status(printing: "\(number) \(text)")) }
             let other = try await test.connect(cluster.issue(.agent(region: "us-west-2", id: "west-1")))
             other.send(Line.hello)
             other.send(Line.report(1))
@@ -167,7 +167,7 @@ struct ServerBoundsTests {
             #expect(!flooding.isWritable)
             try await test.read { _ in true }
             #expect(test.reports == [1])
-            #expect((20...64).contains(test.outputs.count))
+            #expect((2000...2048).contains(test.outputs.count))
             try await test.read { _ in test.outputs.count == count }
             #expect(test.outputs == (0..<count).map { "\($0)" })
         }

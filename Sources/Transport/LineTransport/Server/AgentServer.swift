@@ -124,8 +124,8 @@ package final class AgentServer: AgentGateway {
         package var maxUnsentBytes = 8 << 20
         /// Events that may wait for the reader, in total.
         package var maxWaitingEvents = 65_536
-        /// Events of one connection that may wait for the reader, not counting hooks' output. Beyond that, its
-        /// reports are not read either.
+        /// Events of one connection that may wait for the reader, not counting hooks' output and statuses. Beyond
+        /// that, its reports are not read either.
         package var maxWaitingEventsPerPeer = 64
 
         package init(cluster: String, host: String, port: Int = NetworkAddress.defaultPort) {

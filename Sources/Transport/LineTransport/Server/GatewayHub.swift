@@ -102,10 +102,14 @@ extension GatewayHub {
 
     func deliver(_ message: AgentMessage, from peer: AgentPeer, at time: Instant) -> Delivery {
         let event: Queued = .event(peer.received(message, at: time))
-        if case .hookOutput(let output) = message { return offer(event, bytes: output.text.utf8.count, from: peer) }
-        guard case .report(let report) = message else { return deliver(event, nil, from: peer) }
-        let arrival = ReportArrival(agent: peer.agent, process: report.process, number: report.number, at: time)
-        return deliver(event, arrival, from: peer)
+        switch message {
+        case .hookOutput(let output): return offer(event, bytes: output.text.utf8.count, from: peer)
+        case .hookStatus(let status): return deliver(event, as: .hookStatus(bytes: status.textBytes), from: peer)
+        case .hello, .bye: return deliver(event, as: .other, from: peer)
+        case .report(let report):
+            let arrival = ReportArrival(agent: peer.agent, process: report.process, number: report.number, at: time)
+            return deliver(event, arrival, from: peer)
+        }
     }
 
     func deliver(_ report: EncodedReport, from peer: AgentPeer, at time: Instant) -> Delivery {
@@ -113,16 +117,21 @@ extension GatewayHub {
         return deliver(.report(report, from: peer, at: time), arrival, from: peer)
     }
 
-    private func deliver(_ event: Queued, _ report: ReportArrival?, from peer: AgentPeer) -> Delivery {
+    private func deliver(_ event: Queued, _ report: ReportArrival, from peer: AgentPeer) -> Delivery {
         state.withLock { state in
             guard state.agents.isCurrent(peer) else { return .replaced }
-            var answer: ReportAck?
-            if let report {
-                do throws(Refusal) { try state.agents.accept(report) } catch { return .refused(error) }
-                answer = state.responder?(report)
-            }
-            let mayReadOn: Bool = inbox.push(event, from: peer.connection, isReport: report != nil, for: peer.loop)
+            do throws(Refusal) { try state.agents.accept(report) } catch { return .refused(error) }
+            let answer: ReportAck? = state.responder?(report)
+            let mayReadOn: Bool = inbox.push(event, from: peer.connection, as: .report, for: peer.loop)
             return .delivered(mayReadOn: mayReadOn, answer: answer)
+        }
+    }
+
+    private func deliver(_ event: Queued, as kind: InboxEventKind, from peer: AgentPeer) -> Delivery {
+        state.withLock { state in
+            guard state.agents.isCurrent(peer) else { return .replaced }
+            let mayReadOn: Bool = inbox.push(event, from: peer.connection, as: kind, for: peer.loop)
+            return .delivered(mayReadOn: mayReadOn, answer: nil)
         }
     }
 
@@ -141,6 +150,15 @@ extension GatewayHub {
 
     private func push(_ event: GatewayEvent, from peer: AgentPeer) {
         push(event, from: peer.connection, on: peer.loop)
+    }
+}
+
+extension HookStatus {
+    /// The size of its printed lines and outputs. Its other fields are short.
+    fileprivate var textBytes: Int {
+        let lines: Int = printed.reduce(0) { $0 + $1.utf8.count }
+        guard case .succeeded(let outputs) = state else { return lines }
+        return outputs.reduce(lines) { $0 + $1.key.utf8.count + $1.value.utf8.count }
     }
 }
 
