@@ -47,7 +47,7 @@ package actor Controller {
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     let asked = WorkQueue<OperatorRequest>()
     let views = WorkQueue<ViewRequest>()
-    private let renewer = LeaseRenewer()
+    nonisolated let renewer = LeaseRenewer()
     private(set) var meter = LoadMeter()
     private var renewedAt: Instant = .boot
     /// How many scrapes are being computed.
@@ -139,13 +139,25 @@ package actor Controller {
             for event in batch { if hasStarted { receive(event) } else { hearEarly(event) } }
             guard isBehind, case .received(let oldest)? = batch.first else { continue }
             let now: Instant = ports.time.now.instant
-            resumedAt = now + backoff(after: now - max(resumedAt, oldest.time))
-            guard resumedAt > now else { continue }
-            // Reports wait meanwhile.
-            meter.noteBusy(from: now, to: resumedAt)
-            try? await ports.time.sleep(until: resumedAt)
+            resumedAt = await pauseReading(from: now, for: backoff(after: now - max(resumedAt, oldest.time)))
         }
     }
+
+    /// Ends early for a guardian that has restarted.
+    ///
+    /// - Returns: when the pause ended.
+    func pauseReading(from start: Instant, for duration: Duration) async -> Instant {
+        var end: Instant = start
+        while end < start + duration, !renewer.takeRestart() {
+            end = min(start + duration, end + Self.restartPollInterval)
+            // Reports wait meanwhile.
+            meter.noteBusy(from: start, to: end)
+            try? await ports.time.sleep(until: end)
+        }
+        return end
+    }
+
+    private static var restartPollInterval: Duration { .milliseconds(250) }
 
     /// Whether it is so short of CPU time that its own requests may time out. Renewals show that sooner than the
     /// average load does.

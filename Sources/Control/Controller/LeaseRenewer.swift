@@ -26,6 +26,12 @@ final class LeaseRenewer: Sendable {
             exchange(&latest, with: report.number) != standing?.ack.number ?? 0
         }
 
+        /// Whether the report is from a successor of the process that holds the grants.
+        func hasRestarted(by report: ReportArrival) -> Bool {
+            guard let process = standing?.ack.process, process < report.process else { return false }
+            return standing?.ack.leases.contains { $0.grant != nil } == true
+        }
+
         mutating func renew(_ report: ReportArrival) -> ReportAck? {
             guard let last = standing, last.ack.process == report.process,
                 report.time - last.arrivedAt >= last.ack.reportEvery * 1.5,
@@ -45,6 +51,7 @@ final class LeaseRenewer: Sendable {
         var latest: [AgentID: LeaseRenewal] = [:]
         /// Those of answers that have since been replaced.
         var replaced: [LeaseRenewal] = []
+        var hasSeenRestart: Bool = false
 
         mutating func replace(_ standing: Standing, of agent: AgentID) {
             if let renewal = latest.removeValue(forKey: agent) { replaced.append(renewal) }
@@ -57,6 +64,7 @@ final class LeaseRenewer: Sendable {
     /// The answer to send at once; `nil` while the state machine keeps up.
     func answer(_ report: ReportArrival) -> ReportAck? {
         state.withLock { state in
+            if state.peers[report.agent]?.hasRestarted(by: report) == true { state.hasSeenRestart = true }
             guard state.peers[report.agent, default: Peer()].isBehind(at: report) else { return nil }
             state.waiting[report.agent] = report.time
             guard !isPlanted(.grantsWaitInLine), let ack = state.peers[report.agent]?.renew(report) else { return nil }
@@ -96,6 +104,10 @@ final class LeaseRenewer: Sendable {
 
     /// The agents whose reports have begun to queue since the last call, with the arrival of the latest.
     func takeWaiting() -> [AgentID: Instant] { state.withLock { exchange(&$0.waiting, with: [:]) } }
+
+    /// Whether a guardian has restarted since the last call. Only the state machine may grant to the new process, whose
+    /// inherited leases are running out.
+    func takeRestart() -> Bool { state.withLock { exchange(&$0.hasSeenRestart, with: false) } }
 
     /// The renewals that the state machine must record before the event. In the same step, it stops renewing whatever
     /// the event may lead to a vote on, so that no grant is missing from the ledger when a vote is decided.

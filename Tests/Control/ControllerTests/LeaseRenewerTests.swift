@@ -7,11 +7,13 @@ import Testing
 
 /// Report N arrives in second N. The state machine has answered report 1 (safety contract, 3.15).
 struct LeaseRenewerTests {
-    private let renewer = LeaseRenewer()
+    private let bench = ControllerBench()
+    private let renewer: LeaseRenewer
     private let assignment = Assignment(epoch: 1, region: "a", activatedEpoch: 1)
     private var snapshot = CoordinationSnapshot(controllerSet: ControllerSetDescription(version: 1, members: ["c1"]))
 
     init() {
+        renewer = bench.controller.renewer
         for application: ApplicationID in ["blog", "shop"] {
             snapshot.applications[application] = ApplicationSnapshot(assignment: assignment)
         }
@@ -57,6 +59,20 @@ struct LeaseRenewerTests {
         #expect(arrive(3, from: 2) == nil)
         #expect(arrive(6) == nil)
         #expect(renewer.takeWaiting() == ["a1": time(6)], "the agent is not silent either way")
+    }
+
+    @Test(arguments: [1, 2] as [ProcessNumber])
+    func onlyARestartedGuardianEndsTheControllersPause(process: ProcessNumber) async throws {
+        try await bench.run {
+            let start = bench.time.now.instant
+            async let pause = bench.controller.pauseReading(from: start, for: .seconds(5))
+            try await bench.wait(until: { bench.time.now.instant >= start + .seconds(1.1) }, "time stands still")
+            arrive(2, from: process)
+            try await bench.wait(until: { bench.time.now.instant > start + .seconds(5) }, "time stands still")
+            let length = await pause - start
+            #expect(length == .seconds(process == 1 ? 5 : 1.25))
+            #expect(!renewer.takeRestart(), "the next pause is whole again")
+        }
     }
 
     @Test func aRenewalIsRecordedEvenIfANewerAnswerHasNoGrant() {
