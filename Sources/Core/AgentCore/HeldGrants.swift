@@ -15,6 +15,8 @@ struct HeldGrants: Sendable {
     /// The newest proposal that the lease holder has seen open. Only grants that report it as closed count.
     private(set) var proposalHeard: ProposalNumber = 0
     private var grants: [ControllerID: Held] = [:]
+    /// What the grants add up to, even if it has expired. It is read on every tick, but changes only with an answer.
+    private var lease: (epoch: Epoch, end: Instant)?
     private var sentAt: [ReportNumber: Instant] = [:]
     /// Only answers to this report and later ones count: earlier reports predate the fencing.
     private var firstCountingReport: ReportNumber = 1
@@ -25,6 +27,7 @@ struct HeldGrants: Sendable {
     mutating func inherit(_ lease: InheritedLease) {
         controllerSet = lease.controllerSet
         grants = lease.deadlines.mapValues { Held(epoch: lease.epoch, deadline: $0, report: 0, proposalsOver: 0) }
+        updateLease()
     }
 
     mutating func noteSent(_ report: ReportNumber, at now: Instant) {
@@ -33,10 +36,14 @@ struct HeldGrants: Sendable {
         sentAt[ReportNumber(report.next.rawValue - Self.reportsRemembered)] = nil
     }
 
-    mutating func noteOpen(_ proposal: ProposalNumber) { proposalHeard = max(proposalHeard, proposal) }
+    mutating func noteOpen(_ proposal: ProposalNumber) {
+        proposalHeard = max(proposalHeard, proposal)
+        updateLease()
+    }
 
     mutating func count(_ grant: Grant, from controller: ControllerID, report: ReportNumber, at now: Instant) {
         guard report >= firstCountingReport, let sent = sentAt[report] else { return }
+        defer { updateLease() }
         let held = Held(
             epoch: grant.epoch,
             deadline: (isPlanted(.leaseFromReceipt) ? now : sent) + grant.terms.ttl,
@@ -54,19 +61,31 @@ struct HeldGrants: Sendable {
     mutating func forget(before report: ReportNumber) {
         firstCountingReport = report
         grants = [:]
+        updateLease()
+    }
+
+    func leaseEnd(in epoch: Epoch, at now: Instant) -> Instant? {
+        lease.flatMap { $0.epoch == epoch && $0.end > now ? $0.end : nil }
+    }
+
+    /// Each controller has one grant, so at most one epoch has a majority.
+    private mutating func updateLease() {
+        lease = nil
+        for grant in grants.values where lease == nil { lease = majorityEnd(in: grant.epoch).map { (grant.epoch, $0) } }
     }
 
     /// With grants sorted by expiry, latest first, the one that completes the majority decides. During a change of the
     /// controller set, a majority of both sets is required.
-    func leaseEnd(in epoch: Epoch, at now: Instant) -> Instant? {
-        guard let controllerSet, let end = leaseEnd(of: controllerSet.members, in: epoch, at: now) else { return nil }
+    private func majorityEnd(in epoch: Epoch) -> Instant? {
+        guard let controllerSet, let end = majorityEnd(of: controllerSet.members, in: epoch) else { return nil }
         guard let outgoing = controllerSet.outgoing else { return end }
-        return leaseEnd(of: outgoing, in: epoch, at: now).map { min(end, $0) }
+        return majorityEnd(of: outgoing, in: epoch).map { min(end, $0) }
     }
 
-    private func leaseEnd(of set: [ControllerID], in epoch: Epoch, at now: Instant) -> Instant? {
+    private func majorityEnd(of set: [ControllerID], in epoch: Epoch) -> Instant? {
         var ends: [Instant] = []
-        for (controller, grant) in grants where isLive(grant, in: epoch, at: now) && set.contains(controller) {
+        ends.reserveCapacity(set.count)
+        for (controller, grant) in grants where isCounted(grant, in: epoch) && set.contains(controller) {
             ends.append(grant.deadline)
         }
         ends.sort(by: >)
