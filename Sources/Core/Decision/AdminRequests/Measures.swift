@@ -57,6 +57,12 @@ extension AdminRequests {
                     Double(count)
                 )
             }
+            metrics.gauge(
+                "agents_overloaded",
+                "Agents whose timers keep running late.",
+                ["region": region.rawValue],
+                Double(expected.count(where: monitoring.isOverloaded))
+            )
             let shortages = expected.reduce(0) { $0 + ($1.hello?.shortages.count ?? 0) }
             metrics.gauge(
                 "shortages",

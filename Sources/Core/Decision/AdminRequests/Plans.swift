@@ -73,9 +73,9 @@ extension AdminRequests {
         let notes: [String?] = [
             removed.map { "it is active in \($0.assignment.region), as when its plan was removed" },
             plan.isWatchOnly ? "it is watch-only, so nothing is recovered" : nil,
-            monitoring.loadWarning,
         ]
-        let warning = (notes + warnings).compactMap { $0.map { "; \($0)" } }.joined()
+        let load: [String?] = monitoring.loadWarnings(for: plan)
+        let warning = (notes + load + warnings).compactMap { $0.map { "; \($0)" } }.joined()
         guard !offer.dryRun else {
             return answer(request, .done, "would become version \(version)\(warning)", body: .planChange(view))
         }

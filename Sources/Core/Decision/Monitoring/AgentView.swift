@@ -48,6 +48,7 @@ package struct AgentView: Hashable, Sendable {
     package var hello: AgentHello? { reported.hello }
     /// The databases of its region, as it reported them.
     var replication: ReplicationView { reported.replication }
+    var lag: AgentLag { reported.lag }
     /// Since when checks could not be run.
     var notRunSince: [SeenCheck: Instant] { reported.notRunSince }
     /// Since when checks of its own region have been down.
@@ -73,6 +74,7 @@ package struct AgentView: Hashable, Sendable {
         var planAssignments: [ApplicationID: UInt64] = [:]
         var replication = ReplicationView()
         var arrivals = ReportArrivals()
+        var lag = AgentLag()
         /// When the first report of its current process came.
         var processSince = Instant.boot
         var notRunSince: [SeenCheck: Instant] = [:]
@@ -133,6 +135,7 @@ package struct AgentView: Hashable, Sendable {
             && newer.checks.allSatisfy { $0.subject == home || isFresh($0) }
         let sentAfter = reported.arrivals.moment(before: whole, as: controller)
         reported.arrivals.note(whole, at: now)
+        reported.lag.note(whole.host.loopLag)
         if whole.process != report?.process { reported.processSince = now }
         for check in newer.checks where check.subject == region {
             reported.replication.take(check, by: whole.process, heardAt: now, sentAfter: sentAfter)

@@ -17,6 +17,19 @@ package struct LeaseRenewal: Hashable, Sendable {
     package static let maxAge: Duration = .seconds(20)
 }
 
+/// Whether an agent's timers keep running late. Its lease renewals are then late too.
+struct AgentLag: Hashable, Sendable {
+    private(set) var isHigh: Bool = false
+    /// In milliseconds: a moving average over about ten reports.
+    private var average: Int64 = 0
+
+    /// Each sample is capped, so that one long stall is no overload.
+    mutating func note(_ lag: Duration) {
+        average += (min(lag, .seconds(1)).wholeMilliseconds - average) / 10
+        isHigh = average >= (isHigh ? 150 : 250)
+    }
+}
+
 extension Monitoring {
     var overloadDefect: ControllerDefect? {
         guard health.load == .overloaded else { return nil }
@@ -26,8 +39,23 @@ extension Monitoring {
         )
     }
 
+    func loadWarnings(for plan: Plan) -> [String] {
+        [controllerLoadWarning, guardianLoadWarning(for: plan)].compactMap(\.self)
+    }
+
+    func isOverloaded(_ agent: AgentView) -> Bool {
+        agent.lag.isHigh && agent.isConnected && agent.isExpected(at: now.instant)
+    }
+
+    private func guardianLoadWarning(for plan: Plan) -> String? {
+        let late: [AgentView] = agents(of: plan).filter { isOverloaded($0) && $0.fence(of: plan.application) != nil }
+        guard let first = late.first else { return nil }
+        let subject: String = "agent \(first.id) " + (late.count == 1 ? "is" : "and \(late.count - 1) more are")
+        return "\(subject) overloaded, and a late lease renewal would block writes: add CPU, or reduce the host's load"
+    }
+
     /// Names the controllers that may lack the capacity for a regional failure; `nil` if there are none.
-    var loadWarning: String? {
+    private var controllerLoadWarning: String? {
         let busy: [String] = snapshot.controllerSet.everyone.filter { health(of: $0)?.isBusy == true }.map(\.rawValue)
         guard !busy.isEmpty else { return nil }
         let subject: String =

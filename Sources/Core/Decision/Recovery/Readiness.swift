@@ -62,11 +62,12 @@ extension Recovery {
         let store: String? = cluster.openIncident(about: .store).flatMap {
             $0.facts.contains(.storeFillingUp) ? "\($0.headline): holdfast incidents show \($0.id)" : nil
         }
+        let capacity: [String] = [store].compactMap(\.self) + monitoring.loadWarnings(for: state.plan)
         let older = context.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state) + steeringNotes(of: state) + gates.fencingNotes(state)
-            + [store, monitoring.loadWarning].compactMap(\.self) + alerting.configurationProblems(of: state)
+            + capacity + alerting.configurationProblems(of: state)
             + monitoring.dnsWarnings(of: state) + state.rehearsalNotes + gates.fileWarnings(of: state) + protection
     }
 

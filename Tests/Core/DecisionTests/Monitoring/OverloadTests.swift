@@ -21,6 +21,42 @@ struct OverloadTests {
         #expect(readiness(under: .normal)?.notes?.contains { $0.contains("is busy") } == false)
     }
 
+    @Test(arguments: ["app", "another"] as [ApplicationID])
+    func readyAndPlanApplyWarnOfTheApplicationsLaggingGuardian(guarded: ApplicationID) {
+        var bench = LeaderBench()
+        let fence = FenceDescription(application: guarded, kind: "test", bound: .seconds(1))
+        let hello = AgentHello(process: 1, version: "test", hooks: ["deploy"], fences: [fence])
+        bench.handle(.agentConnected("a1", "a"))
+        bench.handle(.agentMessageReceived("a1", "a", .hello(hello)))
+        for number: UInt64 in 1...20 {
+            let report = AgentReport(process: 1, number: ReportNumber(number), host: HostReport(loopLag: .seconds(0.4)))
+            bench.handle(.agentMessageReceived("a1", "a", .report(report)))
+        }
+        let warning = "agent a1 is overloaded"
+        func readyWarns() -> Bool? {
+            guard case .readiness(let views)? = bench.ask(.ready)?.body else { return nil }
+            return views.first?.notes?.contains { $0.contains(warning) }
+        }
+        let answer = bench.offer(.example())
+        #expect(answer?.message.contains(warning) == (guarded == "app"))
+        #expect(readyWarns() == (guarded == "app"))
+        bench.handle(.agentDisconnected("a1"))
+        #expect(readyWarns() == false)
+    }
+
+    @Test func onlyLastingLagCountsAsAnAgentsOverload() {
+        var lag = AgentLag()
+        func isHigh(after count: Int, of sample: Duration) -> Bool {
+            for _ in 0..<count { lag.note(sample) }
+            return lag.isHigh
+        }
+        #expect(!isHigh(after: 1, of: .seconds(600)))
+        #expect(!isHigh(after: 100, of: .milliseconds(200)))
+        #expect(isHigh(after: 10, of: .milliseconds(400)))
+        #expect(isHigh(after: 100, of: .milliseconds(200)))
+        #expect(!isHigh(after: 10, of: .zero))
+    }
+
     @Test func planApplyWarnsOfABusyFollower() {
         var bench = LeaderBench()
         bench.show(Publication(number: 1, opinions: [], health: ControllerHealth(isBusy: true)), of: "c2")
