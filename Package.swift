@@ -458,7 +458,7 @@ let testSupport: [Target] = [
 
 // One for each module, in the same layer.
 let unitSuites: [Target] = [
-    suite("Core/AgentCoreTests", ["AgentCore", "LeaseFixtures"]),
+    suite("Core/AgentCoreTests", ["AgentCore", "LeaseFixtures", "TestSupport"]),
     suite(
         "Core/DecisionTests",
         ["Decision", "LeaseFixtures", "PlanFile", "TestSupport"],

@@ -67,6 +67,8 @@ struct LeaseRenewerTests {
             let start = bench.time.now.instant
             async let pause = bench.controller.pauseReading(from: start, for: .seconds(5))
             try await bench.wait(until: { bench.time.now.instant >= start + .seconds(1.1) }, "time stands still")
+            // The controller's own snapshot has dropped the grants, whose applications it does not know.
+            answer(1)
             arrive(2, from: process)
             try await bench.wait(until: { bench.time.now.instant > start + .seconds(5) }, "time stands still")
             let length = await pause - start

@@ -50,7 +50,7 @@ struct LeaderBench {
         Moment(instant: now, wall: Timestamp(milliseconds: now.sinceBoot.wholeMilliseconds))
     }
 
-    private mutating func handle(_ event: ControllerMachine.Event) {
+    mutating func handle(_ event: ControllerMachine.Event) {
         let outcome = machine.handle(event, at: moment)
         records += outcome.records
         for effect in outcome.immediate + outcome.afterCommit {
