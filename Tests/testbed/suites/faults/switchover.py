@@ -75,7 +75,7 @@ class Switchover:
 
     def barrier(self, step: str) -> Fault:
         if step == "promote":
-            return self.suspended(self.target, "startup")
+            return self.frozen_recovery()
         controller: NamespaceHost = self.cluster.controller
         if step == "dns":
             return self.injector.filtered(self.cluster.names.host, input=f"ip saddr {controller.address} drop")
@@ -83,7 +83,19 @@ class Switchover:
         return self.injector.filtered(controller, output=f"meta skuid holdfast ip daddr {self.target.address} tcp dport 80 drop")
 
     def suspended(self, host: NamespaceHost, process: str) -> Fault:
-        return self.injector.suspended(host, host.do(f"pgrep -P {self.injector.postmaster(host)} -f {process}").split())
+        return self.injector.suspended(host, [self.pid(host, process)])
+
+    @contextmanager
+    def frozen_recovery(self) -> Iterator[None]:
+        """SIGSTOP would not hold a promotion: the agent continues a suspended startup process."""
+        self.target.write("/srv/freeze.py", Path(__file__).with_name("freeze.py").read_text())
+        tracer: str = self.target.do(f"/usr/bin/python3 /srv/freeze.py {self.pid(self.target, 'startup')} 2>&1 | cat").strip()
+        expect(tracer.isdecimal(), f"the startup process is frozen: {tracer}")
+        yield
+        self.injector.signal(self.target, "KILL", [tracer])
+
+    def pid(self, host: NamespaceHost, process: str) -> str:
+        return host.do(f"pgrep -P {self.injector.postmaster(host)} -f {process}").strip()
 
     def during_shutdown(self) -> Iterator[None]:
         """Yields before the source's shutdown checkpoint, so the standby still lacks the last WAL."""
