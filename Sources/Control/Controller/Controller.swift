@@ -150,8 +150,7 @@ package actor Controller {
         var end: Instant = start
         while end < start + duration, !renewer.takeRestart() {
             end = min(start + duration, end + Self.restartPollInterval)
-            // Reports wait meanwhile.
-            meter.noteBusy(from: start, to: end)
+            meter.notePause(from: start, to: end)
             try? await ports.time.sleep(until: end)
         }
         return end

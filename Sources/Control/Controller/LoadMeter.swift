@@ -9,6 +9,8 @@ struct LoadMeter: Sendable {
     private var windowStart: Instant?
     private var busy: Duration = .zero
     private var busyUntil: Instant = .boot
+    /// The start of the first and the end of the last in a series of pauses.
+    private var pauses: (start: Instant, end: Instant)?
 
     /// Time that overlaps an earlier call counts once.
     mutating func noteBusy(from start: Instant, to end: Instant) {
@@ -16,6 +18,12 @@ struct LoadMeter: Sendable {
         guard start < end else { return }
         busy += end - start
         busyUntil = end
+    }
+
+    /// Reports wait during a pause, so it counts as work.
+    mutating func notePause(from start: Instant, to end: Instant) {
+        noteBusy(from: start, to: end)
+        pauses = (recentPauses(at: start)?.start ?? start, end)
     }
 
     /// A window has the same weight however late it ends, so one stall of the process is no overload.
@@ -30,8 +38,11 @@ struct LoadMeter: Sendable {
         utilization += (counted / (now - start) - utilization) * Self.weight
         (windowStart, busy) = (now, min(busy - counted, Self.window))
         let before: ControllerLoad = load
+        // Evidence expires during pauses, so nothing may fail over. Utilization can still be moderate, because it misses
+        // the time that reports spend in the sockets of a throttled process.
+        let keepsPausing: Bool = recentPauses(at: now).map { $0.end - $0.start >= Self.maxPausing } ?? false
         load =
-            if utilization >= (load == .overloaded ? 0.7 : 0.9) {
+            if keepsPausing || utilization >= (load == .overloaded ? 0.7 : 0.9) {
                 .overloaded
             } else if utilization >= (load == .normal ? 0.5 : 0.35) {
                 .high
@@ -41,6 +52,13 @@ struct LoadMeter: Sendable {
         return load != before
     }
 
+    private func recentPauses(at now: Instant) -> (start: Instant, end: Instant)? {
+        pauses.flatMap { now < $0.end + Self.maxPauseGap ? $0 : nil }
+    }
+
+    /// Longer than the burst of work in a regional failure.
+    private static let maxPausing: Duration = .seconds(30)
+    private static let maxPauseGap: Duration = .seconds(15)
     private static let window: Duration = .seconds(2)
     private static let weight: Double = 0.2
 }

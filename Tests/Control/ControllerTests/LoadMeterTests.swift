@@ -25,6 +25,16 @@ struct LoadMeterTests {
         #expect(loads == [.normal, .high, .overloaded, .overloaded, .high, .normal])
     }
 
+    @Test(arguments: [8, 30]) mutating func onlyFrequentPausesAreOverloadAtModerateUtilization(every seconds: Int) {
+        let loads = (1...8).map { _ in
+            meter.notePause(from: now, to: now + .seconds(4))
+            return run(seconds, busy: 0)
+        }
+        #expect(meter.utilization < 0.7)
+        #expect(loads.map { $0 == .overloaded } == (1...8).map { seconds == 8 && $0 > 4 })
+        #expect(run(20, busy: 0) == .normal)
+    }
+
     @Test mutating func oneLongStallIsNoOverload() {
         meter.noteBusy(from: now, to: now + .seconds(600))
         now = now + .seconds(600)
