@@ -9,7 +9,7 @@ struct LoadMeter: Sendable {
     private var windowStart: Instant?
     private var busy: Duration = .zero
     private var busyUntil: Instant = .boot
-    /// The start of the first and the end of the last in a series of pauses.
+    /// The start of the first and the end of the last in a series of long pauses.
     private var pauses: (start: Instant, end: Instant)?
 
     /// Time that overlaps an earlier call counts once.
@@ -23,6 +23,7 @@ struct LoadMeter: Sendable {
     /// Reports wait during a pause, so it counts as work.
     mutating func notePause(from start: Instant, to end: Instant) {
         noteBusy(from: start, to: end)
+        guard end - start >= Self.minLongPause else { return }
         pauses = (recentPauses(at: start)?.start ?? start, end)
     }
 
@@ -58,6 +59,8 @@ struct LoadMeter: Sendable {
 
     /// Longer than the burst of work in a regional failure.
     private static let maxPausing: Duration = .seconds(30)
+    /// Occasional shorter ones must not prolong an overload, during which any slow batch causes a pause.
+    private static let minLongPause: Duration = .seconds(3)
     private static let maxPauseGap: Duration = .seconds(15)
     private static let window: Duration = .seconds(2)
     private static let weight: Double = 0.2

@@ -35,6 +35,15 @@ struct LoadMeterTests {
         #expect(run(20, busy: 0) == .normal)
     }
 
+    @Test(arguments: [0.1, 1]) mutating func shortPausesNeitherCauseNorProlongAnOverload(busyBefore: Double) {
+        _ = run(30, busy: busyBefore)
+        let loads = (1...8).map { _ in
+            meter.notePause(from: now, to: now + .seconds(1.5))
+            return run(14, busy: 0)
+        }
+        #expect(loads.dropFirst().allSatisfy { $0 == .normal })
+    }
+
     @Test mutating func oneLongStallIsNoOverload() {
         meter.noteBusy(from: now, to: now + .seconds(600))
         now = now + .seconds(600)

@@ -20,13 +20,13 @@ package struct LeaseRenewal: Hashable, Sendable {
 /// Whether an agent's timers keep running late. Its lease renewals are then late too.
 struct AgentLag: Hashable, Sendable {
     private(set) var isHigh: Bool = false
-    /// In milliseconds: a moving average over about ten reports.
-    private var average: Int64 = 0
+    /// A moving average over about ten reports.
+    private var average: Duration = .zero
 
     /// Each sample is capped, so that one long stall is no overload.
     mutating func note(_ lag: Duration) {
-        average += (min(lag, .seconds(1)).wholeMilliseconds - average) / 10
-        isHigh = average >= (isHigh ? 150 : 250)
+        average += (min(lag, .seconds(1)) - average) / 10
+        isHigh = average >= .milliseconds(isHigh ? 150 : 250)
     }
 }
 
@@ -60,7 +60,7 @@ extension Monitoring {
         guard !busy.isEmpty else { return nil }
         let subject: String =
             busy.count == 1 ? "controller \(busy.joined()) is" : "controllers \(busy.joined(separator: ", ")) are"
-        return "\(subject) busy for about half of the time or more: \(Self.relief)"
+        return "\(subject) busy for about half of the time, or falling behind: \(Self.relief)"
     }
 
     private static var relief: String { "add CPU, or move some applications to another cluster" }
