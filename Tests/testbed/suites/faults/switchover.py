@@ -95,7 +95,8 @@ class Switchover:
         self.injector.signal(self.target, "KILL", [tracer])
 
     def pid(self, host: NamespaceHost, process: str) -> str:
-        return host.do(f"pgrep -P {self.injector.postmaster(host)} -f {process}").strip()
+        """The colon excludes a client's backend, whose title also ends in 'startup' for a moment."""
+        return host.do(f"pgrep -P {self.injector.postmaster(host)} -f ': {process}'").strip()
 
     def during_shutdown(self) -> Iterator[None]:
         """Yields before the source's shutdown checkpoint, so the standby still lacks the last WAL."""
