@@ -3,14 +3,16 @@ import Domain
 /// Measures the share of wall time in which the controller is working, or reports are waiting for it. A slow or
 /// throttled CPU counts like more work.
 struct LoadMeter: Sendable {
+    /// A series of pauses: the start of the first, the end of the last, and until when another would continue it.
+    private typealias Pauses = (start: Instant, end: Instant, expiry: Instant)
+
     /// A moving average over about ten seconds, from 0 to 1.
     private(set) var utilization: Double = 0
     private(set) var load: ControllerLoad = .normal
     private var windowStart: Instant?
     private var busy: Duration = .zero
     private var busyUntil: Instant = .boot
-    /// The start of the first and the end of the last in a series of long pauses.
-    private var pauses: (start: Instant, end: Instant)?
+    private var pauses: Pauses?
 
     /// Time that overlaps an earlier call counts once.
     mutating func noteBusy(from start: Instant, to end: Instant) {
@@ -23,8 +25,10 @@ struct LoadMeter: Sendable {
     /// Reports wait during a pause, so it counts as work.
     mutating func notePause(from start: Instant, to end: Instant) {
         noteBusy(from: start, to: end)
-        guard end - start >= Self.minLongPause else { return }
-        pauses = (recentPauses(at: start)?.start ?? start, end)
+        // Occasional short pauses must not prolong an overload, during which any slow batch causes one.
+        let expiry: Instant = end + min((end - start) * 6, Self.maxPauseGap)
+        let recent: Pauses? = recentPauses(at: start)
+        pauses = (recent?.start ?? start, end, max(recent?.expiry ?? expiry, expiry))
     }
 
     /// A window has the same weight however late it ends, so one stall of the process is no overload.
@@ -53,14 +57,12 @@ struct LoadMeter: Sendable {
         return load != before
     }
 
-    private func recentPauses(at now: Instant) -> (start: Instant, end: Instant)? {
-        pauses.flatMap { now < $0.end + Self.maxPauseGap ? $0 : nil }
+    private func recentPauses(at now: Instant) -> Pauses? {
+        pauses.flatMap { now < $0.expiry ? $0 : nil }
     }
 
     /// Longer than the burst of work in a regional failure.
     private static let maxPausing: Duration = .seconds(30)
-    /// Occasional shorter ones must not prolong an overload, during which any slow batch causes a pause.
-    private static let minLongPause: Duration = .seconds(3)
     private static let maxPauseGap: Duration = .seconds(15)
     private static let window: Duration = .seconds(2)
     private static let weight: Double = 0.2

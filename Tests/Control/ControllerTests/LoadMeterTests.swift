@@ -35,13 +35,21 @@ struct LoadMeterTests {
         #expect(run(20, busy: 0) == .normal)
     }
 
-    @Test(arguments: [0.1, 1]) mutating func shortPausesNeitherCauseNorProlongAnOverload(busyBefore: Double) {
+    @Test(arguments: [0.1, 1]) mutating func rarePausesNeitherCauseNorProlongAnOverload(busyBefore: Double) {
         _ = run(30, busy: busyBefore)
         let loads = (1...8).map { _ in
             meter.notePause(from: now, to: now + .seconds(1.5))
             return run(14, busy: 0)
         }
         #expect(loads.dropFirst().allSatisfy { $0 == .normal })
+    }
+
+    @Test mutating func frequentShortPausesAreOverload() {
+        let loads = (1...10).map { _ in
+            meter.notePause(from: now, to: now + .seconds(1.5))
+            return run(6, busy: 0)
+        }
+        #expect(loads.map { $0 == .overloaded } == (1...10).map { $0 > 5 })
     }
 
     @Test mutating func oneLongStallIsNoOverload() {

@@ -45,6 +45,8 @@ package struct LeaseGrantor: Sendable {
     private let unknownHoldersExpireAt: Instant
     /// Until then, hand-over grants of earlier processes may be valid.
     private var inheritedUntil = Instant.boot
+    /// Until then, writes may have been possible that the ledger no longer accounts for.
+    private var pastWritesEnd: Instant = .boot
     private let startedAt: Instant
 
     /// - Parameters:
@@ -72,6 +74,7 @@ package struct LeaseGrantor: Sendable {
     }
 
     package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
+        notePastWrites(at: now)
         switch event {
         case .snapshotChanged(let snapshot): learn(snapshot)
         case .agreed(let proposal, let agrees): note(agrees, to: proposal)
@@ -213,8 +216,12 @@ extension LeaseGrantor {
         guard pruneAt <= now else { return }
         pruneAt = now + Self.pruneInterval
         guard ledger.values.contains(where: { $0.isOver(at: now) }) else { return }
+        notePastWrites(at: now)
         ledger = ledger.filter { !$0.value.isOver(at: now) }
     }
+
+    /// Keeps ``grantsEnd`` from going back when the ledger is pruned, the epoch ends, or the plan begins to use leases.
+    private mutating func notePastWrites(at now: Instant) { pastWritesEnd = min(now, grantsEnd ?? now) }
 
     private static var pruneInterval: Duration { .seconds(10) }
 
@@ -359,7 +366,7 @@ extension LeaseGrantor {
     /// When the last possible write under this controller's grants ends, if it issues no more; `nil` without leases.
     var grantsEnd: Instant? {
         guard case .leases? = guarding else { return nil }
-        return end(of: ledger.values)
+        return max(pastWritesEnd, end(of: ledger.values))
     }
 
     /// When it is certain that no lease holder can write under a grant of this controller: in the past, in the future

@@ -9,8 +9,7 @@ struct Leases: Sendable {
     fileprivate var oldGrantsEndAnnouncedAt: Instant?
     /// For each drained agent, since when a majority of the controllers can know of the drain and refuse it leases.
     fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
-    /// Since when each controller has had no valid grant, as far as this one knows.
-    fileprivate var grantsEnded: [ApplicationID: [ControllerID: Instant]] = [:]
+    fileprivate var endedGrants = EndedGrants()
     /// When other controllers' hand-over grants expire, and when their deletion may next be requested.
     fileprivate var expiry = LastGrantExpiry()
     fileprivate var forgetAgainAt = Instant.boot
@@ -38,11 +37,13 @@ extension Monitoring {
     mutating func learn(_ snapshot: CoordinationSnapshot) {
         // A controller that comes back learns of the drains only now.
         if !context.isMajorityOnline { leases.drainedSince = [:] }
-        // The last answer may be out of date, or belong to another controller set.
-        if isStoreSilent(at: now) || snapshot.controllerSet.version != self.snapshot.controllerSet.version {
-            leases.grantsEnded = [:]
-        }
+        if snapshot.controllerSet.version != self.snapshot.controllerSet.version { leases.endedGrants = EndedGrants() }
+        let wasStoreSilent: Bool = isStoreSilent(at: now)
         context.adopt(snapshot)
+        if wasStoreSilent {
+            leases.endedGrants.forgetUndated()
+            noteEndedGrants()
+        }
         leases.expiry.observe(snapshot.handOvers, at: now.instant)
         leases.noteDrains(in: cluster, at: now.instant)
         var changed: Set<ApplicationID> = []
@@ -208,18 +209,12 @@ extension Monitoring {
     }
 
     mutating func noteEndedGrants() {
-        for application in cluster.applications.keys {
-            let without = snapshot.controllerSet.everyone.filter { controller in
-                let reported =
-                    controller == settings.id
-                    ? verdicts.published : snapshot.publications[controller]
-                return reported?.withoutGrant?.contains(application) ?? false
-            }
-            let known = leases.grantsEnded[application] ?? [:]
-            leases.grantsEnded[application] = Dictionary(
-                uniqueKeysWithValues: without.map { ($0, known[$0] ?? now.instant) }
-            )
+        var publications: [ControllerID: Publication] = [:]
+        for controller in snapshot.controllerSet.everyone {
+            publications[controller] =
+                controller == settings.id ? verdicts.published : snapshot.publications[controller]
         }
+        leases.endedGrants.note(publications, at: now.instant)
     }
 
     private func agrees(to proposal: Proposal) -> Bool {
@@ -390,11 +385,13 @@ enum HandOverState: Hashable, Sendable {
 // publishes the applications for which it has no valid grant. If WAL positions are known, the possible loss stops
 // growing then.
 extension Monitoring {
-    /// The applications for which no lease holder can write under a grant of this controller.
-    func applicationsWithoutGrant(at now: Instant) -> [ApplicationID] {
-        leases.grantors.compactMap { application, grantor in
-            grantor.grantsEnd.map { $0 <= now } ?? false ? application : nil
+    /// The applications for which no lease holder can write under a grant of this controller, and since when.
+    func expiredGrants(at now: Instant) -> [ApplicationID: Instant] {
+        var expired: [ApplicationID: Instant] = [:]
+        for (application, grantor) in leases.grantors {
+            if let end = grantor.grantsEnd, end <= now { expired[application] = end }
         }
+        return expired
     }
 
     /// Whether all grants under earlier controller sets have expired, including those of this controller's earlier
@@ -407,7 +404,7 @@ extension Monitoring {
 
     /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
     func writesEnded(of application: ApplicationID) -> Instant? {
-        guard let ended = snapshot.controllerSet.writesEnded(after: leases.grantsEnded[application] ?? [:]),
+        guard let ended = snapshot.controllerSet.writesEnded(after: leases.endedGrants.ends(of: application)),
             let failOpen = cluster.applications[application]?.failOpen, failOpen.outstanding.isEmpty
         else { return nil }
         return failOpen.lastEndedAt.map { max(ended, now.instant - (now.wall - $0)) } ?? ended

@@ -117,13 +117,17 @@ extension Monitoring {
     private mutating func publish(_ acknowledgements: [LinkAcknowledgement]) {
         var publication = verdicts.published ?? Publication(number: 0, opinions: [], instance: settings.instance)
         publication.opinions = isBlind(at: now.instant) ? [] : standingOpinions
-        publication.withoutGrant = applicationsWithoutGrant(at: now.instant)
+        let expired: [ApplicationID: Instant] = expiredGrants(at: now.instant)
+        publication.withoutGrant = expired.keys.sorted()
+        publication.grantExpiries =
+            expired.isEmpty ? nil : GrantExpiries(times: expired, publishedAt: verdicts.publishedAt)
         publication.shortfalls = needs.shortfalls
         publication.health = healthToPublish
         publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
         let isAwaited = now.instant - verdicts.publishedAt < maxSnapshotLag
         guard publication != verdicts.published || !isAwaited && !isPublicationShown else { return }
         publication.number += 1
+        publication.grantExpiries?.publishedAt = now.instant
         verdicts.published = publication
         verdicts.publishedAt = now.instant
         emitNow(.publish(publication))
@@ -136,6 +140,7 @@ extension Monitoring {
     private var isPublicationShown: Bool {
         var shown: Publication? = snapshot.publications[settings.id]
         shown?.number = verdicts.published?.number ?? 0
+        shown?.grantExpiries?.publishedAt = verdicts.publishedAt
         return shown == verdicts.published
     }
 

@@ -90,6 +90,8 @@ package struct Publication: Hashable, Codable, Sendable {
     package var opinions: [VerdictOpinion]
     /// The applications for which no grant of this controller is valid on any clock; `nil` if unknown.
     package var withoutGrant: [ApplicationID]?
+    /// Since when; `nil` if there are no such applications, and from controllers that predate this field.
+    package var grantExpiries: GrantExpiries?
     /// The services that this controller may need for a failover and that are failing; `nil` until it has probed them
     /// all.
     package var shortfalls: [Shortfall]?

@@ -242,6 +242,11 @@ package struct LeaseTerms: Hashable, Codable, Sendable {
         return (ttl + fenceTimeout) * (1000 + bound) / (1000 - bound)
     }
 
+    /// The least that any clock shows for a time that another has measured.
+    package static func shortestOnAnyClock(_ measured: Duration) -> Duration {
+        measured * (1000 - clockRateErrorPerMille) / (1000 + clockRateErrorPerMille)
+    }
+
     /// The bound `d` on one clock's rate error: 1 %. Quartz is a hundred times better; virtual machines are not.
     private static let clockRateErrorPerMille = 10
 }

@@ -1,7 +1,8 @@
-import Decision
 import Domain
 import OperatorAPI
 import Runbook
+
+@testable import Decision
 
 /// A leader among three controllers, without agents: the test says what the controllers publish.
 struct LeaderBench {
@@ -204,6 +205,8 @@ struct LeaderBench {
     var waitsFor: [String] { machine.missingToBeReady(at: moment) }
     /// Who would lose its lease with it.
     var needed: [String] { machine.needed }
+
+    var writesEnded: Instant? { machine.layers.monitoring.writesEnded(of: "app") }
 
     func timeToVote(within limit: Duration) -> Duration? { machine.lastVoteDue(before: now + limit).map { $0 - now } }
 
