@@ -10,6 +10,7 @@ struct Leases: Sendable {
     /// For each drained agent, since when a majority of the controllers can know of the drain and refuse it leases.
     fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
     fileprivate var endedGrants = EndedGrants()
+    var retractions = ExpiryRetractions()
     /// When other controllers' hand-over grants expire, and when their deletion may next be requested.
     fileprivate var expiry = LastGrantExpiry()
     fileprivate var forgetAgainAt = Instant.boot
@@ -38,12 +39,10 @@ extension Monitoring {
         // A controller that comes back learns of the drains only now.
         if !context.isMajorityOnline { leases.drainedSince = [:] }
         if snapshot.controllerSet.version != self.snapshot.controllerSet.version { leases.endedGrants = EndedGrants() }
-        let wasStoreSilent: Bool = isStoreSilent(at: now)
+        if isStoreSilent(at: now) { leases.endedGrants.noteGap() }
         context.adopt(snapshot)
-        if wasStoreSilent {
-            leases.endedGrants.forgetUndated()
-            noteEndedGrants()
-        }
+        noteEndedGrants()
+        if let own = snapshot.publications[settings.id] { leases.retractions.note(stored: own) }
         leases.expiry.observe(snapshot.handOvers, at: now.instant)
         leases.noteDrains(in: cluster, at: now.instant)
         var changed: Set<ApplicationID> = []
@@ -209,6 +208,7 @@ extension Monitoring {
     }
 
     mutating func noteEndedGrants() {
+        guard !settings.isStandalone else { return }
         var publications: [ControllerID: Publication] = [:]
         for controller in snapshot.controllerSet.everyone {
             publications[controller] =
@@ -217,8 +217,14 @@ extension Monitoring {
         leases.endedGrants.note(publications, at: now.instant)
     }
 
+    private func mayShowStaleExpiry(of application: ApplicationID) -> Bool {
+        let published: Instant? = verdicts.published?.grantExpiries?.times[application]
+        return leases.retractions.isPending(for: application)
+            || published != nil && published != leases.grantors[application]?.grantsEnd
+    }
+
     private func agrees(to proposal: Proposal) -> Bool {
-        guard proposal.deadline > now.wall else { return false }
+        guard proposal.deadline > now.wall, !mayShowStaleExpiry(of: proposal.application) else { return false }
         switch proposal.cause {
         case .failover, .switchover, .failback, .declaration: return true
         case .scenario(let id, _):
@@ -404,7 +410,11 @@ extension Monitoring {
 
     /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
     func writesEnded(of application: ApplicationID) -> Instant? {
-        guard let ended = snapshot.controllerSet.writesEnded(after: leases.endedGrants.ends(of: application)),
+        let set: ControllerSetDescription = snapshot.controllerSet
+        let voters: [ControllerID] = snapshot.applications[application].map { Array($0.votes.keys) } ?? []
+        // Any published time is good enough to open a proposal, but its commit must not rest on a stale one.
+        let trusted: [ControllerID] = set.isMajority(where: voters.contains) ? voters : set.everyone
+        guard let ended = set.writesEnded(after: leases.endedGrants.ends(of: application, trusting: trusted)),
             let failOpen = cluster.applications[application]?.failOpen, failOpen.outstanding.isEmpty
         else { return nil }
         return failOpen.lastEndedAt.map { max(ended, now.instant - (now.wall - $0)) } ?? ended

@@ -128,6 +128,7 @@ extension Monitoring {
         guard publication != verdicts.published || !isAwaited && !isPublicationShown else { return }
         publication.number += 1
         publication.grantExpiries?.publishedAt = now.instant
+        leases.retractions.note(replacing: verdicts.published, with: publication)
         verdicts.published = publication
         verdicts.publishedAt = now.instant
         emitNow(.publish(publication))

@@ -7,8 +7,11 @@ package struct GrantExpiries: Hashable, Codable, Sendable {
         (self.times, self.publishedAt) = (times, publishedAt)
     }
 
-    /// For how long the application had been without a grant at publication.
+    /// For how long the application had been without a grant at publication; `nil` if the times are implausible.
     package func age(of application: ApplicationID) -> Duration? {
-        times[application].map { max(publishedAt - $0, .zero) }
+        guard let time = times[application], time >= .boot, time <= publishedAt, publishedAt < .never else {
+            return nil
+        }
+        return publishedAt - time
     }
 }

@@ -17,7 +17,7 @@ struct EndedGrantsTests {
             GrantExpiries(times: ["app": .at(5000 + $0)], publishedAt: .at(5000 + published))
         }
         grants.note(["c2": publication], at: .at(now))
-        return grants.ends(of: "app")["c2"]
+        return grants.ends(of: "app", trusting: ["c2"])["c2"]
     }
 
     @Test mutating func aLatePublicationAddsOnlyTheClockError() {
@@ -26,11 +26,11 @@ struct EndedGrantsTests {
 
     @Test mutating func aGapInTheSnapshotsForgetsOnlyWhatHasNoTime() {
         #expect(see(expiry: 20, published: 20, at: 20) == .at(20))
-        grants.forgetUndated()
+        grants.noteGap()
         #expect(see(expiry: 20, published: 20, at: 200) == .at(20))
         #expect(see(expiry: nil, at: 210) == .at(210))
         #expect(see(expiry: nil, at: 220) == .at(210))
-        grants.forgetUndated()
+        grants.noteGap()
         #expect(see(expiry: nil, at: 300) == .at(300))
     }
 
@@ -38,7 +38,11 @@ struct EndedGrantsTests {
         _ = see(expiry: 20, published: 20, at: 20)
         #expect(see(expiry: 90, published: 90, at: 91) == .at(91))
         grants.note(["c2": Publication(number: 2, opinions: [], withoutGrant: [])], at: .at(95))
-        #expect(grants.ends(of: "app").isEmpty)
+        #expect(grants.ends(of: "app", trusting: ["c2"]).isEmpty)
+    }
+
+    @Test mutating func anImplausibleTimeCountsFromNow() {
+        #expect(see(expiry: 20, published: 1e12, at: 50) == .at(50))
     }
 
     @Test mutating func nothingEndsBeforeTheControllerSetWasFirstSeen() {
@@ -74,5 +78,34 @@ struct EndedGrantsTests {
         bench.run(for: .seconds(120))
         bench.answer(for: .seconds(2), leader: "c1")
         #expect(bench.writesEnded == ended)
+    }
+
+    @Test func aCommitTrustsOnlyThePublishedTimesOfVoters() throws {
+        var bench = LeaderBench()
+        bench.answer(for: .seconds(2), leader: "c1")
+        let own = try #require(bench.published)
+        for controller: ControllerID in ["c1", "c2"] { bench.show(own, of: controller) }
+        let ended = try #require(bench.writesEnded)
+        bench.run(for: .seconds(120))
+        bench.open(proposal: 1)
+        bench.show(votesOf: ["c1", "c2"])
+        #expect(bench.writesEnded == ended)
+        bench.show(votesOf: ["c1", "c3"])
+        #expect(try #require(bench.writesEnded) >= ended + .seconds(120), "c2 may have granted during the outage")
+    }
+
+    @Test func aControllerThatGrantedAgainVotesOnlyAfterItsCorrectionIsStored() throws {
+        var bench = LeaderBench(longestTerms: Sample.terms)
+        bench.answer(for: .seconds(20), leader: "c1")
+        let stale = try #require(bench.published)
+        bench.show(stale, of: "c1")
+        bench.grantLease(to: "a1")
+        bench.answer(for: .seconds(20), leader: "c1")
+        try #require(bench.published?.grantExpiries?.times != stale.grantExpiries?.times)
+        bench.open(proposal: 1, cause: .failover(Attribution(by: "ada", reason: "test")))
+        bench.answer(for: .seconds(2), leader: "c1")
+        #expect(!bench.hasVoted)
+        bench.show(try #require(bench.published), of: "c1")
+        #expect(bench.hasVoted)
     }
 }

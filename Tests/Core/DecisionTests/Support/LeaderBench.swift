@@ -18,6 +18,7 @@ struct LeaderBench {
     /// The versions of the controller set before which nothing is granted any more, as reported to the store.
     private(set) var reportedEnds: [ControllerSetVersion] = []
     private(set) var published: Publication?
+    private(set) var hasVoted = false
     private var answers: [OperatorAnswer] = []
     private var reports: UInt64 = 1
 
@@ -59,6 +60,7 @@ struct LeaderBench {
             if case .notify(let pending) = effect { pages.append(pending.notification) }
             if case .recordOldGrantsEnded(let version) = effect { reportedEnds.append(version) }
             if case .publish(let publication) = effect { published = publication }
+            if case .lease(_, .cast) = effect { hasVoted = true }
             if case .answer(_, let answer) = effect { answers.append(answer) }
             if case .tryChannel(let application, let channel) = effect {
                 handle(.channelTried(application, channel, failure: nil))
@@ -155,14 +157,17 @@ struct LeaderBench {
 
     mutating func loseLeadership() { handle(.leadershipLost(machine.cluster)) }
 
-    mutating func open(proposal number: ProposalNumber) {
+    mutating func open(
+        proposal number: ProposalNumber,
+        cause: FailoverCause = .scenario("region-failure", verdict: .failed)
+    ) {
         snapshot.applications["app"]?.openProposal = Proposal(
             number: number,
             application: "app",
             epoch: 1,
             source: "a",
             target: "b",
-            cause: .scenario("region-failure", verdict: .failed),
+            cause: cause,
             proof: .confirmationOrWait,
             deadline: Timestamp(milliseconds: 2_000_000)
         )
@@ -170,8 +175,21 @@ struct LeaderBench {
         handle(.snapshotChanged(snapshot))
     }
 
+    mutating func show(votesOf voters: [ControllerID]) {
+        let votes = voters.map {
+            Vote(controller: $0, process: 1, sequence: 0, application: "app", epoch: 1, proposal: 1)
+        }
+        snapshot.applications["app"]?.votes = Dictionary(uniqueKeysWithValues: zip(voters, votes))
+        handle(.snapshotChanged(snapshot))
+    }
+
+    /// A guardian in the active region reports once.
+    mutating func grantLease(to agent: AgentID) {
+        reportLease(by: agent, holding: [], fences: [FenceDescription(application: "app", kind: "test", bound: .zero)])
+    }
+
     /// An agent of the active region is there and holds a lease by grants of these controllers.
-    mutating func reportLease(by agent: AgentID, holding granting: [ControllerID]) {
+    mutating func reportLease(by agent: AgentID, holding granting: [ControllerID], fences: [FenceDescription] = []) {
         let held = Dictionary(uniqueKeysWithValues: granting.map { ($0, ReportNumber(1)) })
         let lease = LeaseReport(
             application: "app",
@@ -183,7 +201,11 @@ struct LeaderBench {
         )
         handle(.agentConnected(agent, "a"))
         handle(
-            .agentMessageReceived(agent, "a", .hello(AgentHello(process: 1, version: "test", hooks: [], fences: [])))
+            .agentMessageReceived(
+                agent,
+                "a",
+                .hello(AgentHello(process: 1, version: "test", hooks: [], fences: fences))
+            )
         )
         reports += 1
         handle(
