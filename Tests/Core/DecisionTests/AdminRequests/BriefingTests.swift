@@ -48,6 +48,7 @@ import Testing
             "a_dead_primary_loses_no_more_than_was_foretold":
                 "\(briefings)/the-standby-is-far-behind-and-the-active-region-dies.txt",
             "a_late_dns_write_of_a_paused_leader_is_refused": "\(stories)/f03-late-leader-wakes.story",
+            "a_late_failover_counts_no_delay_as_data_loss": "\(stories)/f07-store-lost.story",
             "a_leader_that_dies_mid_runbook_is_replaced":
                 "\(briefings)/the-controller-dies-in-the-middle-of-a-failover.txt",
             "a_lost_region_writes_nothing_while_the_other_does": "\(stories)/f01-active-region-cut-off-for-43s.story",
