@@ -188,7 +188,7 @@ extension LeaseGrantor {
         let (fencedSince, left) = (entry.fencedSince, entry.left)
         entry.heardAt = now
         entry.fencedSince = max(entry.fencedSince, self.fencedSince(leaseHolder))
-        entry.left = self.left(entry, after: leaseHolder.lease, at: now)
+        entry.noteHeldGrant(for: leaseHolder.lease.held[controller] ?? 0, at: now)
         ledger[leaseHolder.process] = entry
         return entry.fencedSince != fencedSince || entry.left != left
     }
@@ -401,29 +401,10 @@ extension LeaseGrantor {
     private mutating func inherit(_ handOver: HandOver, at now: Instant) {
         for entry in handOver.entries where entry.application == application && entry.epoch == snapshot.assignment.epoch
         {
-            ledger[entry.guardian] = LedgerEntry(
-                grantedAt: .boot,
-                report: entry.report,
-                terms: LeaseTerms(ttl: .zero, fenceTimeout: .zero),
-                fencedSince: 0,
-                heardAt: now,
-                left: LedgerEntry.Left(entry: entry, until: now + entry.terms.maxHold)
-            )
+            ledger[entry.guardian] = LedgerEntry(inheriting: entry, at: now)
         }
         inheritedUntil = ledger.values.map(\.expiresAt).max() ?? .boot
         earlierSetsGrantUntil = max(earlierSetsGrantUntil, inheritedUntil)
-    }
-
-    /// Shortens a hand-over grant once its holder reports a newer grant.
-    ///
-    /// A holder accepts no grant for an older report than its current grant from the same controller, and a hand-over
-    /// grant answers no report after the one stored with it. Deadlines already passed to the fence expire within
-    /// ``LeaseTerms/maxPromise``.
-    private func left(_ entry: LedgerEntry, after lease: LeaseReport, at now: Instant) -> LedgerEntry.Left? {
-        guard var left = entry.left, lease.held[controller] ?? 0 > left.entry.report else { return entry.left }
-        let promise = LeaseTerms(ttl: LeaseTerms.maxPromise, fenceTimeout: left.entry.terms.fenceTimeout)
-        (left.until, left.isReplaced) = (min(left.until, now + promise.maxHold), true)
-        return left
     }
 
     /// Whether the holder reports a grant of this controller other than the hand-over grant of an earlier process.
