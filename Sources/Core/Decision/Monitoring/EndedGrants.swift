@@ -4,53 +4,44 @@ import Domain
 /// (safety contract, 3.2).
 ///
 /// A publication may be stale, because controllers keep granting without the store. That of a voter is not: see
-/// ``ExpiryRetractions``.
+/// ``ExpiryRetractions``. Older controllers neither publish times nor retract them, so they count as still granting.
 struct EndedGrants: Sendable {
-    private struct Entry {
-        /// On the publisher's clock; `nil` from older controllers.
-        var published: Instant?
-        /// Derived from the published time.
-        var dated: Instant
-        /// Since when every snapshot has shown it; `nil` after a gap.
-        var observed: Instant?
-    }
+    /// `published` is on the publisher's clock.
+    private typealias Expiry = (published: Instant, local: Instant)
 
-    private var entries: [ApplicationID: [ControllerID: Entry]] = [:]
+    private var expiries: [ApplicationID: [ControllerID: Expiry]] = [:]
+    /// When this process first saw the newest end of a permit. The journal's time is of a wall clock, which may be wrong.
+    private var permitEnds: [ApplicationID: (recorded: Timestamp, seen: Instant)] = [:]
     /// When this process first saw the current controller set. Until then, members of another may have granted leases.
     private var setSince: Instant?
 
-    /// Only the published times of the `trusted` controllers count.
-    func ends(of application: ApplicationID, trusting trusted: [ControllerID]) -> [ControllerID: Instant] {
-        var ends: [ControllerID: Instant] = [:]
-        for (controller, entry) in entries[application] ?? [:] {
-            ends[controller] = entry.published != nil && trusted.contains(controller) ? entry.dated : entry.observed
-        }
-        return ends
+    func ends(of application: ApplicationID, among controllers: [ControllerID]) -> [ControllerID: Instant] {
+        expiries[application, default: [:]].filter { controllers.contains($0.key) }.mapValues(\.local)
     }
 
-    mutating func note(_ publications: [ControllerID: Publication], at now: Instant) {
+    /// `nil` if that end has not been noted yet.
+    func endOfPermit(for application: ApplicationID, recordedAt recorded: Timestamp) -> Instant? {
+        permitEnds[application].flatMap { $0.recorded == recorded ? $0.seen : nil }
+    }
+
+    mutating func note(_ publications: [ControllerID: GrantExpiries], at now: Instant) {
         let earliest: Instant = setSince ?? now
         setSince = earliest
-        let known: [ApplicationID: [ControllerID: Entry]] = exchange(&entries, with: [:])
+        let known: [ApplicationID: [ControllerID: Expiry]] = exchange(&expiries, with: [:])
         for (controller, publication) in publications {
-            for application in publication.withoutGrant ?? [] {
-                let age: Duration = publication.grantExpiries?.age(of: application) ?? .zero
-                var entry = Entry(
-                    published: publication.grantExpiries?.times[application],
-                    dated: max(earliest, now - LeaseTerms.shortestOnAnyClock(age)),
-                    observed: now
-                )
-                if let old = known[application]?[controller], old.published == entry.published {
-                    (entry.dated, entry.observed) = (min(entry.dated, old.dated), old.observed ?? now)
+            for (application, published) in publication.times {
+                let age: Duration = publication.age(of: application) ?? .zero
+                var local: Instant = max(earliest, now - LeaseTerms.shortestOnAnyClock(age))
+                if let old = known[application]?[controller], old.published == published {
+                    local = min(local, old.local)
                 }
-                entries[application, default: [:]][controller] = entry
+                expiries[application, default: [:]][controller] = (published, local)
             }
         }
     }
 
-    /// Snapshots were missed, in which controllers may have granted.
-    mutating func noteGap() {
-        entries = entries.mapValues { $0.mapValues { Entry(published: $0.published, dated: $0.dated, observed: nil) } }
+    mutating func noteEndOfPermit(for application: ApplicationID, recordedAt recorded: Timestamp, at now: Instant) {
+        if permitEnds[application]?.recorded != recorded { permitEnds[application] = (recorded, now) }
     }
 }
 
@@ -59,6 +50,8 @@ struct EndedGrants: Sendable {
 struct ExpiryRetractions: Sendable {
     /// The number of the publication that made each correction.
     private var numbers: [ApplicationID: UInt64] = [:]
+
+    var isEmpty: Bool { numbers.isEmpty }
 
     func isPending(for application: ApplicationID) -> Bool { numbers[application] != nil }
 
@@ -71,5 +64,81 @@ struct ExpiryRetractions: Sendable {
 
     mutating func note(stored publication: Publication) {
         numbers = numbers.filter { $0.value > publication.number }
+    }
+}
+
+// When an application's writes ended. Writes need leases, leases need grants from a majority, and each controller
+// publishes the applications for which it has no valid grant. If WAL positions are known, the possible loss stops
+// growing then.
+extension Monitoring {
+    /// The applications for which no lease holder can write under a grant of this controller, and since when.
+    func expiredGrants(at now: Instant) -> [ApplicationID: Instant] {
+        var expired: [ApplicationID: Instant] = [:]
+        for (application, grantor) in leases.grantors {
+            if let end = grantor.grantsEnd, end <= now { expired[application] = end }
+        }
+        return expired
+    }
+
+    mutating func noteEndedGrants() {
+        guard !settings.isStandalone else { return }
+        var publications: [ControllerID: GrantExpiries] = [:]
+        for controller in snapshot.controllerSet.everyone {
+            publications[controller] =
+                (controller == settings.id ? verdicts.published : snapshot.publications[controller])?.grantExpiries
+        }
+        leases.endedGrants.note(publications, at: now.instant)
+    }
+
+    mutating func noteEndedPermits(of state: ApplicationState) {
+        guard let recorded = state.failOpen.lastEndedAt else { return }
+        leases.endedGrants.noteEndOfPermit(for: state.plan.application, recordedAt: recorded, at: now.instant)
+    }
+
+    func mayShowStaleExpiry(of application: ApplicationID) -> Bool {
+        let published: Instant? = verdicts.published?.grantExpiries?.times[application]
+        return leases.retractions.isPending(for: application)
+            || published != nil && published != leases.grantors[application]?.grantsEnd
+    }
+
+    /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
+    func writesEnded(of application: ApplicationID) -> Instant? {
+        guard let ended = leasesEnded(of: application, accordingTo: trustedControllers(for: application)),
+            let failOpen = cluster.applications[application]?.failOpen, failOpen.outstanding.isEmpty
+        else { return nil }
+        guard let recorded = failOpen.lastEndedAt else { return ended }
+        return max(ended, leases.endedGrants.endOfPermit(for: application, recordedAt: recorded) ?? now.instant)
+    }
+
+    /// By how much further votes could lower the loss; `nil` unless a controller that has not voted claims an earlier end.
+    func unprovenTimeWithoutLease(of plan: Plan) -> Duration? {
+        let application: ApplicationID = plan.application
+        let proven: Instant? = leasesEnded(of: application, accordingTo: trustedControllers(for: application))
+        guard let claimed = leasesEnded(of: application, accordingTo: snapshot.controllerSet.everyone),
+            claimed != proven
+        else { return nil }
+        return (proven ?? now.instant + plan.maxHold) - claimed
+    }
+
+    private func leasesEnded(of application: ApplicationID, accordingTo controllers: [ControllerID]) -> Instant? {
+        snapshot.controllerSet.writesEnded(after: leases.endedGrants.ends(of: application, among: controllers))
+    }
+
+    /// Any published time is good enough to open a proposal, but its commit must not rest on a stale one.
+    private func trustedControllers(for application: ApplicationID) -> [ControllerID] {
+        let voters: [ControllerID] = snapshot.applications[application]?.openProposal.map(snapshot.voters) ?? []
+        return snapshot.controllerSet.isMajority(where: voters.contains) ? voters : snapshot.controllerSet.everyone
+    }
+}
+
+extension ControllerSetDescription {
+    /// When writes ended, given since when these controllers have had no valid grant; `nil` while the others may still
+    /// grant a lease.
+    func writesEnded(after grantsEnded: [ControllerID: Instant]) -> Instant? {
+        // While the set changes, a lease holder may still count by the old set alone (safety contract, 3.1 rule 7).
+        guard outgoing == nil else { return nil }
+        let ended: [Instant] = grantsEnded.values.sorted()
+        let enough: Int = members.count - majority + 1
+        return ended.count >= enough ? ended[enough - 1] : nil
     }
 }

@@ -9,7 +9,7 @@ struct Leases: Sendable {
     fileprivate var oldGrantsEndAnnouncedAt: Instant?
     /// For each drained agent, since when a majority of the controllers can know of the drain and refuse it leases.
     fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
-    fileprivate var endedGrants = EndedGrants()
+    var endedGrants = EndedGrants()
     var retractions = ExpiryRetractions()
     /// When other controllers' hand-over grants expire, and when their deletion may next be requested.
     fileprivate var expiry = LastGrantExpiry()
@@ -39,7 +39,6 @@ extension Monitoring {
         // A controller that comes back learns of the drains only now.
         if !context.isMajorityOnline { leases.drainedSince = [:] }
         if snapshot.controllerSet.version != self.snapshot.controllerSet.version { leases.endedGrants = EndedGrants() }
-        if isStoreSilent(at: now) { leases.endedGrants.noteGap() }
         context.adopt(snapshot)
         noteEndedGrants()
         if let own = snapshot.publications[settings.id] { leases.retractions.note(stored: own) }
@@ -195,6 +194,14 @@ extension Monitoring {
         emitNow(.recordOldGrantsEnded(before: set.version))
     }
 
+    /// Whether all grants under earlier controller sets have expired, including those of this controller's earlier
+    /// processes.
+    private func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
+        if isPlanted(.oldGrantsEndAtOnce) { return true }
+        let start = context.startedAt + context.registration.longestTerms.maxHold
+        return start <= now && leases.grantors.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
+    }
+
     /// Long enough for the store to answer and the snapshot to show it.
     private static var announcementPause: Duration { .seconds(1) }
 
@@ -205,22 +212,6 @@ extension Monitoring {
             guard let proposal = snapshot.applications[application]?.openProposal else { continue }
             inform(grantorOf: application, .agreed(proposal.number, agrees(to: proposal)))
         }
-    }
-
-    mutating func noteEndedGrants() {
-        guard !settings.isStandalone else { return }
-        var publications: [ControllerID: Publication] = [:]
-        for controller in snapshot.controllerSet.everyone {
-            publications[controller] =
-                controller == settings.id ? verdicts.published : snapshot.publications[controller]
-        }
-        leases.endedGrants.note(publications, at: now.instant)
-    }
-
-    private func mayShowStaleExpiry(of application: ApplicationID) -> Bool {
-        let published: Instant? = verdicts.published?.grantExpiries?.times[application]
-        return leases.retractions.isPending(for: application)
-            || published != nil && published != leases.grantors[application]?.grantsEnd
     }
 
     private func agrees(to proposal: Proposal) -> Bool {
@@ -385,52 +376,6 @@ enum HandOverState: Hashable, Sendable {
     /// Its hand-over grants were given to these lease holders at that time. The set is empty if they could not be
     /// stored.
     case given(Set<AgentID>, at: Instant)
-}
-
-// When an application's writes ended. Writes need leases, leases need grants from a majority, and each controller
-// publishes the applications for which it has no valid grant. If WAL positions are known, the possible loss stops
-// growing then.
-extension Monitoring {
-    /// The applications for which no lease holder can write under a grant of this controller, and since when.
-    func expiredGrants(at now: Instant) -> [ApplicationID: Instant] {
-        var expired: [ApplicationID: Instant] = [:]
-        for (application, grantor) in leases.grantors {
-            if let end = grantor.grantsEnd, end <= now { expired[application] = end }
-        }
-        return expired
-    }
-
-    /// Whether all grants under earlier controller sets have expired, including those of this controller's earlier
-    /// processes.
-    fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
-        if isPlanted(.oldGrantsEndAtOnce) { return true }
-        let start = context.startedAt + context.registration.longestTerms.maxHold
-        return start <= now && leases.grantors.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
-    }
-
-    /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
-    func writesEnded(of application: ApplicationID) -> Instant? {
-        let set: ControllerSetDescription = snapshot.controllerSet
-        let voters: [ControllerID] = snapshot.applications[application].map { Array($0.votes.keys) } ?? []
-        // Any published time is good enough to open a proposal, but its commit must not rest on a stale one.
-        let trusted: [ControllerID] = set.isMajority(where: voters.contains) ? voters : set.everyone
-        guard let ended = set.writesEnded(after: leases.endedGrants.ends(of: application, trusting: trusted)),
-            let failOpen = cluster.applications[application]?.failOpen, failOpen.outstanding.isEmpty
-        else { return nil }
-        return failOpen.lastEndedAt.map { max(ended, now.instant - (now.wall - $0)) } ?? ended
-    }
-}
-
-extension ControllerSetDescription {
-    /// When writes ended, given since when these controllers have had no valid grant; `nil` while the others may still
-    /// grant a lease.
-    func writesEnded(after grantsEnded: [ControllerID: Instant]) -> Instant? {
-        // While the set changes, a lease holder may still count by the old set alone (safety contract, 3.1 rule 7).
-        guard outgoing == nil else { return nil }
-        let ended = grantsEnded.values.sorted()
-        let enough = members.count - majority + 1
-        return ended.count >= enough ? ended[enough - 1] : nil
-    }
 }
 
 extension AgentView {

@@ -67,6 +67,7 @@ extension Monitoring {
             let evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
             for region in state.plan.regions { judge(region.id, for: state, by: agents, evidenceSummary) }
             noteFaults(of: state)
+            noteEndedPermits(of: state)
         }
         publish(acknowledgements)
         noteEndedGrants()
@@ -137,8 +138,10 @@ extension Monitoring {
     /// Until then a snapshot may be older than what was published.
     private var maxSnapshotLag: Duration { .seconds(health.load == .normal ? 1 : 10) }
 
-    /// An earlier copy counts too: if the store is always a repetition behind, the repetitions would never end.
+    /// An earlier copy counts too: if the store is always a repetition behind, the repetitions would never end. But a
+    /// retraction ends only with its own publication, or a later one.
     private var isPublicationShown: Bool {
+        guard leases.retractions.isEmpty else { return false }
         var shown: Publication? = snapshot.publications[settings.id]
         shown?.number = verdicts.published?.number ?? 0
         shown?.grantExpiries?.publishedAt = verdicts.publishedAt

@@ -41,6 +41,7 @@ extension Recovery {
         let denials = denials(of: proposal, state)
         if !denials.isEmpty {
             guard context.hasWaitedForReports(state.plan.detection) else { return }
+            if denials.count == 1, mayLowerLossByFurtherVotes(proposal, state) { return }
             return close(proposal, denials.joined(separator: "; "))
         }
         let overdue: ExecutionState? = overdueMove(undoneBy: proposal)
@@ -77,12 +78,7 @@ extension Recovery {
 
     /// The gates are re-evaluated while a proposal is open, for the last time just before the commit.
     private func denials(of proposal: Proposal, _ state: ApplicationState) -> [String] {
-        let intent = Intent(
-            application: proposal.application,
-            cause: proposal.cause,
-            target: proposal.target,
-            isProposed: true
-        )
+        let intent = Intent(proposed: proposal)
         if isPlanted(.gatesAreNotSeenAgain) { return [] }
         if case .declaration = proposal.cause { return self.denials(ofDeclaring: state) }
         if let move = overdueMove(undoneBy: proposal) { return self.denials(ofUndoing: move, intent, state) }
@@ -97,6 +93,18 @@ extension Recovery {
         )
         if isAgreed { return denials }
         return denials + ["a majority of the controllers no longer agrees on the verdict"]
+    }
+
+    /// The first majority may include a restarted controller, which cannot tell how long ago its grants expired.
+    private func mayLowerLossByFurtherVotes(_ proposal: Proposal, _ state: ApplicationState) -> Bool {
+        let scenario: Scenario? = state.plan.movingScenario(for: proposal.cause)
+        guard overdueMove(undoneBy: proposal) == nil,
+            let unproven = monitoring.unprovenTimeWithoutLease(of: state.plan),
+            let estimate = gates.loss(in: proposal.target, state, by: scenario),
+            let rpo = state.plan.objectives(of: scenario).rpo,
+            estimate.loss - unproven <= max(rpo, proposal.cause.operatorRequest?.acceptedLoss ?? .zero)
+        else { return false }
+        return gates.bestTarget(for: Intent(proposed: proposal)).denials.map(\.gate) == [.dataLoss]
     }
 
     private mutating func close(_ proposal: Proposal, _ reason: String) {
@@ -171,6 +179,12 @@ extension Recovery {
         record(.incident(.noted(incident.id, [text], facts: [fact])))
         let (application, channels) = (proposal.application, alerting.channels(for: proposal.application))
         notify(.note, subject, incident.id, text, [], application: application, to: channels)
+    }
+}
+
+extension Intent {
+    fileprivate init(proposed proposal: Proposal) {
+        self.init(application: proposal.application, cause: proposal.cause, target: proposal.target, isProposed: true)
     }
 }
 

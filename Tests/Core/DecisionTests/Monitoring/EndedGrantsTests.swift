@@ -11,34 +11,35 @@ struct EndedGrantsTests {
     init() { grants.note([:], at: .at(10)) }
 
     /// The publisher's clock is far ahead.
-    private mutating func see(expiry: Double?, published: Double = 0, at now: Double) -> Instant? {
-        var publication = Publication(number: 1, opinions: [], withoutGrant: ["app"])
-        publication.grantExpiries = expiry.map {
-            GrantExpiries(times: ["app": .at(5000 + $0)], publishedAt: .at(5000 + published))
-        }
-        grants.note(["c2": publication], at: .at(now))
-        return grants.ends(of: "app", trusting: ["c2"])["c2"]
+    private mutating func see(expiry: Double, published: Double, at now: Double) -> Instant? {
+        let expiries = GrantExpiries(times: ["app": .at(5000 + expiry)], publishedAt: .at(5000 + published))
+        grants.note(["c2": expiries], at: .at(now))
+        return grants.ends(of: "app", among: ["c2"])["c2"]
     }
 
     @Test mutating func aLatePublicationAddsOnlyTheClockError() {
         #expect(see(expiry: 20, published: 121, at: 121) == .at(22), "101 s on a fast clock are 99 s on a slow one")
     }
 
-    @Test mutating func aGapInTheSnapshotsForgetsOnlyWhatHasNoTime() {
+    @Test mutating func aPublicationThatIsSeenAgainKeepsItsTime() {
         #expect(see(expiry: 20, published: 20, at: 20) == .at(20))
-        grants.noteGap()
         #expect(see(expiry: 20, published: 20, at: 200) == .at(20))
-        #expect(see(expiry: nil, at: 210) == .at(210))
-        #expect(see(expiry: nil, at: 220) == .at(210))
-        grants.noteGap()
-        #expect(see(expiry: nil, at: 300) == .at(300))
+    }
+
+    @Test mutating func aPermitEndsWhenItsRecordIsFirstSeenWhateverItsWallTime() {
+        let (first, second) = (Timestamp(milliseconds: 9000), Timestamp(milliseconds: 1000))
+        for now in [50.0, 60] { grants.noteEndOfPermit(for: "app", recordedAt: first, at: .at(now)) }
+        #expect(grants.endOfPermit(for: "app", recordedAt: first) == .at(50))
+        #expect(grants.endOfPermit(for: "app", recordedAt: second) == nil)
+        grants.noteEndOfPermit(for: "app", recordedAt: second, at: .at(70))
+        #expect(grants.endOfPermit(for: "app", recordedAt: second) == .at(70))
     }
 
     @Test mutating func aGrantBetweenTwoPublicationsCounts() {
         _ = see(expiry: 20, published: 20, at: 20)
         #expect(see(expiry: 90, published: 90, at: 91) == .at(91))
-        grants.note(["c2": Publication(number: 2, opinions: [], withoutGrant: [])], at: .at(95))
-        #expect(grants.ends(of: "app", trusting: ["c2"]).isEmpty)
+        grants.note([:], at: .at(95))
+        #expect(grants.ends(of: "app", among: ["c2"]).isEmpty)
     }
 
     @Test mutating func anImplausibleTimeCountsFromNow() {
@@ -91,7 +92,68 @@ struct EndedGrantsTests {
         bench.show(votesOf: ["c1", "c2"])
         #expect(bench.writesEnded == ended)
         bench.show(votesOf: ["c1", "c3"])
-        #expect(try #require(bench.writesEnded) >= ended + .seconds(120), "c2 may have granted during the outage")
+        #expect(bench.writesEnded == nil, "c2 may have granted again, together with c3")
+        bench.show(votesOf: ["c1", "c2", "c3"])
+        #expect(bench.writesEnded == ended)
+    }
+
+    @Test func aLateFailoverWaitsForTheVoteThatBoundsItsLoss() throws {
+        let cluster = Cluster.withPostgres()
+        cluster.addPeers(["c2": ControllerPlace(region: "b"), "c3": ControllerPlace(region: "b")], beside: "c")
+        cluster.peers["c3"]?.publishesExpiries = false
+        cluster.run(for: .seconds(20))
+        cluster.isStoreAnswering = false
+        cluster.kill("a")
+        cluster.run(for: .seconds(120))
+        cluster.isStoreAnswering = true
+        var application: ApplicationSnapshot? { cluster.store.snapshot.applications["app"] }
+        _ = try #require(cluster.run(atMost: .seconds(30)) { application?.votes["c1"] != nil })
+        func vote(as controller: ControllerID) throws {
+            var vote = try #require(application?.votes["c1"])
+            vote.controller = controller
+            cluster.changeSnapshot { $0.applications["app"]?.votes[controller] = vote }
+            cluster.run(for: .seconds(5))
+        }
+        try vote(as: "c3")
+        #expect(cluster.epoch == 1 && application?.openProposal?.number == 1)
+        try vote(as: "c2")
+        #expect(cluster.epoch == 2)
+    }
+
+    @Test func anOlderControllerCountsAsStillGranting() throws {
+        var bench = LeaderBench()
+        bench.answer(for: .seconds(2), leader: "c1")
+        bench.show(try #require(bench.published), of: "c1")
+        bench.show(Publication(number: 1, opinions: [], withoutGrant: ["app"]), of: "c2")
+        #expect(bench.writesEnded == nil)
+    }
+
+    /// The store has missed both the expiry and its retraction, so it seems to show the newest publication.
+    @Test func aRetractionIsRepeatedUntilItIsStored() throws {
+        var bench = LeaderBench(longestTerms: Sample.terms)
+        func keepGranting() {
+            for _ in 1...6 {
+                bench.grantLease(to: "a1")
+                bench.answer(for: .milliseconds(500), leader: "c1")
+            }
+        }
+        bench.answer(for: .seconds(60), leader: "c1")
+        keepGranting()
+        let stored = try #require(bench.published)
+        bench.show(stored, of: "c1")
+        bench.answer(for: .seconds(20), leader: "c1")
+        try #require(stored.grantExpiries == nil && bench.published?.grantExpiries != nil)
+        keepGranting()
+        let lost = try #require(bench.published)
+        var unnumbered = lost
+        unnumbered.number = stored.number
+        try #require(unnumbered == stored)
+        keepGranting()
+        let repeated = try #require(bench.published)
+        #expect(repeated.number > lost.number)
+        bench.show(repeated, of: "c1")
+        keepGranting()
+        #expect(bench.published == repeated)
     }
 
     @Test func aControllerThatGrantedAgainVotesOnlyAfterItsCorrectionIsStored() throws {

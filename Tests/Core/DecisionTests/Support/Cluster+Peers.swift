@@ -7,6 +7,7 @@ import Testing
 struct Peer {
     var isOnline = true
     var grants = true
+    var publishesExpiries = true
     var change: (inout ControllerHealth) -> Void = { _ in }
 }
 

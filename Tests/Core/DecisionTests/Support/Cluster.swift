@@ -227,6 +227,7 @@ final class Cluster {
                 peer.change(&health)
                 publication?.health = health
             }
+            if !peer.publishesExpiries { publication?.grantExpiries = nil }
             store.snapshot.publications[id] = publication
         }
     }
