@@ -109,6 +109,7 @@ extension GateEvaluator {
             lacksVerdicts: settings.isStandalone
                 || intent.cause.operatorRequest?.stoppedRegion != nil && isSoleSurvivor(target, state),
             missingProof: fencingDenial(of: intent.cause, state),
+            reservesLastAttempt: !intent.isProposed && monitoring.reservesLastAttempt(of: state),
             offersOverrides: intent.offersOverrides,
             deposedBackups: monitoring.deposedReach(in: target, by: scenario, state)?.name
         )

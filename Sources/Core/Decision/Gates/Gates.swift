@@ -47,6 +47,8 @@ package struct GateInputs: Sendable {
     var lacksVerdicts: Bool = false
     /// Why nothing would prove that a source with fail-open fences has stopped.
     var missingProof: Denial?
+    /// Whether the last automatic attempt is kept for the end of the controllers' overload.
+    var reservesLastAttempt: Bool = false
     /// Whether reasons say how to override their gate.
     var offersOverrides: Bool = true
     /// The backups whose newest in the target may be of the data that the application left there.
@@ -126,14 +128,18 @@ extension GateInputs {
     }
 
     fileprivate var coolDownDenial: String? {
-        guard !isOperatorInitiated, !isPlanted(.coolDownIsIgnored), let last = attempts.last,
-            let next = attempts.nextMayBegin(detection), now < next
-        else { return nil }
+        guard !isOperatorInitiated, !isPlanted(.coolDownIsIgnored), let last = attempts.last else { return nil }
+        let advice: String = "to fail over sooner: holdfast failover \(application) --reason …"
+        if reservesLastAttempt {
+            return """
+                \(attempts.givenUp) attempts in a row were abandoned, and the last one waits while the controllers are \
+                overloaded: add CPU; \(advice)
+                """
+        }
+        guard let next = attempts.nextMayBegin(detection), now < next else { return nil }
         let abandonedNote = attempts.givenUp > 0 ? ", \(attempts.givenUp) in a row were abandoned" : ""
-        return """
-            the last failover by a scenario began at \(last)\(abandonedNote); the next may begin at \(next); \
-            to fail over sooner: holdfast failover \(application) --reason …
-            """
+        return
+            "the last failover by a scenario began at \(last)\(abandonedNote); the next may begin at \(next); \(advice)"
     }
 
     fileprivate var capDenial: String? {

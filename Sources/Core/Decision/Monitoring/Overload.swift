@@ -34,9 +34,23 @@ extension Monitoring {
     var overloadDefect: ControllerDefect? {
         guard health.load == .overloaded else { return nil }
         return ControllerDefect(
-            part: "its load",
+            part: Self.loadPart,
             reason: "it is overloaded, so a failover would be late: \(Self.relief)"
         )
+    }
+
+    /// Overloaded controllers would probably abandon that attempt too, and the cool-down would outlast the overload.
+    func reservesLastAttempt(of state: ApplicationState) -> Bool {
+        state.attempts.hasOneLeft(at: now.wall, state.plan.detection)
+            && (health.isStarved && health.load != .normal || needsOverloadedVoter)
+    }
+
+    private var needsOverloadedVoter: Bool {
+        let set: ControllerSetDescription = snapshot.controllerSet
+        let overloaded: [ControllerID] = set.everyone.filter { controller in
+            health(of: controller)?.defects.contains { $0.part == Self.loadPart } == true
+        }
+        return !overloaded.isEmpty && !set.isMajority { context.isOnline($0) && !overloaded.contains($0) }
     }
 
     func loadWarnings(for plan: Plan) -> [String] {
@@ -63,6 +77,7 @@ extension Monitoring {
         return "\(subject) busy for about half of the time, or falling behind: \(Self.relief)"
     }
 
+    private static var loadPart: String { "its load" }
     private static var relief: String { "add CPU, or move some applications to another cluster" }
 }
 

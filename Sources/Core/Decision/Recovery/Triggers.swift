@@ -191,7 +191,11 @@ extension Recovery {
         guard let state = cluster.applications[intent.application] else { return }
         moves.denials[intent.application] = denials
         if denials.map(\.gate) == [.mode], let target { return ask(intent, to: target, state) }
-        guard state.heldBy.map(\.gate) != denials.map(\.gate) else { return }
+        // The pause between two attempts closes the same gate, but causes no page.
+        let isNewlyReserved: Bool =
+            monitoring.reservesLastAttempt(of: state)
+            && denials.contains { $0.gate == .coolDown && !state.heldBy.contains($0) }
+        guard isNewlyReserved || state.heldBy.map(\.gate) != denials.map(\.gate) else { return }
         record(.failover(.held(application: intent.application, target: target, denials: denials)))
         guard !waitsForItsTurn(denials, intent, state) else { return }
         raise(
@@ -210,7 +214,7 @@ extension Recovery {
             case .otherExecution: gates.isPreempting(to: intent, state)
             // The others have reached their verdict a moment before this one.
             case .targetHealthier: monitoring.suspected(state.assignment.region, of: state) != nil
-            case .coolDown: state.attempts.isPausing
+            case .coolDown: state.attempts.isPausing && !monitoring.reservesLastAttempt(of: state)
             case .restored, .freeze, .plan, .mode, .targetHealth, .dataLoss, .readiness, .fencing: false
             }
         }

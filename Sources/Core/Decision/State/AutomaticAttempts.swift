@@ -36,6 +36,12 @@ package struct AutomaticAttempts: Hashable, Sendable {
     /// Whether the last attempt was given up and will be repeated automatically in a moment.
     package var isPausing: Bool { pausesSince != nil }
 
+    /// Whether only one attempt is left before the full cool-down applies.
+    func hasOneLeft(at time: Timestamp, _ detection: Detection) -> Bool {
+        guard let last, isPausing else { return false }
+        return givenUp == Self.maxCount - 1 && time < last + detection.coolDown
+    }
+
     /// The earliest time of the next attempt; `nil` if there was none before.
     ///
     /// A pause lasts no longer than a new judgement of a region takes, so that the bound of L1 holds from its beginning.

@@ -118,6 +118,9 @@ import Testing
         GateBlocker(.coolDown, "its `cool_down` is not quite over") {
             $0.attempts = AutomaticAttempts(last: now + .milliseconds(1) + (.zero - $0.detection.coolDown))
         },
+        GateBlocker(.coolDown, "one attempt is left, and the controllers are overloaded (3.15)") {
+            ($0.attempts, $0.reservesLastAttempt) = (AutomaticAttempts(last: Timestamp(milliseconds: 0)), true)
+        },
         GateBlocker(.otherExecution, "another recovery of the application is open") {
             $0.otherExecution = Denial(.otherExecution, "app-1 is open")
         },

@@ -111,6 +111,39 @@ import Testing
         )
     }
 
+    @Test(arguments: [true, false]) func overloadDelaysOnlyTheLastAttempt(isStarved: Bool) throws {
+        let cluster = Self.failing()
+        cluster.handle(.loadChanged(.high))
+        for attempt in 1...2 { try Self.obstruct(cluster, attempt: attempt) }
+        cluster.run(for: .milliseconds(1500))
+        try #require(cluster.controller.cluster.applications["app"]?.heldBy.map(\.gate) == [.coolDown])
+        cluster.handle(isStarved ? .starvationChanged(true) : .loadChanged(.overloaded))
+        cluster.run(for: .seconds(120))
+        #expect(Self.attempts(cluster) == 2)
+        #expect(cluster.pages.contains { $0.details.joined().contains("the last one waits") })
+        cluster.handle(isStarved ? .starvationChanged(false) : .loadChanged(.high))
+        #expect(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
+    }
+
+    @Test(arguments: [["c2"], ["c2", "c3"]] as [[ControllerID]])
+    func theLastAttemptWaitsOnlyIfEveryMajorityIsOverloaded(overloaded: [ControllerID]) throws {
+        let cluster = Cluster.ofThree()
+        for id in overloaded {
+            cluster.peers[id]?.change = { $0.defects = [ControllerDefect(part: "its load", reason: "test")] }
+        }
+        cluster.kill("a")
+        for attempt in 1...2 { try Self.obstruct(cluster, attempt: attempt) }
+        cluster.run(for: .seconds(30))
+        #expect(Self.attempts(cluster) == (overloaded.count == 1 ? 3 : 2))
+    }
+
+    @Test func lastingOverloadDelaysTheLastAttemptNoLongerThanTheCoolDown() throws {
+        let cluster = Self.failing()
+        cluster.handle(.loadChanged(.overloaded))
+        for attempt in 1...2 { try Self.obstruct(cluster, attempt: attempt) }
+        #expect(cluster.run(atMost: .seconds(330)) { cluster.epoch == 2 } != nil)
+    }
+
     @Test func s5_afterThreeAttemptsInVainOperatorsAreAskedAndTheCoolDownPasses() throws {
         let cluster = Self.failing()
         for attempt in 1...3 { try Self.obstruct(cluster, attempt: attempt) }
