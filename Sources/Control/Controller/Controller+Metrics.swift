@@ -27,7 +27,7 @@ extension Controller: MetricsSource {
         metrics.counter("controller_elections_total", "The elections that this process has won.", [:], tally.elections)
         metrics.gauge(
             "controller_utilization_ratio",
-            "The fraction of recent time in which the controller was busy, or had reports waiting.",
+            "The fraction of recent time in which the controller was busy, or had work waiting.",
             [:],
             utilization
         )

@@ -50,6 +50,8 @@ package actor Controller {
     nonisolated let renewer = LeaseRenewer()
     private(set) var meter = LoadMeter()
     private var renewedAt: Instant = .boot
+    /// From then on, the next tick is waiting for CPU time; `nil` while it runs.
+    private var tickOverdueAt: Instant?
     /// How many scrapes are being computed.
     var scrapes: Int = 0
 
@@ -111,7 +113,7 @@ package actor Controller {
         tally.renewals += renewals.count
         guard let outcome = machine?.handle(event, at: now, arrivedAt: message?.time) else { return }
         let due: Instant = message.map { min($0.time + Self.batchingDelay, now.instant) } ?? now.instant
-        meter.noteBusy(from: due, to: ports.time.now.instant)
+        meter.noteBusy(from: min(due, tickOverdueAt ?? due), to: ports.time.now.instant)
         for effect in outcome.immediate {
             if let message, case .send(.ack(let ack), to: message.agent) = effect {
                 renewer.adopt(ack, to: message, at: now.instant)
@@ -217,12 +219,15 @@ package actor Controller {
             let ended: Instant = ports.time.now.instant
             let next: Instant =
                 ended + max(Self.tick * (meter.load == .overloaded ? 10 : 1), backoff(after: ended - began))
+            tickOverdueAt = next + Self.tick
             // One extra tick at most, however many applications are moving.
             if let due = machine?.lastVoteDue(before: next) {
                 try await ports.time.sleep(until: due)
                 handle(.ticked)
             }
             try await ports.time.sleep(until: next)
+            tickOverdueAt = nil
+            meter.noteBusy(from: next + Self.tick, to: ports.time.now.instant)
             // After a freeze, everything seems silent until the reports and the store's answers have been read.
             if ports.time.now.instant > next + .seconds(10) {
                 ports.supervisor.loopRan()

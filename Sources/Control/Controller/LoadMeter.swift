@@ -1,7 +1,7 @@
 import Domain
 
-/// Measures the share of wall time in which the controller is working, or reports are waiting for it. A slow or
-/// throttled CPU counts like more work.
+/// Measures the share of wall time in which the controller is working, or reports or its timer are waiting for it. A
+/// slow or throttled CPU counts like more work.
 struct LoadMeter: Sendable {
     /// A series of pauses: the start of the first, the end of the last, and until when another would continue it.
     private typealias Pauses = (start: Instant, end: Instant, expiry: Instant)
@@ -13,6 +13,7 @@ struct LoadMeter: Sendable {
     private var busy: Duration = .zero
     private var busyUntil: Instant = .boot
     private var pauses: Pauses?
+    private var saturatedAt: Instant = .boot
 
     /// Time that overlaps an earlier call counts once.
     mutating func noteBusy(from start: Instant, to end: Instant) {
@@ -46,10 +47,13 @@ struct LoadMeter: Sendable {
         // Evidence expires during pauses, so nothing may fail over. Utilization can still be moderate, because it misses
         // the time that reports spend in the sockets of a throttled process.
         let keepsPausing: Bool = recentPauses(at: now).map { $0.end - $0.start >= Self.maxPausing } ?? false
+        let isSaturated: Bool = keepsPausing || utilization >= (load == .overloaded ? 0.7 : 0.9)
+        if isSaturated { saturatedAt = now }
+        let isBusy: Bool = utilization >= (load == .normal ? 0.5 : 0.35)
         load =
-            if keepsPausing || utilization >= (load == .overloaded ? 0.7 : 0.9) {
+            if isSaturated || load == .overloaded && isBusy && now < saturatedAt + Self.holdDown {
                 .overloaded
-            } else if utilization >= (load == .normal ? 0.5 : 0.35) {
+            } else if isBusy {
                 .high
             } else {
                 .normal
@@ -64,6 +68,8 @@ struct LoadMeter: Sendable {
     /// Longer than the burst of work in a regional failure.
     private static let maxPausing: Duration = .seconds(30)
     private static let maxPauseGap: Duration = .seconds(15)
+    /// An overloaded controller sheds work, so a moderate utilization does not show that it could keep up again.
+    private static let holdDown: Duration = .seconds(60)
     private static let window: Duration = .seconds(2)
     private static let weight: Double = 0.2
 }

@@ -20,9 +20,16 @@ struct LoadMeterTests {
     }
 
     @Test mutating func loadRisesInStepsAndFallsWithHysteresis() {
-        let shares = [0.4, 0.6, 1, 0.8, 0.4, 0.1]
+        let shares = [0.4, 0.6, 1, 0.8, 0.4, 0.4, 0.4, 0.1]
         let loads = shares.map { run(30, busy: $0) }
-        #expect(loads == [.normal, .high, .overloaded, .overloaded, .high, .normal])
+        #expect(loads == [.normal, .high, .overloaded, .overloaded, .overloaded, .overloaded, .high, .normal])
+    }
+
+    @Test mutating func overloadOutlastsDipsButEndsSoonWithSpareCapacity() {
+        _ = run(30, busy: 1)
+        let loads = (1...10).flatMap { _ in [run(30, busy: 0.45), run(10, busy: 0.9)] }
+        #expect(Set(loads) == [.overloaded])
+        #expect(run(14, busy: 0.05) == .normal)
     }
 
     @Test(arguments: [8, 30]) mutating func onlyFrequentPausesAreOverloadAtModerateUtilization(every seconds: Int) {
@@ -50,6 +57,22 @@ struct LoadMeterTests {
             return run(6, busy: 0)
         }
         #expect(loads.map { $0 == .overloaded } == (1...10).map { $0 > 5 })
+    }
+
+    @Test func aControllerWhoseTicksKeepRunningLateIsOverloaded() async throws {
+        let bench = ControllerBench()
+        try await bench.run {
+            try await bench.waitUntilItLeads()
+            try await bench.wait(
+                until: {
+                    if await bench.controller.meter.load == .overloaded { return true }
+                    bench.time.advance(by: .seconds(3))
+                    return false
+                },
+                "it is never overloaded"
+            )
+            try await bench.wait(until: { await bench.controller.meter.load == .normal }, "the overload never ends")
+        }
     }
 
     @Test mutating func oneLongStallIsNoOverload() {
