@@ -272,12 +272,7 @@ final class OperatorConnection: ChannelInboundHandler {
 
     /// After the last chunk was sent, the result of the request is unknown.
     private func fail(_ reason: String, _ context: ChannelHandlerContext) {
-        let text = "\(question.address): \(reason)"
-        let error =
-            isSent
-            ? PortError(.outcomeUnknown, "\(text); the request may have been carried out: check before you repeat it")
-            : PortError(.unavailable, text)
-        finish(.failure(error), context)
+        finish(.failure(PortError(isSent ? .outcomeUnknown : .unavailable, "\(question.address): \(reason)")), context)
     }
 
     private func finish(_ result: Result<OperatorClient.Reply, PortError>, _ context: ChannelHandlerContext) {

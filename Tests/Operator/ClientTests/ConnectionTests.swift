@@ -87,6 +87,16 @@ struct ConnectionTests {
         #expect(second.asked == [.status])
     }
 
+    @Test func onlyACommandThatChangesSomethingMayHaveBeenCarriedOut() async throws {
+        let silent = FakeController("a:7420") { _ throws(PortError) in throw PortError(.outcomeUnknown, "no answer") }
+        let bench = try Bench([silent])
+        let query = try await bench.runAsOperator(["ready"])
+        #expect(query.error.contains("may be overloaded") && !query.error.contains("carried out"))
+        #expect(
+            try await bench.runAsOperator(["freeze", "--reason", "storm"]).error.contains("may have been carried out")
+        )
+    }
+
     /// Controllers of other releases read what this one asks.
     @Test(arguments: [
         (OperatorCommand.status, #"{"status":{}}"#),

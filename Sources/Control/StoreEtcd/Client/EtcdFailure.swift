@@ -34,7 +34,7 @@ extension EtcdFailure {
     /// The meaning of an error in a response.
     init(_ response: ErrorAnswer, status: Int, from endpoint: String) {
         guard let code = response.grpcCode ?? response.code else {
-            self.init(wordless: status, "", from: endpoint)
+            self.init(wordless: status, Self.line(response.message ?? response.error ?? ""), from: endpoint)
             return
         }
         let message = Self.line(response.message ?? response.error ?? "status \(code)")
@@ -74,9 +74,10 @@ extension EtcdFailure {
         }
     }
 
-    /// A response without a gRPC code: from a failing server (RFC 9110, 15.6), or from one that is not etcd.
+    /// A response without a gRPC code: from a failing server (RFC 9110, 15.6), or from one that is not etcd. An etcd without
+    /// its gateway answers 404 with a message, so an empty one proves nothing.
     private init(wordless status: Int, _ message: String, from endpoint: String) {
-        guard status < 500 else {
+        guard status < 500, status != 408, status != 429, status != 404 || !message.isEmpty else {
             let detail = message.isEmpty ? "" : " (\(message))"
             self = .unanswered("\(endpoint) cannot answer now: status \(status)\(detail)")
             return

@@ -145,6 +145,16 @@ extension GraphBuilder {
         var node = Node(.controller, id, in: region, on: region.map { [.of(.region, $0)] } ?? [])
         switch isOnline(id) {
         case nil: node.leaveUnchecked(because: "the coordination store does not respond")
+        case false? where monitoring.health.lastSeenBusy.contains(id):
+            node.mark(
+                .failed,
+                "\(title) is overloaded, down or cut off",
+                evidence: ["it was busy when it last reported"],
+                remedy: .run(
+                    "systemctl status holdfast-controller",
+                    explanation: "add CPU if it is running, and otherwise start it; on the host of \(id)"
+                )
+            )
         case false?:
             node.mark(
                 .failed,
@@ -162,7 +172,7 @@ extension GraphBuilder {
                 node.mark(
                     .degraded,
                     "\(title) has a problem with \(first.part)",
-                    evidence: defects.map(\.displayText),
+                    evidence: [first.reason] + defects.dropFirst().map(\.displayText),
                     remedy: .manual("repair that; to check the result", check: "holdfast ready")
                 )
             }

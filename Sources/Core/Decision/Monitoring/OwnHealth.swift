@@ -6,6 +6,8 @@ struct OwnHealth: Sendable {
     fileprivate(set) var probe: StoreProbe?
     /// The member that each controller asks first, as it last published that: it is remembered while the controller is offline.
     fileprivate(set) var preferredMembers: [ControllerID: String] = [:]
+    /// The controllers that were busy at their last publication. Overload can end a running controller's session.
+    fileprivate(set) var lastSeenBusy: Set<ControllerID> = []
     /// The position at which journal replay has stalled, and since when, while the store has later records.
     fileprivate var stall: (position: JournalPosition, since: Instant)?
     fileprivate var expiring: [ExpiringCertificate]?
@@ -21,6 +23,11 @@ struct OwnHealth: Sendable {
 
     mutating func note(_ snapshot: CoordinationSnapshot) {
         for (controller, publication) in snapshot.publications {
+            if publication.health?.isBusy == true {
+                lastSeenBusy.insert(controller)
+            } else {
+                lastSeenBusy.remove(controller)
+            }
             guard let member = publication.health?.storeMembers.first(where: \.isPreferred) else { continue }
             preferredMembers[controller] = member.id
         }

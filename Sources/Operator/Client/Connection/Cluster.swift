@@ -149,7 +149,7 @@ package final class Cluster: Sendable {
         var route = OperatorRoute(links, first: preferred.link.withLock { $0 })
         var reasons: [String] = []
         var withoutLeader: [OperatorAnswer] = []
-        var isInDoubt = false
+        var wasSent: Bool = false
         while let link = route.next() {
             // An unreachable name server stalls a lookup for seconds. Try the other controllers meanwhile.
             if await !link.isFound(within: Self.noticeDelay), route.postpone(link) { continue }
@@ -168,22 +168,31 @@ package final class Cluster: Sendable {
                 preferred.link.withLock { $0 = link }
                 return .success(answer)
             } catch {
-                guard error.code == .unavailable || isRepeatable(command) && error.code == .outcomeUnknown else {
+                guard error.code == .unavailable || error.code == .outcomeUnknown else {
                     return .failure(CommandFailure(error))
                 }
-                isInDoubt = isInDoubt || error.code == .outcomeUnknown && !command.isQuestion
+                if error.code == .outcomeUnknown {
+                    guard isRepeatable(command) else { return .failure(Self.inDoubt([error.message])) }
+                    wasSent = true
+                }
                 reasons.append(error.message)
             }
         }
-        guard !isInDoubt else {
-            return .failure(CommandFailure(PortError(.outcomeUnknown, reasons.joined(separator: "; "))))
-        }
+        if wasSent, !command.isQuestion { return .failure(Self.inDoubt(reasons)) }
         guard var answer = withoutLeader.first(where: { $0.body != nil }) ?? withoutLeader.last else {
-            let advice = "check that a controller runs there and that --controller names it"
+            let advice: String =
+                wasSent
+                ? "a controller accepted the query, but may be overloaded or restarting: try again"
+                : "check that a controller runs there and that --controller names it"
             return .failure(CommandFailure(.noQuorumOrLeader, "\(reasons.joined(separator: "; ")); \(advice)"))
         }
         answer.message = ([answer.message] + reasons).joined(separator: "; ")
         return .success(answer)
+    }
+
+    private static func inDoubt(_ reasons: [String]) -> CommandFailure {
+        let advice: String = "the request may have been carried out: check before you repeat it"
+        return CommandFailure(PortError(.outcomeUnknown, (reasons + [advice]).joined(separator: "; ")))
     }
 
     private func isRepeatable(_ command: OperatorCommand) -> Bool { command.isQuestion || program?.key != nil }

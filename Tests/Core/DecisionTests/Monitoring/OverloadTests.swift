@@ -57,6 +57,16 @@ struct OverloadTests {
         #expect(!isHigh(after: 10, of: .zero))
     }
 
+    @Test(arguments: [true, nil]) func aControllerThatWasBusyIsNotSaidToBeDown(isBusy: Bool?) {
+        let cluster = Cluster.ofThree()
+        cluster.peers["c2"]?.change = { $0.isBusy = isBusy }
+        cluster.run(for: .seconds(5))
+        cluster.peers["c2"]?.isOnline = false
+        cluster.run(for: .seconds(40))
+        let remedy = "systemctl \(isBusy == true ? "status" : "start") holdfast-controller"
+        #expect(cluster.briefing?.causes?.map(\.remedy?.command) == [remedy])
+    }
+
     @Test func planApplyWarnsOfABusyFollower() {
         var bench = LeaderBench()
         bench.show(Publication(number: 1, opinions: [], health: ControllerHealth(isBusy: true)), of: "c2")

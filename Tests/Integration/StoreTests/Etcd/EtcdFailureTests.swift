@@ -117,8 +117,14 @@ import Testing
         #expect(line.hasPrefix("e1 cannot answer now: status \(status)") && (message.isEmpty || line.contains(message)))
     }
 
-    @Test func aServerWithoutAGatewayIsNamedAsOne() {
-        guard case .refused(let refusal) = EtcdFailure(status: 404, Array("404 page not found".utf8), from: "e1") else {
+    @Test(arguments: [404, 408, 429]) func aTransientStatusIsNotBlamedOnTheConfiguration(status: Int) {
+        let failure = EtcdFailure(status: status, [], from: "e1")
+        guard case .unanswered = failure else { return #expect(Bool(false), "\(failure)") }
+    }
+
+    @Test(arguments: ["404 page not found", #"{"message":"Not Found"}"#])
+    func aServerWithoutAGatewayIsNamedAsOne(body: String) {
+        guard case .refused(let refusal) = EtcdFailure(status: 404, Array(body.utf8), from: "e1") else {
             return #expect(Bool(false))
         }
         #expect(refusal.code == .rejected && refusal.message.contains("no etcd of version 3.4 or newer"))
