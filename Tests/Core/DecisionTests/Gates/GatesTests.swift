@@ -216,8 +216,9 @@ import Testing
             return Gates.denials(inputs).first?.code?.rawValue
         }
         let published = """
-            restored frozen no-scenario approval-required cool-down cool-down execution-open too-many-failovers
-            too-many-failovers target-unhealthy target-unhealthy target-seen-down target-unseen no-lease-holder
+            restored frozen no-scenario approval-required cool-down cool-down cool-down execution-open
+            too-many-failovers too-many-failovers
+            target-unhealthy target-unhealthy target-seen-down target-unseen no-lease-holder
             source-healthy loss-exceeds-rpo loss-unknown target-checks-down fence-gap source-unfenced
             cold-build-would-fail target-not-standby source-unhealthy fence-unconfirmed
             """

@@ -137,8 +137,10 @@ struct EndedGrantsTests {
                 bench.answer(for: .milliseconds(500), leader: "c1")
             }
         }
-        bench.answer(for: .seconds(60), leader: "c1")
-        keepGranting()
+        for _ in 1...2 {
+            bench.answer(for: .seconds(20), leader: "c1")
+            keepGranting()
+        }
         let stored = try #require(bench.published)
         bench.show(stored, of: "c1")
         bench.answer(for: .seconds(20), leader: "c1")
