@@ -219,7 +219,7 @@ package actor Controller {
             let ended: Instant = ports.time.now.instant
             let next: Instant =
                 ended + max(Self.tick * (meter.load == .overloaded ? 10 : 1), backoff(after: ended - began))
-            tickOverdueAt = next + Self.tick
+            tickOverdueAt = next + LoadMeter.tickTolerance
             // One extra tick at most, however many applications are moving.
             if let due = machine?.lastVoteDue(before: next) {
                 try await ports.time.sleep(until: due)
@@ -227,7 +227,7 @@ package actor Controller {
             }
             try await ports.time.sleep(until: next)
             tickOverdueAt = nil
-            meter.noteBusy(from: next + Self.tick, to: ports.time.now.instant)
+            meter.noteTick(due: next, at: ports.time.now.instant)
             // After a freeze, everything seems silent until the reports and the store's answers have been read.
             if ports.time.now.instant > next + .seconds(10) {
                 ports.supervisor.loopRan()

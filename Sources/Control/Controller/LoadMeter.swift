@@ -14,6 +14,7 @@ struct LoadMeter: Sendable {
     private var busyUntil: Instant = .boot
     private var pauses: Pauses?
     private var saturatedAt: Instant = .boot
+    private var lastLateTick: Instant = .boot
 
     /// Time that overlaps an earlier call counts once.
     mutating func noteBusy(from start: Instant, to end: Instant) {
@@ -30,6 +31,16 @@ struct LoadMeter: Sendable {
         let expiry: Instant = end + min((end - start) * 6, Self.maxPauseGap)
         let recent: Pauses? = recentPauses(at: start)
         pauses = (recent?.start ?? start, end, max(recent?.expiry ?? expiry, expiry))
+    }
+
+    mutating func noteTick(due: Instant, at now: Instant) {
+        guard now > due + Self.tickTolerance else { return }
+        lastLateTick = now
+        if load == .high {
+            notePause(from: due, to: now)
+        } else {
+            noteBusy(from: due, to: now)
+        }
     }
 
     /// A window has the same weight however late it ends, so one stall of the process is no overload.
@@ -49,11 +60,12 @@ struct LoadMeter: Sendable {
         let keepsPausing: Bool = recentPauses(at: now).map { $0.end - $0.start >= Self.maxPausing } ?? false
         let isSaturated: Bool = keepsPausing || utilization >= (load == .overloaded ? 0.7 : 0.9)
         if isSaturated { saturatedAt = now }
-        let isBusy: Bool = utilization >= (load == .normal ? 0.5 : 0.35)
+        // An overloaded controller sheds work, so a low utilization does not show that it has enough CPU time again.
+        let isHeld: Bool = now < lastLateTick + Self.holdDown && now < saturatedAt + Self.maxHoldDown
         load =
-            if isSaturated || load == .overloaded && isBusy && now < saturatedAt + Self.holdDown {
+            if isSaturated || load == .overloaded && isHeld {
                 .overloaded
-            } else if isBusy {
+            } else if utilization >= (load == .normal ? 0.5 : 0.35) {
                 .high
             } else {
                 .normal
@@ -68,8 +80,11 @@ struct LoadMeter: Sendable {
     /// Longer than the burst of work in a regional failure.
     private static let maxPausing: Duration = .seconds(30)
     private static let maxPauseGap: Duration = .seconds(15)
-    /// An overloaded controller sheds work, so a moderate utilization does not show that it could keep up again.
-    private static let holdDown: Duration = .seconds(60)
+    /// More than one period of a cgroup's CPU quota.
+    static let tickTolerance: Duration = .milliseconds(150)
+    private static let holdDown: Duration = .seconds(25)
+    /// Ticks may also be late for a harmless reason.
+    private static let maxHoldDown: Duration = .seconds(600)
     private static let window: Duration = .seconds(2)
     private static let weight: Double = 0.2
 }

@@ -20,16 +20,32 @@ struct LoadMeterTests {
     }
 
     @Test mutating func loadRisesInStepsAndFallsWithHysteresis() {
-        let shares = [0.4, 0.6, 1, 0.8, 0.4, 0.4, 0.4, 0.1]
+        let shares = [0.4, 0.6, 1, 0.8, 0.4, 0.1]
         let loads = shares.map { run(30, busy: $0) }
-        #expect(loads == [.normal, .high, .overloaded, .overloaded, .overloaded, .overloaded, .high, .normal])
+        #expect(loads == [.normal, .high, .overloaded, .overloaded, .high, .normal])
     }
 
-    @Test mutating func overloadOutlastsDipsButEndsSoonWithSpareCapacity() {
+    private mutating func runAfterLateTick(_ seconds: Int, busy share: Double) -> ControllerLoad {
+        meter.noteTick(due: now - .milliseconds(200), at: now)
+        return run(seconds, busy: share)
+    }
+
+    @Test mutating func overloadLastsUntilTicksAreOnTime() {
         _ = run(30, busy: 1)
-        let loads = (1...10).flatMap { _ in [run(30, busy: 0.45), run(10, busy: 0.9)] }
+        let loads = (1...10).map { _ in runAfterLateTick(20, busy: 0.1) }
         #expect(Set(loads) == [.overloaded])
-        #expect(run(14, busy: 0.05) == .normal)
+        #expect(run(8, busy: 0.1) == .normal)
+    }
+
+    @Test mutating func lateTicksProlongAnOverloadByTenMinutesAtMost() {
+        _ = run(30, busy: 1)
+        let loads = (1...40).map { _ in runAfterLateTick(20, busy: 0.1) }
+        #expect(loads.count { $0 == .overloaded } == 30)
+    }
+
+    @Test(arguments: [0.1, 0.6]) mutating func lateTicksAreOverloadOnlyOnABusyController(share: Double) {
+        let loads = (1...90).map { _ in runAfterLateTick(1, busy: share) }
+        #expect(loads.last == (share < 0.5 ? .normal : .overloaded))
     }
 
     @Test(arguments: [8, 30]) mutating func onlyFrequentPausesAreOverloadAtModerateUtilization(every seconds: Int) {
