@@ -172,7 +172,7 @@ extension GraphBuilder {
                 node.mark(
                     .degraded,
                     "\(title) has a problem with \(first.part)",
-                    evidence: [first.reason] + defects.dropFirst().map(\.displayText),
+                    evidence: defects.map(\.displayText),
                     remedy: .manual("repair that; to check the result", check: "holdfast ready")
                 )
             }
