@@ -52,6 +52,7 @@ package actor Controller {
     private var renewedAt: Instant = .boot
     /// From then on, the next tick is waiting for CPU time; `nil` while it runs.
     private var tickOverdueAt: Instant?
+    private let timerSlack: Duration
     /// How many scrapes are being computed.
     var scrapes: Int = 0
 
@@ -63,7 +64,9 @@ package actor Controller {
         var effects: [ControllerMachine.Effect]
     }
 
-    package init(settings: ControllerSettings, ports: ControllerPorts, logger: Logger) {
+    /// `timerSlack` is how late the timers of `ports.time` are by design, which is no sign of load.
+    package init(settings: ControllerSettings, ports: ControllerPorts, logger: Logger, timerSlack: Duration = .zero) {
+        self.timerSlack = timerSlack
         self.settings = settings
         self.ports = ports
         self.logger = logger
@@ -219,7 +222,7 @@ package actor Controller {
             let ended: Instant = ports.time.now.instant
             let next: Instant =
                 ended + max(Self.tick * (meter.load == .overloaded ? 10 : 1), backoff(after: ended - began))
-            tickOverdueAt = next + LoadMeter.tickTolerance
+            tickOverdueAt = next + timerSlack + LoadMeter.tickTolerance
             // One extra tick at most, however many applications are moving.
             if let due = machine?.lastVoteDue(before: next) {
                 try await ports.time.sleep(until: due)
@@ -227,7 +230,7 @@ package actor Controller {
             }
             try await ports.time.sleep(until: next)
             tickOverdueAt = nil
-            meter.noteTick(due: next, at: ports.time.now.instant)
+            meter.noteTick(due: next + timerSlack, at: ports.time.now.instant)
             // After a freeze, everything seems silent until the reports and the store's answers have been read.
             if ports.time.now.instant > next + .seconds(10) {
                 ports.supervisor.loopRan()

@@ -152,7 +152,8 @@ final class ControllerHost: @unchecked Sendable {
                 notifiers: SimulatedNotifiers(world: world, controller: id, site: site, process: process),
                 web: SimulatedWeb(world: world, controller: id, site: site, process: process)
             ),
-            logger: world.logger(of: id.rawValue)
+            logger: world.logger(of: id.rawValue),
+            timerSlack: world.setting.shortestControllerSleep
         )
         instance = controller
         process.start(
