@@ -131,8 +131,9 @@ struct EndedGrantsTests {
     /// The store has missed both the expiry and its retraction, so it seems to show the newest publication.
     @Test func aRetractionIsRepeatedUntilItIsStored() throws {
         var bench = LeaderBench(longestTerms: Sample.terms)
+        /// Long enough for the verdicts to settle, whose changes are published too.
         func keepGranting() {
-            for _ in 1...6 {
+            for _ in 1...60 {
                 bench.grantLease(to: "a1")
                 bench.answer(for: .milliseconds(500), leader: "c1")
             }
@@ -147,12 +148,13 @@ struct EndedGrantsTests {
         try #require(stored.grantExpiries == nil && bench.published?.grantExpiries != nil)
         keepGranting()
         let lost = try #require(bench.published)
-        var unnumbered = lost
-        unnumbered.number = stored.number
-        try #require(unnumbered == stored)
         keepGranting()
         let repeated = try #require(bench.published)
-        #expect(repeated.number > lost.number)
+        for var publication in [lost, repeated] {
+            publication.number = stored.number
+            try #require(publication == stored)
+        }
+        #expect(repeated.number > lost.number + 20, "once a second")
         bench.show(repeated, of: "c1")
         keepGranting()
         #expect(bench.published == repeated)
