@@ -6,6 +6,8 @@ struct VantageView: Hashable, Sendable {
     var reason: String
     /// For `down`: when the agent that completed the majority got its first bad result.
     var downSince: Instant?
+    /// The same, including failures from before its agents became observers.
+    var failingSince: Instant?
     /// A majority of its agents finds that it went down and is not up again, regardless of their latest results.
     var hasFault = false
 
@@ -40,6 +42,7 @@ struct VantageView: Hashable, Sendable {
                 "\(downSince.count) of \(observers) agents see it down",
                 downSince: downSince[needed - 1]
             )
+            failingSince = views.compactMap(\.failingSince).sorted()[needed - 1]
         } else if up >= majority {
             self.init(.up, "\(up) of \(observers) agents see it up")
         } else {
@@ -60,7 +63,7 @@ struct VantageView: Hashable, Sendable {
 private struct AgentVote {
     private enum Perception {
         case up
-        case down(since: Instant)
+        case down(since: Instant, observerSince: Instant)
         case abstains(String)
     }
 
@@ -69,7 +72,9 @@ private struct AgentVote {
     let hasFault: Bool
 
     var isUp: Bool { if case .up = perception { true } else { false } }
-    var downSince: Instant? { if case .down(let since) = perception { since } else { nil } }
+    /// Failures from before the agent became an observer do not count towards the confirmation time.
+    var downSince: Instant? { if case .down(let since, let start) = perception { max(since, start) } else { nil } }
+    var failingSince: Instant? { if case .down(let since, _) = perception { since } else { nil } }
     var abstention: String? { if case .abstains(let reason) = perception { reason } else { nil } }
 
     static let unheard = AgentVote(perception: .abstains("agents not reporting"), hasFault: false)
@@ -104,8 +109,7 @@ private struct AgentVote {
         }
         let known = bad.filter { agent.hasSeenUp($0) || isPlanted(.neverSeenUpCounts) }
         let since = known.compactMap { agent.badSince($0) }.min()
-        // Failures from before the agent became an observer do not count towards the confirmation time.
-        return since.map { .down(since: max($0, agent.liveness.observerSince ?? .boot)) }
+        return since.map { .down(since: $0, observerSince: agent.liveness.observerSince ?? .boot) }
             ?? .abstains(Assessment.unseen)
     }
 }

@@ -61,7 +61,7 @@ extension Monitoring {
         verdicts.noteJudged(at: now.instant)
         var known: [Witnesses: [AgentView]] = [:]
         for state in cluster.applications.values {
-            let witnesses = Witnesses(regions: state.plan.regions.map(\.id), silence: state.plan.detection.silenceAfter)
+            let witnesses = Witnesses(of: state.plan)
             let agents = known[witnesses] ?? self.agents(witnesses)
             known[witnesses] = agents
             let evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
@@ -77,7 +77,11 @@ extension Monitoring {
     private struct Witnesses: Hashable {
         var regions: [RegionID]
         var silence: Duration
+
+        init(of plan: Plan) { (regions, silence) = (plan.regions.map(\.id), plan.detection.silenceAfter) }
     }
+
+    func agents(judging plan: Plan) -> [AgentView] { agents(Witnesses(of: plan)) }
 
     /// Outside the plan's regions, one reporting agent is enough: it shows that reports cross regions.
     private func agents(_ witnesses: Witnesses) -> [AgentView] {
@@ -175,7 +179,7 @@ extension Monitoring {
         let before = cluster.applications[pair.application]?.verdicts[pair.region]
         let judge = verdicts.judges[pair]
         let evidence = reasons + (judge?.assessment?.evidence(at: verdicts.judgedAt) ?? [])
-        let since = verdict == .healthy ? nil : judge?.faultSince.map { now.wall + (.zero - (now.instant - $0)) }
+        let since = verdict == .healthy ? nil : firstSymptom(in: pair)
         record(
             .failover(
                 .verdictTaken(

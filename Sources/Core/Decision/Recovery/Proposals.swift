@@ -137,6 +137,7 @@ extension Recovery {
         if isLossless || proposal.cause.permitsRollback && gates.rollback(to: proposal.target, state) != nil {
             (scenario, passedOver) = scenario.rollingBack(from: proposal.source, isLossless: isLossless, at: now.wall)
         }
+        if let verdict = monitoring.backdatedVerdict(on: state) { record(.failover(verdict)) }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         if proposal.cause.operatorRequest == nil, loss != nil || state.plan.mayLoseWrites {
             notifyOfLoss(loss, by: proposal)

@@ -155,7 +155,7 @@ extension ClusterState {
         case .proposalOpened(let proposal): open(proposal, at: time)
         case .proposalClosed(let application, _, _): close(application, at: time)
         case .epochCommitted(let proposal, _, _):
-            move(proposal)
+            move(proposal, at: time)
             noteService(of: proposal.application, since: time)
         case .epochActivated(let application, let epoch):
             applications[application]?.assignment.activatedEpoch = epoch
@@ -176,9 +176,12 @@ extension ClusterState {
             // The region counts as healthy from the first good result, `recover` before the verdict.
             let healthy = time + (.zero - state.plan.detection.recover)
             if let repair = state.recoveries.recovering { executions[repair]?.basis?.healthyAt = healthy }
-            applications[application]?.recoveries.endOutage()
+            applications[application]?.recoveries.endOutage(at: healthy)
             applications[application]?.watched.endOutage()
         } else {
+            if let recorded = state.recoveries.unhealthySince, began < recorded {
+                applications[application]?.lossSince = state.lossSince.map { min($0, began) }
+            }
             applications[application]?.recoveries.note(unhealthySince: began)
         }
     }
@@ -247,7 +250,7 @@ extension ClusterState {
         applications[application]?.openProposal = nil
     }
 
-    private mutating func move(_ proposal: Proposal) {
+    private mutating func move(_ proposal: Proposal, at time: Timestamp) {
         guard var state = applications[proposal.application] else { return }
         state.assignment = Assignment(
             epoch: proposal.epoch.next,
@@ -255,7 +258,7 @@ extension ClusterState {
             activatedEpoch: state.assignment.activatedEpoch
         )
         state.movedBy = proposal.cause
-        state.recoveries.noteCommit(of: proposal)
+        state.recoveries.noteCommit(of: proposal, at: time)
         state.attempts.succeed()
         state.watched.endOutage()
         state.openProposal = nil

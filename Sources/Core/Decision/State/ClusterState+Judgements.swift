@@ -41,6 +41,8 @@ struct RecoveryTimes: Hashable, Sendable {
 
     /// Since when the active region has not been healthy.
     private(set) var unhealthySince: Timestamp?
+    /// When the application last became healthy, or moved.
+    private(set) var lastOutageEndedAt: Timestamp?
     /// When the last move was proposed.
     private(set) var requestedAt: Timestamp?
     /// The last committed move. An execution that finishes it counts from the same time as the first one.
@@ -49,17 +51,17 @@ struct RecoveryTimes: Hashable, Sendable {
     private(set) var recovering: ExecutionID?
 
     /// A change of verdict with no healthy period in between is the same outage.
-    mutating func note(unhealthySince time: Timestamp) { unhealthySince = unhealthySince ?? time }
+    mutating func note(unhealthySince time: Timestamp) { unhealthySince = min(unhealthySince ?? time, time) }
 
-    mutating func endOutage() { (unhealthySince, recovering) = (nil, nil) }
+    mutating func endOutage(at time: Timestamp) { (unhealthySince, recovering, lastOutageEndedAt) = (nil, nil, time) }
 
     mutating func noteRequest(at time: Timestamp) { requestedAt = time }
 
     /// Once the application has moved, faults in its former region no longer matter.
-    mutating func noteCommit(of proposal: Proposal) {
+    mutating func noteCommit(of proposal: Proposal, at time: Timestamp) {
         guard proposal.source != proposal.target else { return }
         move = Move(epoch: proposal.epoch.next, firstSymptom: unhealthySince, requestedAt: requestedAt)
-        endOutage()
+        endOutage(at: time)
     }
 
     mutating func beginInPlace(_ execution: ExecutionID) { recovering = execution }

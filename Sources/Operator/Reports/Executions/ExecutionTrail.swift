@@ -78,7 +78,8 @@ struct ExecutionTrail: Sendable {
     private mutating func apply(_ event: FailoverEvent, at time: Timestamp) {
         switch event {
         case .verdictTaken(_, let region, let verdict, _, let since):
-            if region == execution.source { firstSymptom = verdict == .healthy ? nil : firstSymptom ?? since ?? time }
+            guard region == execution.source else { return }
+            firstSymptom = verdict == .healthy ? nil : [firstSymptom, since ?? time].compactMap(\.self).min()
         case .proposalOpened(let proposal):
             if proposal.epoch.next == execution.epoch { move = (proposal, time) }
         case .epochCommitted(let proposal, _, _):

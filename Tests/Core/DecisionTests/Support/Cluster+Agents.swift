@@ -115,7 +115,7 @@ extension Cluster {
             later(.milliseconds(20)) { .checkEnded(key, self.observe(check, by: agent)) }
         case .send(let message, _):
             guard agent.isConnected, !cutOff.contains(agent.region) else { return }
-            after(.milliseconds(10)) { self.handle(.agentMessageReceived(agent.id, agent.region, message)) }
+            after(messageDelay) { self.handle(.agentMessageReceived(agent.id, agent.region, message)) }
         case .remember(let seen): agent.remember(seen)
         case .saveLeaseForSuccessor: break
         case .close(let application):

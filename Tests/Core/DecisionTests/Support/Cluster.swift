@@ -64,6 +64,9 @@ final class Cluster {
     /// Regions whose agents the controller does not hear.
     var deaf: Set<RegionID> = []
 
+    /// How long agents' messages take to reach the controller.
+    var messageDelay = Duration.milliseconds(10)
+
     /// The external side effects, in order.
     var deeds: [String] = []
     private(set) var dnsRegion: RegionID?

@@ -1,0 +1,53 @@
+import Domain
+
+// When a region's fault began, which is where the RTO starts (safety contract, 3.13). A controller that was down, cut
+// off or overloaded notices a fault late, but the agents keep counting how long their checks have failed.
+extension Monitoring {
+    /// `nil` if this controller sees no fault there.
+    func firstSymptom(in pair: JudgedPair) -> Timestamp? {
+        let noticed: Timestamp? = verdicts.judges[pair]?.faultSince.map(timestamp)
+        guard let state = cluster.applications[pair.application], state.assignment.region == pair.region else {
+            return noticed
+        }
+        return earlierSymptom(of: state, than: noticed ?? now.wall) ?? noticed
+    }
+
+    /// Repeats the verdict on the active region if its fault began earlier than the journal says. An overloaded leader
+    /// may have dated it by reports that had been queued for long.
+    func backdatedVerdict(on state: ApplicationState) -> FailoverEvent? {
+        let region: RegionID = state.assignment.region
+        guard let recorded = state.recoveries.unhealthySince, let verdict = state.verdicts[region], verdict != .unknown,
+            let since = earlierSymptom(of: state, than: recorded)
+        else { return nil }
+        return .verdictTaken(
+            application: state.plan.application,
+            region: region,
+            verdict: verdict,
+            evidence: ["its checks have failed since \(since.toTheSecond), earlier than first recorded"],
+            since: since
+        )
+    }
+
+    /// `nil` within `silence_after`: by that much, a controller's and an agent's times differ anyway.
+    private func earlierSymptom(of state: ApplicationState, than known: Timestamp) -> Timestamp? {
+        guard let failing = checksFailingSince(of: state).map(timestamp) else { return nil }
+        // A region that has just become active may have failed its checks as a standby.
+        let since: Timestamp = max(failing, state.recoveries.lastOutageEndedAt ?? failing)
+        return since + state.plan.detection.silenceAfter < known ? since : nil
+    }
+
+    /// Since when the active region's own agents have seen it down, or all other regions that have a view of it.
+    private func checksFailingSince(of state: ApplicationState) -> Instant? {
+        let subject = JudgedRegion(state.assignment.region, of: state, controllerRegion: settings.region)
+        let witnesses: [AgentView] = agents(judging: state.plan)
+        let views: [VantageView] = subject.vantageRegions(among: witnesses).map {
+            VantageView(of: subject, from: $0, agents: witnesses, at: now.instant)
+        }
+        let failing: [Instant] = views.compactMap(\.failingSince)
+        let isDown: Bool = failing.count > views.count / 2 && !views.contains { $0.vote == .up }
+        let local: Instant? = LocalView(of: subject, agents: witnesses, at: now.instant).criticalSince
+        return [local, isDown ? failing.max() : nil].compactMap(\.self).min()
+    }
+
+    private func timestamp(of instant: Instant) -> Timestamp { now.wall + (instant - now.instant) }
+}
