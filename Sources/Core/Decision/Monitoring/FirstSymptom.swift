@@ -36,17 +36,27 @@ extension Monitoring {
         return since + state.plan.detection.silenceAfter < known ? since : nil
     }
 
-    /// Since when the active region's own agents have seen it down, or all other regions that have a view of it.
+    /// Since when the active region's own agents, or those of other regions, have seen it down.
     private func checksFailingSince(of state: ApplicationState) -> Instant? {
-        let subject = JudgedRegion(state.assignment.region, of: state, controllerRegion: settings.region)
+        var subject = JudgedRegion(state.assignment.region, of: state, controllerRegion: settings.region)
+        subject.isLeftAsDegraded = subject.hasOpenProposal && state.verdicts[subject.region] == .degraded
         let witnesses: [AgentView] = agents(judging: state.plan)
+        let local: Instant? = LocalView(of: subject, agents: witnesses, at: now.instant).criticalSince
+        return [local, unreachableSince(subject, accordingTo: witnesses)].compactMap(\.self).min()
+    }
+
+    /// Since when no other region has reached it; `nil` unless a quorum sees it down and none sees it up.
+    private func unreachableSince(_ subject: JudgedRegion, accordingTo witnesses: [AgentView]) -> Instant? {
         let views: [VantageView] = subject.vantageRegions(among: witnesses).map {
             VantageView(of: subject, from: $0, agents: witnesses, at: now.instant)
         }
         let failing: [Instant] = views.compactMap(\.failingSince)
-        let isDown: Bool = failing.count > views.count / 2 && !views.contains { $0.vote == .up }
-        let local: Instant? = LocalView(of: subject, agents: witnesses, at: now.instant).criticalSince
-        return [local, isDown ? failing.max() : nil].compactMap(\.self).min()
+        guard let since = failing.max(), failing.count > views.count / 2, !views.contains(where: { $0.vote == .up })
+        else { return nil }
+        guard failing.count < views.count else { return since }
+        // A region that abstains now may have reached it long after the others lost their routes.
+        let pair = JudgedPair(application: subject.plan.application, region: subject.region)
+        return max(since, verdicts.judges[pair]?.seenUpUntil ?? since)
     }
 
     private func timestamp(of instant: Instant) -> Timestamp { now.wall + (instant - now.instant) }

@@ -39,6 +39,9 @@ package struct RegionJudge: Sendable {
         [silence.since, critical.since].compactMap { $0 }.min() ?? assessment?.since
     }
 
+    /// When the last other region stopped seeing it up.
+    var seenUpUntil: Instant { seenUp.brokenAt }
+
     /// Marks the evidence as lost. The verdict is still shown, and counts again once there is new evidence.
     package mutating func invalidateEvidence() { isOwn = false }
 
@@ -294,7 +297,7 @@ enum VerdictRow {
 /// are.
 struct Run: Hashable, Sendable {
     private(set) var since: Instant?
-    private var brokenAt = Instant.boot
+    private(set) var brokenAt = Instant.boot
 
     /// - Parameters:
     ///   - firstBad: the first failure of the current streak; `nil` while the condition does not hold.

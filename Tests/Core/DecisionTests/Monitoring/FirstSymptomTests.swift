@@ -55,6 +55,42 @@ import Testing
         try cluster.expectRecovery(in: "b", from: failedAt)
     }
 
+    @Test func aRegionThatAbstainsNowStillProvesThatItWasServed() throws {
+        var plan = Plan.example()
+        var witness = try #require(plan.region("c"))
+        witness.id = "d"
+        plan.regions.append(witness)
+        let cluster = Cluster.healthy(plan)
+        cluster.addAgent("d1", in: "d")
+        cluster.run(for: .seconds(15))
+        cluster.blindTo = ["b": ["a"], "c": ["a"]]
+        cluster.run(for: .seconds(50))
+        try #require(cluster.verdict("a") == .healthy)
+        let failedAt = cluster.wall
+        cluster.kill("a")
+        cluster.kill("d")
+        try #require(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
+        let began = try #require(cluster.state?.recoveries.move?.firstSymptom)
+        #expect(began >= failedAt)
+    }
+
+    @Test func aDegradedRegionThatIsFencedForItsMoveStillDatesItsFault() throws {
+        var plan = Plan.example()
+        plan.checks[1].isCritical = true
+        let cluster = Cluster.healthy(plan)
+        let failedAt = cluster.wall
+        cluster.unready = ["a"]
+        cluster.run(for: .seconds(30))
+        try #require(cluster.verdict("a") == .degraded)
+        _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "test")))
+        try #require(cluster.run(atMost: .seconds(5)) { cluster.state?.openProposal != nil } != nil)
+        var state = try #require(cluster.state)
+        try #require(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
+        state.recoveries.endOutage(at: failedAt)
+        state.recoveries.note(unhealthySince: cluster.wall)
+        #expect(cluster.controller.layers.monitoring.backdatedVerdict(on: state) != nil)
+    }
+
     @Test func failuresAsAStandbyAreNoPartOfAnOutage() throws {
         let cluster = Cluster.healthy()
         cluster.blindTo = ["a": ["b"], "c": ["b"]]
