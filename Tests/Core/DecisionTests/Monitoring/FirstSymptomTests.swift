@@ -13,18 +13,16 @@ import Testing
         let failedAt = cluster.wall
         cluster.kill("a")
         cluster.run(for: .seconds(50))
+        // Their reconnection delay has grown, so the region is silent before anyone reports it down.
+        cluster.deaf = ["b", "c"]
         cluster.restartController()
-        try cluster.expectRecovery(in: "b", from: failedAt)
-    }
-
-    @Test func aLeaderThatHeardNoAgentCountsFromTheFailure() throws {
-        let cluster = Cluster.healthy()
-        for region in ["b", "c"] as [RegionID] { cluster.deafen(to: region) }
-        let failedAt = cluster.wall
-        cluster.kill("a")
-        cluster.run(for: .seconds(50))
+        cluster.run(for: .seconds(10))
         for region in ["b", "c"] as [RegionID] { cluster.hear(region) }
         try cluster.expectRecovery(in: "b", from: failedAt)
+        let recorded = cluster.journal.compactMap { record in
+            if case .failover(.verdictTaken(_, "a", _, _, let since)) = record.event { since } else { nil }
+        }
+        #expect(try #require(recorded.first) - failedAt < .seconds(2))
     }
 
     @Test func aVerdictOnQueuedReportsIsBackdatedAtTheCommit() throws {
