@@ -57,6 +57,8 @@ class OnCall:
         plan = plans.with_promotion(looked_at(with_webhook(lab.with_long_leases(PLAN), OFFICE.address)))
         # Texts need no fine timing, and a saturated machine would add incidents of its own.
         plan = plan.replace("every: 500ms", "every: 1s")
+        # Two probes of a dead region then take up to 5 s to time out. Until then it is seen up, and must not be confirmed as isolated.
+        plan = plans.changed(plan, "  confirm: 4s\n", "  confirm: 6s\n")
         for probe in lab.writers.probes:
             probe.period = 0.5
         lab.apply_plan(plans.changed(plan, "  recover: 4s\n", "  recover: 4s\n  cool_down: 1h\n"))
