@@ -59,9 +59,11 @@ class OnCall:
         plan = plan.replace("every: 500ms", "every: 1s")
         # Two probes of a dead region then take up to 5 s to time out. Until then it is seen up, and must not be confirmed as isolated.
         plan = plans.changed(plan, "  confirm: 4s\n", "  confirm: 6s\n")
+        # With a shorter recovery period than that, every fault would count as flapping before it is confirmed.
+        plan = plans.changed(plan, "  recover: 4s\n", "  recover: 6s\n  cool_down: 1h\n")
         for probe in lab.writers.probes:
             probe.period = 0.5
-        lab.apply_plan(plans.changed(plan, "  recover: 4s\n", "  recover: 4s\n  cool_down: 1h\n"))
+        lab.apply_plan(plan)
         lab.writers.start()
         self.orders = self.postgres.start_customer(CUSTOMER, OFFICE, EAST, WEST)
         self.wait_until_ready()
