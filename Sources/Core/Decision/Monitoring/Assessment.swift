@@ -114,7 +114,7 @@ package struct JudgedRegion: Hashable, Sendable {
     /// Whether the application is moving away because the region is degraded. Checks behind its fence were failing
     /// before it closed for the move, so they count; and other regions saw it up throughout, so their votes prove no
     /// recovery.
-    var isLeftAsDegraded = false
+    private(set) var isLeftAsDegraded = false
     /// The checks that are currently expected to fail there because of a move.
     var allowance = MoveAllowance.none
     /// The region of the judging controller.
@@ -132,6 +132,13 @@ package struct JudgedRegion: Hashable, Sendable {
         self.isActive = isActive
         self.hasOpenProposal = hasOpenProposal
         self.controllerRegion = controllerRegion
+    }
+
+    /// The same subject, given the verdict that stands on it.
+    func considering(_ standing: Verdict?) -> JudgedRegion {
+        var subject: JudgedRegion = self
+        subject.isLeftAsDegraded = hasOpenProposal && standing == .degraded
+        return subject
     }
 
     /// Whether the check says anything about a region in this role.

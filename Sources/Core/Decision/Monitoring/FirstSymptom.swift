@@ -38,8 +38,9 @@ extension Monitoring {
 
     /// Since when the active region's own agents, or those of other regions, have seen it down.
     private func checksFailingSince(of state: ApplicationState) -> Instant? {
-        var subject = JudgedRegion(state.assignment.region, of: state, controllerRegion: settings.region)
-        subject.isLeftAsDegraded = subject.hasOpenProposal && state.verdicts[subject.region] == .degraded
+        let region: RegionID = state.assignment.region
+        let subject: JudgedRegion = JudgedRegion(region, of: state, controllerRegion: settings.region)
+            .considering(state.verdicts[region])
         let witnesses: [AgentView] = agents(judging: state.plan)
         let local: Instant? = LocalView(of: subject, agents: witnesses, at: now.instant).criticalSince
         return [local, unreachableSince(subject, accordingTo: witnesses)].compactMap(\.self).min()
@@ -51,8 +52,7 @@ extension Monitoring {
             VantageView(of: subject, from: $0, agents: witnesses, at: now.instant)
         }
         let failing: [Instant] = views.compactMap(\.failingSince)
-        guard let since = failing.max(), failing.count > views.count / 2, !views.contains(where: { $0.vote == .up })
-        else { return nil }
+        guard let since = failing.max(), VerdictRow.Vantage(views.map(\.vote)) == .down else { return nil }
         guard failing.count < views.count else { return since }
         // A region that abstains now may have reached it long after the others lost their routes.
         let pair = JudgedPair(application: subject.plan.application, region: subject.region)

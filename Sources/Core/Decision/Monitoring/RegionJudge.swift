@@ -147,8 +147,7 @@ package struct RegionJudge: Sendable {
     }
 
     private mutating func assess(_ subject: JudgedRegion, agents: [AgentView], at now: Instant) -> Assessment {
-        var subject = subject
-        subject.isLeftAsDegraded = subject.hasOpenProposal && standing == .degraded
+        var subject = subject.considering(standing)
         subject.allowance = allowance.value
         var local = LocalView(of: subject, agents: agents, at: now)
         // No runbook makes agents fall silent.
@@ -159,17 +158,16 @@ package struct RegionJudge: Sendable {
         let vantage = subject.vantageRegions(among: agents).map { region in
             (region, VantageView(of: subject, from: region, agents: agents, at: now))
         }
-        let quorum = vantage.count / 2 + 1
-        let isUpSomewhere = vantage.contains { $0.1.vote == .up }
-        let isDown = vantage.count { $0.1.vote == .down } >= quorum
+        let quorum = VerdictRow.Vantage.quorum(of: vantage.count)
+        let seen = VerdictRow.Vantage(vantage.map(\.1.vote))
         // A built region without agents is judged from outside alone (safety contract, 3.6).
         let isJudgedFromOutside: Bool =
-            local.expected == 0 && subject.isActive && (isUpSomewhere || isDown)
+            local.expected == 0 && subject.isActive && seen != .undecided
             && subject.isEmpty(subject.region, among: agents)
         silence.observe(firstBad: local.expected == 0 && !isJudgedFromOutside ? now : local.silentSince, at: now)
         observe(local, vantage, at: now)
         let own: VerdictRow.Agents = isJudgedFromOutside ? .reporting : VerdictRow.Agents(local)
-        let tableRow = VerdictRow(own, isUpSomewhere ? .up : isDown ? .down : .undecided)
+        let tableRow = VerdictRow(own, seen)
         let row: VerdictRow = reconnection.row(for: tableRow, given: local, at: now)
         return Assessment(
             verdict: row.verdict,
@@ -178,7 +176,7 @@ package struct RegionJudge: Sendable {
             votes: vantage.map { Assessment.VantageRegion(region: $0.0, vote: $0.1.vote, reason: $0.1.reason) },
             failingChecks: local.failingChecks,
             hasHealthEvidence: local.hasHealthEvidence
-                || (local.hasReported || isJudgedFromOutside) && isUpSomewhere && !subject.isLeftAsDegraded,
+                || (local.hasReported || isJudgedFromOutside) && seen == .up && !subject.isLeftAsDegraded,
             isOnlyFenced: row == .fencedDegraded,
             isFenced: local.fencedSeen,
             serverFault: local.serverFault,
@@ -241,7 +239,16 @@ enum VerdictRow {
     }
 
     /// How other regions see it: one up, a quorum down and none up, or neither.
-    enum Vantage: CaseIterable { case up, down, undecided }
+    enum Vantage: CaseIterable {
+        case up, down, undecided
+
+        init(_ votes: [VantageVote]) {
+            let isDown: Bool = votes.count { $0 == .down } >= Self.quorum(of: votes.count)
+            self = votes.contains(.up) ? .up : isDown ? .down : .undecided
+        }
+
+        static func quorum(of regions: Int) -> Int { regions / 2 + 1 }
+    }
 
     case isolated
     case silentFailed
