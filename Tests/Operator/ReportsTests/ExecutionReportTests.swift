@@ -151,7 +151,7 @@ private struct History {
                 var execution = Execution(header)
                 // The report judges moves from the journal, as it does for a controller of an earlier release.
                 if !header.isMove {
-                    execution.basis = JudgementBasis(header, plan: plan, firstSymptom: nil, requestedAt: nil)
+                    execution.basis = JudgementBasis(header, plan: plan, outage: nil, requestedAt: nil)
                 }
                 executions.append(execution)
             }
@@ -342,6 +342,28 @@ struct ExecutionReportTests {
         let next = try await history.figures()
         #expect([next.rto.text, next.rpo.text] == ["7s met", "notMeasured"])
         #expect(next.decisions.isEmpty)
+    }
+
+    @Test(arguments: [
+        (-22, "57s met", "| RTO | 4h | 35s to 57s | not verified |"),
+        (-86400, "notMeasured", "| RTO | 4h | at least 35s | may have been missed |"),
+    ])
+    func anUnobservedStartGivesARange(lastHealthy: Int, figure: String, row: String) async throws {
+        var history = try History()
+        let verdict = FailoverEvent.verdictTaken(
+            application: "shop",
+            region: "east",
+            verdict: .failed,
+            evidence: [],
+            since: history.now,
+            lastHealthy: history.now + .seconds(lastHealthy)
+        )
+        history.add(.failover(verdict), after: 10)
+        history.approve(.scenario("lossy", target: "west"), by: "bob")
+        history.move("lossy", cause: .scenario("lossy", verdict: .failed), loss: .seconds(3))
+        let report = try await history.report()
+        #expect(report.contains(row) && report.contains("The outage may have begun earlier"), "\(report)")
+        #expect(try await history.figures().rto.text == figure)
     }
 
     @Test(arguments: [("lossless", "0s met"), ("lossy", "notMeasured"), ("restart", "notMeasured")])

@@ -61,8 +61,8 @@ extension Alerting {
         let all = cluster.executions.values.compactMap { execution -> ObjectivesHistoryView.Recovery? in
             let header: ExecutionHeader = execution.state.header
             guard header.application == state.plan.application, let basis = execution.basis,
-                header.isMove || basis.healthyAt != nil, let began = basis.firstSymptom ?? basis.requestedAt,
-                let rto = execution.judgement?.rto, let took = rto.measured
+                header.isMove || basis.healthyAt != nil, let began = basis.outage?.firstSymptom ?? basis.requestedAt,
+                let rto = execution.judgement?.rto, let took = rto.measured ?? rto.atLeast
             else { return nil }
             return ObjectivesHistoryView.Recovery(
                 execution: header.id,
@@ -72,6 +72,7 @@ extension Alerting {
                 target: header.target,
                 began: began,
                 took: took,
+                atLeast: rto.atLeast,
                 rto: rto.objective == state.plan.failoverObjectives.rto ? nil : rto.objective,
                 claim: rto.claim
             )

@@ -74,6 +74,10 @@ package struct AgentView: Hashable, Sendable {
         var planAssignments: [ApplicationID: UInt64] = [:]
         var replication = ReplicationView()
         var arrivals = ReportArrivals()
+        /// Its last report was sent after this time, however long it was queued; `nil` until it has held a grant.
+        var sentAfter: Instant?
+        /// The same for the last report in which a fence was open, as of the last change to that application.
+        var openAfter: [ApplicationID: Instant] = [:]
         var lag = AgentLag()
         /// When the first report of its current process came.
         var processSince = Instant.boot
@@ -135,6 +139,8 @@ package struct AgentView: Hashable, Sendable {
             && newer.checks.allSatisfy { $0.subject == home || isFresh($0) }
         let sentAfter = reported.arrivals.moment(before: whole, as: controller)
         reported.arrivals.note(whole, at: now)
+        if affected?.isEmpty != true { noteOpenFences(of: affected.map(Array.init) ?? leased) }
+        reported.sentAfter = sentAfter ?? reported.sentAfter
         reported.lag.note(whole.host.loopLag)
         if whole.process != report?.process { reported.processSince = now }
         for check in newer.checks where check.subject == region {
@@ -151,6 +157,10 @@ package struct AgentView: Hashable, Sendable {
         guard affected?.isEmpty != true else { return false }
         note(affected)
         return true
+    }
+
+    private mutating func noteOpenFences(of applications: [ApplicationID]) {
+        for application in applications { reported.openAfter[application] = lastKnownOpen(application) }
     }
 
     private mutating func note(_ affected: Set<ApplicationID>?) {
@@ -254,6 +264,11 @@ package struct AgentView: Hashable, Sendable {
     func isOpen(for application: ApplicationID, at now: Instant) -> Bool {
         guard let lease = lease(of: application), lease.fencedSince == nil, lease.pending == nil else { return false }
         return lease.failsOpen || lease.remaining.map { now - heardAt < $0 } ?? true
+    }
+
+    /// The latest time at which its fence was certainly open; `nil` if this controller knows of none.
+    func lastKnownOpen(_ application: ApplicationID) -> Instant? {
+        isOpen(for: application, at: heardAt) ? reported.sentAfter : reported.openAfter[application]
     }
 
     package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.isClosed == true }

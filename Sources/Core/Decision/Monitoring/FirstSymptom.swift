@@ -16,7 +16,7 @@ extension Monitoring {
     /// may have dated it by reports that had been queued for long.
     func backdatedVerdict(on state: ApplicationState) -> FailoverEvent? {
         let region: RegionID = state.assignment.region
-        guard let recorded = state.recoveries.unhealthySince, let verdict = state.verdicts[region], verdict != .unknown,
+        guard let recorded = state.recoveries.outage?.firstSymptom, let verdict = state.verdicts[region], verdict != .unknown,
             let since = earlierSymptom(of: state, than: recorded)
         else { return nil }
         return .verdictTaken(
@@ -59,5 +59,5 @@ extension Monitoring {
         return max(since, verdicts.judges[pair]?.seenUpUntil ?? since)
     }
 
-    private func timestamp(of instant: Instant) -> Timestamp { now.wall + (instant - now.instant) }
+    func timestamp(of instant: Instant) -> Timestamp { now.wall + (instant - now.instant) }
 }

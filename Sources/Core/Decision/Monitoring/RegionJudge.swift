@@ -42,6 +42,11 @@ package struct RegionJudge: Sendable {
     /// When the last other region stopped seeing it up.
     var seenUpUntil: Instant { seenUp.brokenAt }
 
+    /// When this process last knew the region to be healthy; `nil` if it never has.
+    func lastHealthy(at now: Instant) -> Instant? {
+        well.since != nil ? now : well.brokenAt == .boot ? nil : well.brokenAt
+    }
+
     /// Marks the evidence as lost. The verdict is still shown, and counts again once there is new evidence.
     package mutating func invalidateEvidence() { isOwn = false }
 

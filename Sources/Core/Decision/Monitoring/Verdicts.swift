@@ -8,6 +8,7 @@ struct Verdicts: Sendable {
     var faults: [ApplicationID: RecentFaults] = [:]
     /// When regions were last judged, whether or not the evidence had changed.
     private(set) var judgedAt = Instant.boot
+    private(set) var stall = LastStall()
     /// The last publication; `nil` before the first.
     fileprivate(set) var published: Publication?
     fileprivate(set) var publishedAt = Instant.boot
@@ -17,7 +18,10 @@ struct Verdicts: Sendable {
     /// Since when the checks of each application's current plan are awaited.
     private(set) var plansSince: [ApplicationID: Instant] = [:]
 
-    mutating func noteJudged(at now: Instant) { judgedAt = now }
+    mutating func noteJudged(at now: Instant) {
+        stall.note(gapFrom: judgedAt, to: now, longerThan: minSilence)
+        judgedAt = now
+    }
 
     /// What was seen under another plan proves nothing.
     mutating func invalidateEvidence(of application: ApplicationID, at now: Instant) {
@@ -187,7 +191,8 @@ extension Monitoring {
                     region: pair.region,
                     verdict: verdict,
                     evidence: evidence,
-                    since: since
+                    since: since,
+                    lastHealthy: verdict == .healthy ? nil : lastHealthy(pair, longBefore: since ?? now.wall)
                 )
             )
         )

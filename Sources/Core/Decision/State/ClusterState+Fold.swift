@@ -143,13 +143,14 @@ extension ClusterState {
         switch event {
         case .epochCreated(let application, let epoch, let region):
             begin(application, Assignment(epoch: epoch, region: region, activatedEpoch: epoch))
-        case .verdictTaken(let application, let region, let verdict, _, let since):
+        case .verdictTaken(let application, let region, let verdict, _, let since, let lastHealthy):
             applications[application]?.verdicts[region] = verdict
             let confirm = applications[application]?.plan.detection.confirm ?? .zero
             // Records of earlier versions lack the time of the first symptom, which preceded the verdict's
             // confirmation.
             let began = since ?? time + (.zero - confirm)
-            noteRegionHealth(of: application, in: region, verdict, began, at: time)
+            let start = OutageStart(firstSymptom: began, lastHealthy: lastHealthy)
+            noteRegionHealth(of: application, in: region, verdict, start, at: time)
             retitleIncident(about: region, of: application, verdict)
             noteService(of: application, since: began)
         case .proposalOpened(let proposal): open(proposal, at: time)
@@ -168,7 +169,7 @@ extension ClusterState {
         of application: ApplicationID,
         in region: RegionID,
         _ verdict: Verdict,
-        _ began: Timestamp,
+        _ start: OutageStart,
         at time: Timestamp
     ) {
         guard let state = applications[application], state.assignment.region == region else { return }
@@ -179,10 +180,10 @@ extension ClusterState {
             applications[application]?.recoveries.endOutage(at: healthy)
             applications[application]?.watched.endOutage()
         } else {
-            if let recorded = state.recoveries.unhealthySince, began < recorded {
-                applications[application]?.lossSince = state.lossSince.map { min($0, began) }
+            if let recorded = state.recoveries.outage, start.firstSymptom < recorded.firstSymptom {
+                applications[application]?.lossSince = state.lossSince.map { min($0, start.firstSymptom) }
             }
-            applications[application]?.recoveries.note(unhealthySince: began)
+            applications[application]?.recoveries.note(start)
         }
     }
 

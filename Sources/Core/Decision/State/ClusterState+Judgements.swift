@@ -11,7 +11,7 @@ extension ClusterState {
         executions[header.id]?.basis = JudgementBasis(
             header,
             plan: state.plan,
-            firstSymptom: header.isMove ? move?.firstSymptom : state.recoveries.unhealthySince,
+            outage: header.isMove ? move?.outage : state.recoveries.outage,
             requestedAt: header.isMove ? move?.requestedAt : nil
         )
     }
@@ -35,12 +35,12 @@ extension ClusterState {
 struct RecoveryTimes: Hashable, Sendable {
     struct Move: Hashable, Sendable {
         let epoch: Epoch
-        let firstSymptom: Timestamp?
+        let outage: OutageStart?
         let requestedAt: Timestamp?
     }
 
     /// Since when the active region has not been healthy.
-    private(set) var unhealthySince: Timestamp?
+    private(set) var outage: OutageStart?
     /// When the application last became healthy, or moved.
     private(set) var lastOutageEndedAt: Timestamp?
     /// When the last move was proposed.
@@ -50,17 +50,16 @@ struct RecoveryTimes: Hashable, Sendable {
     /// The last execution that repairs the active region in place; earlier ones have not succeeded.
     private(set) var recovering: ExecutionID?
 
-    /// A change of verdict with no healthy period in between is the same outage.
-    mutating func note(unhealthySince time: Timestamp) { unhealthySince = min(unhealthySince ?? time, time) }
+    mutating func note(_ start: OutageStart) { outage = start.continuing(outage) }
 
-    mutating func endOutage(at time: Timestamp) { (unhealthySince, recovering, lastOutageEndedAt) = (nil, nil, time) }
+    mutating func endOutage(at time: Timestamp) { (outage, recovering, lastOutageEndedAt) = (nil, nil, time) }
 
     mutating func noteRequest(at time: Timestamp) { requestedAt = time }
 
     /// Once the application has moved, faults in its former region no longer matter.
     mutating func noteCommit(of proposal: Proposal, at time: Timestamp) {
         guard proposal.source != proposal.target else { return }
-        move = Move(epoch: proposal.epoch.next, firstSymptom: unhealthySince, requestedAt: requestedAt)
+        move = Move(epoch: proposal.epoch.next, outage: outage, requestedAt: requestedAt)
         endOutage(at: time)
     }
 

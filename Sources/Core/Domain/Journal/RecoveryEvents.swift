@@ -3,13 +3,16 @@ package indirect enum FailoverEvent: Hashable, Codable, Sendable {
     /// The first epoch of an application, made by the first apply of its plan.
     case epochCreated(application: ApplicationID, epoch: Epoch, region: RegionID)
     /// A verdict on a region took effect.
-    /// - Parameter since: when the problem was first seen; older records lack it.
+    /// - Parameters:
+    ///   - since: when the problem was first seen; older records lack it.
+    ///   - lastHealthy: when the active region was last known to serve, if it was not observed from then until `since`.
     case verdictTaken(
         application: ApplicationID,
         region: RegionID,
         verdict: Verdict,
         evidence: [String],
-        since: Timestamp? = nil
+        since: Timestamp? = nil,
+        lastHealthy: Timestamp? = nil
     )
     /// A move was proposed.
     case proposalOpened(Proposal)
@@ -29,7 +32,7 @@ extension FailoverEvent {
     package var application: ApplicationID {
         switch self {
         case .proposalOpened(let proposal), .epochCommitted(let proposal, _, _): proposal.application
-        case .epochCreated(let application, _, _), .verdictTaken(let application, _, _, _, _),
+        case .epochCreated(let application, _, _), .verdictTaken(let application, _, _, _, _, _),
             .proposalClosed(let application, _, _), .epochActivated(let application, _), .held(let application, _, _):
             application
         }
@@ -38,7 +41,7 @@ extension FailoverEvent {
     var summary: String {
         switch self {
         case .epochCreated(let application, let epoch, let region): "\(application) begins in \(region), epoch \(epoch)"
-        case .verdictTaken(_, let region, let verdict, _, _): "\(region) \(verdict.predicate)"
+        case .verdictTaken(_, let region, let verdict, _, _, _): "\(region) \(verdict.predicate)"
         case .proposalOpened(let proposal):
             "proposal \(proposal.number): \(proposal.application) from \(proposal.source) to \(proposal.target), \(proposal.cause.summary)"
         case .proposalClosed(let application, let number, let reason):

@@ -32,8 +32,10 @@ package struct ObjectiveFigure: Hashable, Codable, Sendable {
         case met, missed, notMeasured, noObjective
     }
 
-    /// The measurement; `nil` if there is none.
+    /// The measurement; `nil` if there is none. Of a range, the bound that decides the result, if one does.
     package let measured: Duration?
+    /// The lower bound of a recovery time whose start was not observed; otherwise `nil`.
+    package let atLeast: Duration?
     /// The limit in the plan version that ran; `nil` if it has none.
     package let objective: Duration?
     package let result: Result
@@ -42,9 +44,25 @@ package struct ObjectiveFigure: Hashable, Codable, Sendable {
     /// Whether the objective is proven to be met. Without a passed verification it is not, even if the result is `met`.
     package let claim: Claim
 
-    package init(measured: Duration?, objective: Duration?, result: Result, covers: String, claim: Claim) {
-        (self.measured, self.objective, self.result) = (measured, objective, result)
+    package init(
+        measured: Duration?,
+        atLeast: Duration?,
+        objective: Duration?,
+        result: Result,
+        covers: String,
+        claim: Claim
+    ) {
+        (self.measured, self.atLeast, self.objective, self.result) = (measured, atLeast, objective, result)
         (self.covers, self.claim) = (covers, claim)
+    }
+
+    /// Such as `17s`, `17s to 57s` or `at least 17s`; `nil` if nothing is known.
+    package var measuredText: String? { (measured ?? atLeast).map { Self.text(of: $0, atLeast: atLeast) } }
+
+    package static func text(of value: Duration, atLeast: Duration?) -> String {
+        guard let atLeast else { return value.roundedText }
+        if atLeast == value { return "at least \(value.roundedText)" }
+        return [atLeast.roundedText, value.roundedText].unique.joined(separator: " to ")
     }
 }
 

@@ -60,6 +60,8 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
         package var began: Timestamp
         /// Its recovery time; in place, at least until the region was healthy.
         package var took: Duration
+        /// The lower bound of that time, if the start of the outage was not observed; otherwise `nil`.
+        package var atLeast: Duration?
         /// The RTO of its scenario, if that differs from the one in ``ObjectivesHistoryView/objectives``.
         package var rto: Duration?
         /// Whether it met the RTO of the plan version that ran; `nil` from controllers that predate this field.
@@ -73,6 +75,7 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
             target: RegionID,
             began: Timestamp,
             took: Duration,
+            atLeast: Duration? = nil,
             rto: Duration? = nil,
             claim: Claim? = nil
         ) {
@@ -83,6 +86,7 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
             self.target = target
             self.began = began
             self.took = took
+            self.atLeast = atLeast
             self.rto = rto
             self.claim = claim
         }

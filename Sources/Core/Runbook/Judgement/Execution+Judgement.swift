@@ -5,20 +5,20 @@ import OperatorAPI
 package struct JudgementBasis: Hashable, Sendable {
     let objectives: Objectives
     /// Since when the source had been unhealthy; `nil` if it was healthy.
-    package let firstSymptom: Timestamp?
+    package let outage: OutageStart?
     /// When the move was proposed; `nil` if nothing moves.
     package let requestedAt: Timestamp?
     /// When a region that was repaired in place became healthy.
     package var healthyAt: Timestamp?
 
     /// `plan` is the version that the execution runs under.
-    package init(_ header: ExecutionHeader, plan: Plan, firstSymptom: Timestamp?, requestedAt request: Timestamp?) {
+    package init(_ header: ExecutionHeader, plan: Plan, outage: OutageStart?, requestedAt request: Timestamp?) {
         let scenario: Scenario? = plan.scenario(header.scenario)
         // A rehearsal stands in for the failover.
         let general: Objectives = header.isRehearsal ? plan.failoverObjectives : plan.objectives
         let own: Objectives? = scenario?.objectives
         objectives = Objectives(rto: own?.rto ?? general.rto, rpo: own?.rpo ?? general.rpo)
-        self.firstSymptom = header.isTrial ? nil : firstSymptom
+        self.outage = header.isTrial ? nil : outage
         requestedAt = request
     }
 }
@@ -30,6 +30,8 @@ struct MeasuredSpan {
     var sentences: [String]
     /// Whether a runbook of this kind is expected to yield a value.
     var isExpected: Bool = true
+    /// The lower bound, if the exact value is unknown.
+    var atLeast: Duration?
 }
 
 extension Execution {
@@ -86,13 +88,24 @@ extension ExecutionState {
     {
         let covers: String = measurement.sentences.joined(separator: " ")
         func figure(_ result: ObjectiveFigure.Result, _ claim: Claim) -> ObjectiveFigure {
-            .init(measured: measurement.value, objective: objective, result: result, covers: covers, claim: claim)
+            ObjectiveFigure(
+                measured: measurement.value,
+                atLeast: measurement.atLeast,
+                objective: objective,
+                result: result,
+                covers: covers,
+                claim: claim
+            )
         }
         guard let value = measurement.value, let time = endedAt ?? startedAt else {
-            return figure(.notMeasured, .notChecked(because: "the \(name) was not measured. \(covers.dropLast())"))
+            let reason: String =
+                measurement.atLeast.map { "the \(name) was at least \($0.roundedText), and may have been missed" }
+                ?? "the \(name) was not measured. \(covers.dropLast())"
+            return figure(.notMeasured, .notChecked(because: reason))
         }
         guard let objective else { return figure(.noObjective, .notChecked(because: "the plan has no \(name)")) }
-        let comparison: String = "the \(name) of \(objective.text) (measured: \(value.roundedText))"
+        let measured: String = ObjectiveFigure.text(of: value, atLeast: measurement.atLeast)
+        let comparison: String = "the \(name) of \(objective.text) (measured: \(measured))"
         guard value <= objective else { return figure(.missed, .refuted(by: "missed \(comparison)", at: time)) }
         guard verified.isConfirmed else { return figure(.met, .notChecked(because: "the result was not verified")) }
         return figure(.met, .confirmed(by: "met \(comparison)", at: time))

@@ -17,7 +17,7 @@ extension ExecutionState {
         if header.onlyTestsBackups, backups.allSatisfy({ $0.outputs[Self.builtInOutput] == nil }) {
             return MeasuredSpan(sentences: ["No step reported a restore."])
         }
-        let symptom: Timestamp? = basis.firstSymptom
+        let symptom: Timestamp? = basis.outage?.firstSymptom
         let began: Timestamp = symptom ?? basis.requestedAt ?? start
         let origin: String =
             symptom != nil ? "first symptom" : basis.requestedAt != nil ? "request to move" : "start of the runbook"
@@ -33,7 +33,22 @@ extension ExecutionState {
         if header.isTrial, !backups.isEmpty { sentences.append("Excludes putting the restored copy into production.") }
         let omitted: [StepID] = steps.filter { $0.flaw != nil }.map(\.step.id)
         if !omitted.isEmpty { sentences.append("Failed or skipped: \(omitted.text).") }
-        return MeasuredSpan(value: max(until - began, .zero), sentences: sentences)
+        let observed: Duration = max(until - began, .zero)
+        guard let lastHealthy = basis.outage?.lastHealthy else {
+            return MeasuredSpan(value: observed, sentences: sentences)
+        }
+        let longest: Duration = max(until - lastHealthy, observed)
+        sentences.insert(
+            """
+            The outage may have begun earlier and lasted up to \(longest.roundedText): the leading controller could \
+            not confirm that \(header.source) was serving after \(lastHealthy.toTheSecond).
+            """,
+            at: 1
+        )
+        // Only the upper bound can prove that the objective is met, and only the lower one that it is missed.
+        var decisive: Duration? = observed
+        if let objective = basis.objectives.rto, observed <= objective { decisive = longest <= objective ? longest : nil }
+        return MeasuredSpan(value: decisive, sentences: sentences, atLeast: observed)
     }
 
     /// The last verification, or a later step that customers still wait for, such as a change of DNS.

@@ -441,6 +441,7 @@ extension DocComments {
         FailoverEvent/epochCreated The first epoch of an application, made by the first apply of its plan.
         FailoverEvent/verdictTaken A verdict on a region took effect.
         FailoverEvent/verdictTaken.since When the problem was first seen; older records lack it.
+        FailoverEvent/verdictTaken.lastHealthy When the active region was last known to serve, if it was not observed from then until `since`.
         FailoverEvent/proposalOpened A move was proposed.
         FailoverEvent/proposalClosed A proposal was abandoned.
         FailoverEvent/epochCommitted The epoch moved from the proposal's to the next, on these votes.
@@ -653,7 +654,8 @@ extension DocComments {
         NotificationEvent/failed A notification could not be delivered.
         NotificationEvent/failed.title Its title.
         ObjectiveFigure The recovery time or the data loss of one execution, against its objective.
-        ObjectiveFigure.measured The measurement; absent if there is none.
+        ObjectiveFigure.measured The measurement; absent if there is none. Of a range, the bound that decides the result, if one does.
+        ObjectiveFigure.atLeast The lower bound of a recovery time whose start was not observed; otherwise absent.
         ObjectiveFigure.objective The limit in the plan version that ran; absent if it has none.
         ObjectiveFigure.covers What the figure covers, or why there is none, in full sentences.
         ObjectiveFigure.claim Whether the objective is proven to be met. Without a passed verification it is not, even if the result is `met`.
@@ -671,6 +673,7 @@ extension DocComments {
         ObjectivesHistoryView.Recovery.drill The drill that it was part of; otherwise absent.
         ObjectivesHistoryView.Recovery.began When the problem in its source was first seen or, without one, when the move was requested.
         ObjectivesHistoryView.Recovery.took Its recovery time; in place, at least until the region was healthy.
+        ObjectivesHistoryView.Recovery.atLeast The lower bound of that time, if the start of the outage was not observed; otherwise absent.
         ObjectivesHistoryView.Recovery.rto The RTO of its scenario, if that differs from the one in `objectives`.
         ObjectivesHistoryView.Recovery.claim Whether it met the RTO of the plan version that ran; absent from controllers that predate this field.
         ObjectivesView The possible data loss of one application's active region, compared with the objectives of its plan.

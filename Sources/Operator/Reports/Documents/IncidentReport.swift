@@ -43,10 +43,9 @@ package struct IncidentReport {
                 let objective = (recovery.rto ?? history.objectives.rto).map {
                     "; the objective of \($0.text) was \(recovery.took > $0 ? "missed" : met)"
                 }
+                let took: String = ObjectiveFigure.text(of: recovery.took, atLeast: recovery.atLeast)
                 return [
-                    .text(
-                        "\(history.application) was recovered in \(recovery.target) after \(recovery.took.roundedText)"
-                    ),
+                    .text("\(history.application) was recovered in \(recovery.target) after \(took)"),
                     .text("\(objective ?? ""). The first symptom was at \(recovery.began)."),
                 ]
             }

@@ -65,7 +65,7 @@ extension ExecutionReport {
     private func testCase(_ name: String, _ figure: ObjectiveFigure) -> TestCase? {
         guard figure.objective != nil else { return nil }
         let status: TestCase.Status? = TestCase.Status(figure.claim)
-        let output: [String] = figure.measured == nil ? [] : [figure.line.plain, figure.covers]
+        let output: [String] = figure.measuredText == nil ? [] : [figure.line.plain, figure.covers]
         return TestCase(name: "\(name) is met", status: status, message: figure.line.plain, output: output)
     }
 }

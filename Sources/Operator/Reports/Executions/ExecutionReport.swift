@@ -119,7 +119,7 @@ extension ExecutionReport {
     private var measurements: [Document.Block] {
         let rows: [[String]] = figures.map { name, figure in
             [
-                name, figure.objective?.text ?? "none", figure.measured?.roundedText ?? "–", figure.resultText.plain,
+                name, figure.objective?.text ?? "none", figure.measuredText ?? "–", figure.resultText.plain,
                 figure.covers,
             ]
         }
@@ -251,5 +251,5 @@ extension ExecutionView {
 
 extension ObjectiveFigure {
     /// ``line`` without the explanation of a missing measurement.
-    var brief: String { measured == nil ? resultText.plain : line.plain }
+    var brief: String { measuredText == nil ? resultText.plain : line.plain }
 }

@@ -28,7 +28,7 @@ struct ExecutionTrail: Sendable {
     /// The proposal that led to its epoch, and when it was opened.
     private(set) var move: (proposal: Proposal, at: Timestamp)?
     /// Since when its source had been unhealthy at the start.
-    private(set) var firstSymptom: Timestamp?
+    private var outage: OutageStart?
     private(set) var decisions: [Decision] = []
     /// When each step was first attempted.
     private(set) var starts: [StepID: Timestamp] = [:]
@@ -56,7 +56,7 @@ struct ExecutionTrail: Sendable {
 
     /// For a view without a judgement: that of an open execution, or from a controller of an earlier release.
     func judgement(of header: ExecutionHeader, under plan: Plan) -> Judgement {
-        let basis = JudgementBasis(header, plan: plan, firstSymptom: firstSymptom, requestedAt: move?.at)
+        let basis = JudgementBasis(header, plan: plan, outage: outage, requestedAt: move?.at)
         return (replayed ?? Execution(header)).state.judgement(on: basis)
     }
 
@@ -77,14 +77,15 @@ struct ExecutionTrail: Sendable {
 
     private mutating func apply(_ event: FailoverEvent, at time: Timestamp) {
         switch event {
-        case .verdictTaken(_, let region, let verdict, _, let since):
+        case .verdictTaken(_, let region, let verdict, _, let since, let lastHealthy):
             guard region == execution.source else { return }
-            firstSymptom = verdict == .healthy ? nil : [firstSymptom, since ?? time].compactMap(\.self).min()
+            let start = OutageStart(firstSymptom: since ?? time, lastHealthy: lastHealthy)
+            outage = verdict == .healthy ? nil : start.continuing(outage)
         case .proposalOpened(let proposal):
             if proposal.epoch.next == execution.epoch { move = (proposal, time) }
         case .epochCommitted(let proposal, _, _):
             // A standby's problems were no outage.
-            if proposal.target == execution.source { firstSymptom = nil }
+            if proposal.target == execution.source { outage = nil }
         case .epochCreated, .proposalClosed, .epochActivated, .held: break
         }
     }

@@ -33,7 +33,7 @@ extension ObjectiveFigure {
         switch result {
         case .met: claim.isConfirmed ? StyledText("met", .good) : StyledText("not verified", .warning)
         case .missed: StyledText("missed", .bad)
-        case .notMeasured: StyledText("not measured", .warning)
+        case .notMeasured: StyledText(atLeast == nil ? "not measured" : "may have been missed", .warning)
         case .noObjective: StyledText("no objective", .faint)
         }
     }
@@ -41,7 +41,7 @@ extension ObjectiveFigure {
     /// Such as `4m2s, objective 1h: met`.
     package var line: StyledText {
         let limit: String = objective.map { ", objective \($0.text)" } ?? ""
-        guard let measured else { return resultText + StyledText("\(limit). ") + StyledText(covers, .faint) }
-        return StyledText(measured.roundedText + limit + (objective == nil ? ", " : ": ")) + resultText
+        guard let measuredText else { return resultText + StyledText("\(limit). ") + StyledText(covers, .faint) }
+        return StyledText(measuredText + limit + (objective == nil ? ", " : ": ")) + resultText
     }
 }

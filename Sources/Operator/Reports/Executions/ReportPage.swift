@@ -68,7 +68,7 @@ struct ReportPage {
         let chart: HTML = figure.objective == nil ? "" : bar(figure, scale: max(measured, objective))
         return """
             <div class="figure"><div class="ends"><h3>\(name)</h3>\(status(result))</div>
-            <div class="ends"><b>\(figure.measured?.roundedText.spaced ?? "–")</b><span>\(limit)</span></div>
+            <div class="ends"><b>\(figure.measuredText?.spaced ?? "–")</b><span>\(limit)</span></div>
             \(chart)<small>\(figure.covers)</small></div>
             """
     }

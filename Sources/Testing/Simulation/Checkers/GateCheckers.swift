@@ -211,7 +211,7 @@ struct DrillsGiveWay: Checker {
     private mutating func note(_ event: FailoverEvent) -> String? {
         switch event {
         case .epochCreated(let application, _, let region): active[application] = region
-        case .verdictTaken(let application, let region, let verdict, _, _):
+        case .verdictTaken(let application, let region, let verdict, _, _, _):
             verdicts[application, default: [:]][region] = verdict
         case .proposalOpened(let proposal): moving.insert(proposal.application)
         case .proposalClosed(let application, _, _): moving.remove(application)

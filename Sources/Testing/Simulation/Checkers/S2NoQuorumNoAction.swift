@@ -253,7 +253,7 @@ struct OwnSilence: Checker {
         case .fenceOpened(_, let region, _), .fenceClosed(_, let region, _):
             if setting.hasInfrastructure { lastFault[region] = world.scheduler.now }
         case .journalled(let record):
-            guard case .failover(.verdictTaken(_, let region, .unknown, _, _)) = record.event else { return nil }
+            guard case .failover(.verdictTaken(_, let region, .unknown, _, _, _)) = record.event else { return nil }
             sample(world)
             return judge(region, at: world.scheduler.now)
         default: break

@@ -62,7 +62,7 @@ struct TimelineBuilder {
     private func storyLine(_ record: JournalRecord, at time: Duration) -> StoryLine? {
         let line = StoryLine(time: time, who: record.controller.rawValue, what: record.event.summary)
         switch record.event {
-        case .failover(.verdictTaken(let application, let region, let verdict, let evidence, _)):
+        case .failover(.verdictTaken(let application, let region, let verdict, let evidence, _, _)):
             return StoryLine(
                 time: time,
                 who: record.controller.rawValue,

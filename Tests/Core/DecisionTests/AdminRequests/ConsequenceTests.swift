@@ -38,7 +38,7 @@ import Testing
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "b" })
         let since = cluster.journal.compactMap { record -> Timestamp? in
-            guard case .failover(.verdictTaken(_, "a", .failed, _, let since)) = record.event else { return nil }
+            guard case .failover(.verdictTaken(_, "a", .failed, _, let since, _)) = record.event else { return nil }
             return since
         }
         #expect(since.count == 1 && since.allSatisfy { $0 - killed < .seconds(1) }, "\(since)")

@@ -40,7 +40,7 @@ import Testing
         cluster.hear("c")
         cluster.run(for: .seconds(10))
         let isDoubted = cluster.happened {
-            if case .failover(.verdictTaken(_, "c", let verdict, _, _)) = $0 { verdict != .healthy } else { false }
+            if case .failover(.verdictTaken(_, "c", let verdict, _, _, _)) = $0 { verdict != .healthy } else { false }
         }
         #expect(!isDoubted)
     }

@@ -20,7 +20,7 @@ import Testing
         for region in ["b", "c"] as [RegionID] { cluster.hear(region) }
         try cluster.expectRecovery(in: "b", from: failedAt)
         let recorded = cluster.journal.compactMap { record in
-            if case .failover(.verdictTaken(_, "a", _, _, let since)) = record.event { since } else { nil }
+            if case .failover(.verdictTaken(_, "a", _, _, let since, _)) = record.event { since } else { nil }
         }
         #expect(try #require(recorded.first) - failedAt < .seconds(2))
     }
@@ -34,7 +34,7 @@ import Testing
         cluster.kill("a")
         cluster.run(for: .seconds(40))
         try #require(cluster.verdict("a") == .failed && cluster.epoch == 1)
-        try #require(cluster.state?.recoveries.unhealthySince ?? failedAt > failedAt + .seconds(15))
+        try #require(cluster.state?.recoveries.outage?.firstSymptom ?? failedAt > failedAt + .seconds(15))
 
         cluster.messageDelay = .milliseconds(10)
         cluster.run(for: .seconds(25))
@@ -68,7 +68,7 @@ import Testing
         cluster.kill("a")
         cluster.kill("d")
         try #require(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
-        let began = try #require(cluster.state?.recoveries.move?.firstSymptom)
+        let began = try #require(cluster.state?.recoveries.move?.outage?.firstSymptom)
         #expect(began >= failedAt)
     }
 
@@ -85,7 +85,7 @@ import Testing
         var state = try #require(cluster.state)
         try #require(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil)
         state.recoveries.endOutage(at: failedAt)
-        state.recoveries.note(unhealthySince: cluster.wall)
+        state.recoveries.note(OutageStart(firstSymptom: cluster.wall, lastHealthy: nil))
         #expect(cluster.controller.layers.monitoring.backdatedVerdict(on: state) != nil)
     }
 
@@ -97,9 +97,9 @@ import Testing
         let movedAt = cluster.wall + .seconds(-10)
         state.assignment.region = "b"
         state.recoveries.endOutage(at: movedAt)
-        state.recoveries.note(unhealthySince: cluster.wall)
+        state.recoveries.note(OutageStart(firstSymptom: cluster.wall, lastHealthy: nil))
         var since: Timestamp?
-        if case .verdictTaken(_, "b", _, _, let time)? = cluster.controller.layers.monitoring.backdatedVerdict(
+        if case .verdictTaken(_, "b", _, _, let time, _)? = cluster.controller.layers.monitoring.backdatedVerdict(
             on: state
         ) {
             since = time
@@ -116,7 +116,8 @@ extension Cluster {
         let servedAt = wall
         run(for: .seconds(10))
         let state = try #require(state)
-        let measured = try #require(controller.cluster.presentMove(of: state)?.judgement?.rto.measured)
+        let rto = try #require(controller.cluster.presentMove(of: state)?.judgement?.rto)
+        let measured = try #require(rto.atLeast ?? rto.measured)
         // Within `silence_after`, the leader keeps its own time.
         #expect((Duration.seconds(-3) ... .seconds(1)).contains(measured - (servedAt - failedAt)), "\(measured)")
     }

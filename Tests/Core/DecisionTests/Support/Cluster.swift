@@ -21,6 +21,8 @@ final class Cluster {
     private(set) var journal: [JournalRecord] = []
     private var process: ControllerProcess
     var isControllerUp = true
+    /// The events that wait for a stalled controller; `nil` while it runs.
+    private var backlog: [ControllerMachine.Event]?
     /// Whether the store confirms the leadership, and takes publications.
     var isStoreAnswering = true
     var peers: [ControllerID: Peer] = [:] { didSet { changeSnapshot { _ in } } }
@@ -259,8 +261,22 @@ final class Cluster {
         for agent in agents.values.sorted(by: { $0.id < $1.id }) { connect(agent) }
     }
 
+    /// SIGSTOP, and SIGCONT after `meanwhile`: messages wait, and are then read as if they had just arrived.
+    func stallController(_ meanwhile: () -> Void) {
+        backlog = []
+        meanwhile()
+        let waiting = backlog ?? []
+        backlog = nil
+        for event in waiting { handle(event) }
+    }
+
     func handle(_ event: ControllerMachine.Event) {
         guard isControllerUp else { return }
+        if backlog != nil {
+            if case .ticked = event { return }
+            backlog?.append(event)
+            return
+        }
         if case .snapshotChanged(let snapshot) = event, isWithheld(snapshot) { return }
         let outcome = controller.handle(event, at: moment)
         if Self.checksIdling { expectTheSameOfTheSleepless(event, outcome) }

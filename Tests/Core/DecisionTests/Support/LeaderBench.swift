@@ -243,7 +243,7 @@ struct LeaderBench {
     /// The verdicts on the active region that the journal got.
     var verdicts: [Verdict] {
         records.compactMap { record in
-            guard case .failover(.verdictTaken(_, "a", let verdict, _, _)) = record else { return nil }
+            guard case .failover(.verdictTaken(_, "a", let verdict, _, _, _)) = record else { return nil }
             return verdict
         }
     }

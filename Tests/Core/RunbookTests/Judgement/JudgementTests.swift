@@ -94,7 +94,7 @@ import Testing
         let plan = Plan(application: "app", objectives: Objectives(rto: .seconds(40), rpo: .seconds(60)), regions: [])
         var now = Timestamp(milliseconds: 1_700_000_000_000)
         var execution = Execution(header)
-        execution.basis = JudgementBasis(header, plan: plan, firstSymptom: nil, requestedAt: nil)
+        execution.basis = JudgementBasis(header, plan: plan, outage: nil, requestedAt: nil)
         execution.apply(.execution(.started(header)), at: now)
         for (step, word) in zip(steps, words) {
             now = now + .seconds(10)

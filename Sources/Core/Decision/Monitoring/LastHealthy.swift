@@ -1,0 +1,47 @@
+import Domain
+
+/// The last period in which this process did not run, beginning with the time before its start.
+struct LastStall: Sendable {
+    private var period: Range<Instant> = .boot ..< .boot
+
+    /// Stalls in quick succession count as one.
+    mutating func note(gapFrom start: Instant, to end: Instant, longerThan silence: Duration) {
+        guard end - start > silence else { return }
+        period = (isInDoubt(start, silence: silence) ? period.lowerBound : start)..<end
+    }
+
+    /// The latest time that evidence which was current at `time` can vouch for; `nil` if it vouches for none.
+    func discounting(_ time: Instant, silence: Duration) -> Instant? {
+        guard isInDoubt(time, silence: silence) else { return time }
+        return period.lowerBound == .boot ? nil : period.lowerBound
+    }
+
+    /// Reports that were queued during a stall are read afterwards, and then look current for `silence`.
+    private func isInDoubt(_ time: Instant, silence: Duration) -> Bool {
+        period.lowerBound <= time && time < period.upperBound + silence * 2
+    }
+}
+
+// How much earlier than its first symptom an outage may have begun (safety contract, 3.13). Controllers that are down or
+// stalled see no symptom, and are themselves a reason for fences to close.
+extension Monitoring {
+    /// When the active region was last known to serve; `nil` if that was just before the symptom, or never.
+    func lastHealthy(_ pair: JudgedPair, longBefore symptom: Timestamp) -> Timestamp? {
+        guard let state = cluster.applications[pair.application], state.assignment.region == pair.region,
+            let recorded = state.recoveries.lastOutageEndedAt
+        else { return nil }
+        let known: Timestamp = max(recorded, lastSeenServing(pair, state.plan).map(timestamp) ?? recorded)
+        let detection: Detection = state.plan.detection
+        return known + detection.silenceAfter + detection.reportEvery < symptom ? known : nil
+    }
+
+    private func lastSeenServing(_ pair: JudgedPair, _ plan: Plan) -> Instant? {
+        guard var seen = verdicts.judges[pair]?.lastHealthy(at: now.instant) else { return nil }
+        let guardians: [AgentView] = agents.all(in: pair.region) { $0.lease(of: pair.application) != nil }
+        if plan.fencing != .none, !plan.isWatchOnly, !guardians.isEmpty {
+            guard let open = guardians.compactMap({ $0.lastKnownOpen(pair.application) }).max() else { return nil }
+            seen = min(seen, open)
+        }
+        return verdicts.stall.discounting(seen, silence: plan.detection.silenceAfter)
+    }
+}
