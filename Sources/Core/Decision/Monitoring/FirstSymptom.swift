@@ -9,14 +9,16 @@ extension Monitoring {
         guard let state = cluster.applications[pair.application], state.assignment.region == pair.region else {
             return noticed
         }
-        return earlierSymptom(of: state, than: noticed ?? now.wall) ?? noticed
+        let bounded: Timestamp? = noticed.map { max($0, lastOutvoted(on: state) ?? $0) }
+        return earlierSymptom(of: state, than: bounded ?? now.wall) ?? bounded
     }
 
     /// Repeats the verdict on the active region if its fault began earlier than the journal says. An overloaded leader
     /// may have dated it by reports that had been queued for long.
     func backdatedVerdict(on state: ApplicationState) -> FailoverEvent? {
         let region: RegionID = state.assignment.region
-        guard let recorded = state.recoveries.outage?.firstSymptom, let verdict = state.verdicts[region], verdict != .unknown,
+        guard let recorded = state.recoveries.outage?.firstSymptom, let verdict = state.verdicts[region],
+            verdict != .unknown,
             let since = earlierSymptom(of: state, than: recorded)
         else { return nil }
         return .verdictTaken(
@@ -32,8 +34,20 @@ extension Monitoring {
     private func earlierSymptom(of state: ApplicationState, than known: Timestamp) -> Timestamp? {
         guard let failing = checksFailingSince(of: state).map(timestamp) else { return nil }
         // A region that has just become active may have failed its checks as a standby.
-        let since: Timestamp = max(failing, state.recoveries.lastOutageEndedAt ?? failing)
+        let since: Timestamp = max(
+            failing,
+            state.recoveries.lastOutageEndedAt ?? failing,
+            lastOutvoted(on: state) ?? failing
+        )
         return since + state.plan.detection.silenceAfter < known ? since : nil
+    }
+
+    /// Until then, a majority heard the active region's agents, so their silence here was no symptom. The others'
+    /// verdicts are as old as a verdict takes.
+    private func lastOutvoted(on state: ApplicationState) -> Timestamp? {
+        let pair = JudgedPair(application: state.plan.application, region: state.assignment.region)
+        let detection: Detection = state.plan.detection
+        return verdicts.outvoted[pair].map { timestamp(of: $0.brokenAt - (detection.silenceAfter + detection.confirm)) }
     }
 
     /// Since when the active region's own agents, or those of other regions, have seen it down.

@@ -5,6 +5,8 @@ struct Verdicts: Sendable {
     fileprivate(set) var judges: SortedDictionary<JudgedPair, RegionJudge> = [:]
     /// Since when the controllers' verdicts on a region have been split.
     fileprivate(set) var splits: [JudgedPair: Instant] = [:]
+    /// While only this controller finds a region isolated, its own link is at fault.
+    fileprivate(set) var outvoted: [JudgedPair: Run] = [:]
     var faults: [ApplicationID: RecentFaults] = [:]
     /// When regions were last judged, whether or not the evidence had changed.
     private(set) var judgedAt = Instant.boot
@@ -31,10 +33,12 @@ struct Verdicts: Sendable {
 
     mutating func forget(_ application: ApplicationID) {
         faults[application] = nil
-        for pair in judges.keys where pair.application == application { (judges[pair], splits[pair]) = (nil, nil) }
+        for pair in judges.keys where pair.application == application {
+            (judges[pair], splits[pair], outvoted[pair]) = (nil, nil, nil)
+        }
     }
 
-    mutating func stopLeading() { splits = [:] }
+    mutating func stopLeading() { (splits, outvoted) = ([:], [:]) }
 }
 
 /// A region, judged for one application.
@@ -159,7 +163,9 @@ extension Monitoring {
     /// The leader writes the verdict of the cluster into the journal.
     mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
         guard let state = cluster.applications[pair.application] else { return [] }
-        switch commonVerdict(on: pair.region, of: state) {
+        let common: CommonVerdict? = commonVerdict(on: pair.region, of: state)
+        noteIfOutvoted(on: pair, by: common)
+        switch common {
         case .agreed(let verdict):
             verdicts.splits[pair] = nil
             let taken = state.verdicts[pair.region] == verdict ? [] : [record(verdict, on: pair, [])]
@@ -176,6 +182,15 @@ extension Monitoring {
         case nil:
             verdicts.splits[pair] = nil
             return []
+        }
+    }
+
+    private mutating func noteIfOutvoted(on pair: JudgedPair, by common: CommonVerdict?) {
+        let time: Instant = now.instant
+        if common == .agreed(.healthy), verdicts.judges[pair]?.assessment?.verdict == .isolated {
+            verdicts.outvoted[pair, default: Run()].observe(firstBad: time, at: time)
+        } else {
+            verdicts.outvoted[pair]?.observe(firstBad: nil, at: time)
         }
     }
 

@@ -47,7 +47,9 @@ extension ExecutionState {
         )
         // Only the upper bound can prove that the objective is met, and only the lower one that it is missed.
         var decisive: Duration? = observed
-        if let objective = basis.objectives.rto, observed <= objective { decisive = longest <= objective ? longest : nil }
+        if let objective = basis.objectives.rto, observed <= objective {
+            decisive = longest <= objective ? longest : nil
+        }
         return MeasuredSpan(value: decisive, sentences: sentences, atLeast: observed)
     }
 

@@ -53,6 +53,22 @@ import Testing
         try cluster.expectRecovery(in: "b", from: failedAt)
     }
 
+    @Test func aLeadersOwnCutLinkDoesNotStartTheOutage() throws {
+        let cluster = Cluster.ofThree()
+        let healthy = try #require(cluster.store.snapshot.publications["c1"]).opinions
+        cluster.peers = cluster.peers.mapValues { _ in Peer(opinions: healthy) }
+        cluster.deafen(to: "a")
+        cluster.run(for: .seconds(50))
+        try #require(cluster.verdict("a") == .healthy)
+        let failedAt = cluster.wall
+        cluster.kill("a")
+        cluster.run(for: .seconds(5))
+        cluster.peers = cluster.peers.mapValues { _ in Peer() }
+        cluster.run(for: .seconds(1))
+        let began = try #require(cluster.state?.recoveries.outage?.firstSymptom)
+        #expect((Duration.seconds(-5) ... .seconds(1)).contains(began - failedAt), "\(began - failedAt)")
+    }
+
     @Test func aRegionThatAbstainsNowStillProvesThatItWasServed() throws {
         var plan = Plan.example()
         var witness = try #require(plan.region("c"))

@@ -8,6 +8,8 @@ struct Peer {
     var isOnline = true
     var grants = true
     var publishesExpiries = true
+    /// Its verdicts, if they differ from those of c1.
+    var opinions: [VerdictOpinion]?
     var change: (inout ControllerHealth) -> Void = { _ in }
 }
 

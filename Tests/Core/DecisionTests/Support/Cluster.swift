@@ -232,6 +232,7 @@ final class Cluster {
                 peer.change(&health)
                 publication?.health = health
             }
+            if let opinions = peer.opinions { publication?.opinions = opinions }
             if !peer.publishesExpiries { publication?.grantExpiries = nil }
             store.snapshot.publications[id] = publication
         }
