@@ -86,13 +86,14 @@ private enum ObjectivesHistoryText {
         var table = Table("EXECUTION", "BEGAN", "WHERE", "TOOK")
         for recovery in view.recoveries {
             let ink: Ink = ObjectivesText.ink(recovery.took, within: recovery.rto ?? view.objectives.rto)
+            let range: String? = recovery.range
             let unproven: String? = recovery.claim?.status == .notChecked ? recovery.claim?.evidence : nil
             table.add(
                 StyledText(recovery.execution.rawValue),
                 StyledText(times.both(recovery.began)),
                 StyledText("\(recovery.place) (\(recovery.drill.map { "drill \($0)" } ?? recovery.kind.rawValue))"),
-                unproven.map { bar.text(recovery.took, .warning) + StyledText(" (\($0))", .faint) }
-                    ?? bar.text(recovery.took, ink)
+                unproven.map { bar.text(recovery.took, .warning, range) + StyledText(" (\($0))", .faint) }
+                    ?? bar.text(recovery.took, ink, range)
             )
         }
         return [title] + table.lines(indent: 2)
@@ -124,10 +125,10 @@ private struct Bar {
     private static let parts = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"]
 
     /// The bar and its label. Any non-zero duration is visible.
-    func text(_ duration: Duration, _ ink: Ink) -> StyledText {
+    func text(_ duration: Duration, _ ink: Ink, _ label: String? = nil) -> StyledText {
         let (length, whole) = (max(duration.wholeMilliseconds, 0), max(self.whole.wholeMilliseconds, 1))
         let eighths = min(max(length * Self.width * 8 / whole, length > 0 ? 1 : 0), Self.width * 8)
         let bar = String(repeating: "█", count: Int(eighths / 8)) + Self.parts[Int(eighths % 8)]
-        return StyledText(bar.isEmpty ? "" : bar + " ", ink) + StyledText(TimeText.short(duration), ink)
+        return StyledText(bar.isEmpty ? "" : bar + " ", ink) + StyledText(label ?? TimeText.short(duration), ink)
     }
 }

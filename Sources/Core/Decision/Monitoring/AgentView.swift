@@ -266,9 +266,10 @@ package struct AgentView: Hashable, Sendable {
         return lease.failsOpen || lease.remaining.map { now - heardAt < $0 } ?? true
     }
 
-    /// The latest time at which its fence was certainly open; `nil` if this controller knows of none.
+    /// The latest time at which its fence is known to have been open; `nil` if this controller knows of none.
     func lastKnownOpen(_ application: ApplicationID) -> Instant? {
-        isOpen(for: application, at: heardAt) ? reported.sentAfter : reported.openAfter[application]
+        guard isOpen(for: application, at: heardAt) else { return reported.openAfter[application] }
+        return lease(of: application)?.failsOpen == true ? heardAt : reported.sentAfter
     }
 
     package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.isClosed == true }

@@ -28,16 +28,26 @@ extension Monitoring {
     /// When the active region was last known to serve; `nil` if that was just before the symptom, or never.
     func lastHealthy(_ pair: JudgedPair, longBefore symptom: Timestamp) -> Timestamp? {
         guard let state = cluster.applications[pair.application], state.assignment.region == pair.region,
-            let recorded = state.recoveries.lastOutageEndedAt
+            let recorded = state.recoveries.lastOutageEndedAt, !isPlanted(.unobservedStartsCount)
         else { return nil }
         let known: Timestamp = max(recorded, lastSeenServing(pair, state.plan).map(timestamp) ?? recorded)
         let detection: Detection = state.plan.detection
-        return known + detection.silenceAfter + detection.reportEvery < symptom ? known : nil
+        // A report dates an open fence by the report before it.
+        return known + detection.silenceAfter + detection.reportEvery * 2 < symptom ? known : nil
+    }
+
+    /// The same for a manual failover without a verdict, as when one of two sites is lost; `nil` for other moves.
+    func lastHealthy(before proposal: Proposal, _ state: ApplicationState) -> Timestamp? {
+        guard case .failover = proposal.cause, state.recoveries.outage == nil else { return nil }
+        let pair = JudgedPair(application: proposal.application, region: proposal.source)
+        return lastHealthy(pair, longBefore: state.recoveries.requestedAt ?? now.wall)
     }
 
     private func lastSeenServing(_ pair: JudgedPair, _ plan: Plan) -> Instant? {
         guard var seen = verdicts.judges[pair]?.lastHealthy(at: now.instant) else { return nil }
-        let guardians: [AgentView] = agents.all(in: pair.region) { $0.lease(of: pair.application) != nil }
+        let own: [AgentView] = agents.all(in: pair.region) { $0.hasReported && $0.isExpected(at: now.instant) }
+        seen = min(seen, own.map(\.heardAt).max() ?? seen)
+        let guardians: [AgentView] = own.filter { $0.lease(of: pair.application) != nil }
         if plan.fencing != .none, !plan.isWatchOnly, !guardians.isEmpty {
             guard let open = guardians.compactMap({ $0.lastKnownOpen(pair.application) }).max() else { return nil }
             seen = min(seen, open)

@@ -23,6 +23,7 @@ extension Recovery {
         prepared: [PreparedStep]? = nil,
         inputs: [String: String]? = nil,
         lossBound: Duration? = nil,
+        lastHealthy: Timestamp? = nil,
         overrides: [GateOverride]? = nil,
         isRestoreOnly: Bool = false
     ) -> ExecutionID? {
@@ -60,6 +61,9 @@ extension Recovery {
         )
         header.runbook = gates.pinningRecoveryPoints(occasion, state)
         header.lossBound = lossBound
+        // An execution that finishes a move counts from the same time as the first one.
+        let first: Execution? = header.isMove && preparing == nil ? cluster.presentMove(of: state) : nil
+        header.lastHealthy = lastHealthy ?? first?.state.header.lastHealthy
         // A lost journal numbers executions from 1 again, while their copies still exist.
         if settings.isStandalone {
             header.runbook = header.runbook.namingCopies("\(header.id)-\(String(now.wall.milliseconds, radix: 36))")

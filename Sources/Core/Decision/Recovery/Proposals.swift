@@ -138,6 +138,7 @@ extension Recovery {
             (scenario, passedOver) = scenario.rollingBack(from: proposal.source, isLossless: isLossless, at: now.wall)
         }
         if let verdict = monitoring.backdatedVerdict(on: state) { record(.failover(verdict)) }
+        let lastHealthy: Timestamp? = monitoring.lastHealthy(before: proposal, state)
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         if proposal.cause.operatorRequest == nil, loss != nil || state.plan.mayLoseWrites {
             notifyOfLoss(loss, by: proposal)
@@ -158,6 +159,7 @@ extension Recovery {
             prepared: preparation?.preparedSteps ?? passedOver,
             inputs: proposal.cause.operatorRequest?.inputs,
             lossBound: isLossless ? .zero : loss?.loss,
+            lastHealthy: lastHealthy,
             overrides: proposal.cause.operatorRequest?.overrides
         )
     }

@@ -156,6 +156,11 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     /// A move is rolled back although its target may have been promoted.
     case silentTargetsAreRolledBack
 
+    // MARK: 3.13, claims
+
+    /// An outage starts with its first symptom, even if no controller was watching before that.
+    case unobservedStartsCount
+
     // MARK: 3.15, overload
 
     /// Every grant waits for the controller's other work.

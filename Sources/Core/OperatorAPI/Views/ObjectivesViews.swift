@@ -90,6 +90,9 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
             self.rto = rto
             self.claim = claim
         }
+
+        /// Such as `at least 17s`; `nil` if the time is exact.
+        package var range: String? { atLeast.map { ObjectiveFigure.text(of: took, atLeast: $0) } }
     }
 
     package var application: ApplicationID

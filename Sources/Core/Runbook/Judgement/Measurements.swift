@@ -28,13 +28,15 @@ extension ExecutionState {
         var sentences: [String] = [
             "From the \(origin) (\(began.toTheSecond)) to \(event), including waits for operators."
         ]
-        if symptom == nil { sentences.append("Excludes the time to detect a disaster and decide to recover.") }
+        if symptom == nil, header.lastHealthy == nil {
+            sentences.append("Excludes the time to detect a disaster and decide to recover.")
+        }
         if header.isMove { sentences.append("Clients may cache DNS records for longer.") }
         if header.isTrial, !backups.isEmpty { sentences.append("Excludes putting the restored copy into production.") }
         let omitted: [StepID] = steps.filter { $0.flaw != nil }.map(\.step.id)
         if !omitted.isEmpty { sentences.append("Failed or skipped: \(omitted.text).") }
         let observed: Duration = max(until - began, .zero)
-        guard let lastHealthy = basis.outage?.lastHealthy else {
+        guard let lastHealthy = basis.outage?.lastHealthy ?? header.lastHealthy else {
             return MeasuredSpan(value: observed, sentences: sentences)
         }
         let longest: Duration = max(until - lastHealthy, observed)

@@ -43,7 +43,7 @@ package struct IncidentReport {
                 let objective = (recovery.rto ?? history.objectives.rto).map {
                     "; the objective of \($0.text) was \(recovery.took > $0 ? "missed" : met)"
                 }
-                let took: String = ObjectiveFigure.text(of: recovery.took, atLeast: recovery.atLeast)
+                let took: String = recovery.range ?? recovery.took.roundedText
                 return [
                     .text("\(history.application) was recovered in \(recovery.target) after \(took)"),
                     .text("\(objective ?? ""). The first symptom was at \(recovery.began)."),

@@ -63,7 +63,8 @@ struct ReportPage {
     private func card(_ name: String, _ figure: ObjectiveFigure) -> HTML {
         var result: StyledText = figure.resultText
         let (measured, objective): (Duration, Duration) = (figure.measured ?? .zero, figure.objective ?? .zero)
-        if figure.result == .missed { result += StyledText(" by \((measured - objective).roundedText.spaced)") }
+        let by: String = figure.atLeast == nil ? "by" : "by at least"
+        if figure.result == .missed { result += StyledText(" \(by) \((measured - objective).roundedText.spaced)") }
         let limit: String = figure.objective.map { "objective \($0.text.spaced)" } ?? ""
         let chart: HTML = figure.objective == nil ? "" : bar(figure, scale: max(measured, objective))
         return """

@@ -33,7 +33,7 @@ struct Checkers {
             InTurn(), OnePage(), OwnSilence(setting), NotHealed(setting), SeenUpBefore(setting), AgreedByMajority(),
             DNSDone(), WellForLong(setting), UpForLong(setting), Heartbeats(), DrillsGiveWay(), ColdStandbyRules(),
             FailOpenRules(), PausedOutagePages(), SupervisionRules(), PlannedMoveRules(),
-            OverloadClosesNoFence(setting),
+            OutagesIncludeBlockedWrites(), OverloadClosesNoFence(setting),
         ]
     }
 

@@ -267,6 +267,10 @@ extension FaultSchedule {
         case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
             .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:
             return disturbDatabase(for: bug)
+        case .unobservedStartsCount:
+            for host in world.controllers { strike(.controllerFrozen(host.id), for: .seconds(40)) }
+            after(.seconds(37)) { self.strike(.powerLoss(region), for: .seconds(60)) }
+            return .seconds(120)
         case .grantsWaitInLine:
             after(.seconds(3)) {
                 for host in self.world.controllers { self.strike(.controllerOverloaded(host.id), for: .seconds(60)) }

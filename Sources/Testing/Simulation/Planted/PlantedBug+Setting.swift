@@ -123,7 +123,7 @@ extension Setting {
             .verdictBeforeConfirm, .recoversAtOnce, .ownSilenceCounts, .staleTermsAreObeyed, .effectWindowIsIgnored,
             .acknowledgedRecordsAreLost, .interruptedStepsAreNotInspected, .executionsAreNotResumed,
             .dnsChangesAreUnconditional, .foreignTokensAreReplaced, .dnsIsDoneUnasked, .dnsIsRepairedBeforeActivation,
-            .nobodyIsToldWithoutQuorum, .grantsWaitInLine:
+            .nobodyIsToldWithoutQuorum, .unobservedStartsCount, .grantsWaitInLine:
             break
         }
     }

@@ -75,6 +75,29 @@ import Testing
         #expect(rto.result == .notMeasured && rto.atLeast != nil && !rto.claim.isConfirmed)
     }
 
+    @Test(arguments: [true, false])
+    func aManualFailoverWithoutAVerdictCountsFromTheLastReport(isLost: Bool) throws {
+        var plan = Plan.example()
+        plan.regions.removeLast()
+        plan.objectives.rto = .seconds(30)
+        let cluster = Cluster(settings: ControllerSettings(id: "c1", region: "b"))
+        cluster.serving = ["a", "b"]
+        for region in ["a", "b"] as [RegionID] { cluster.addAgent(AgentID("\(region)1"), in: region) }
+        cluster.apply(plan)
+        cluster.run(for: .seconds(45))
+        var request = MoveRequest(kind: .failover, application: "app", target: "b", reason: "test")
+        if isLost {
+            cluster.kill("a")
+            request.stoppedRegion = "a"
+        }
+        cluster.run(for: .seconds(50))
+        try #require(cluster.verdict("a") == .healthy)
+        let answer = cluster.ask(.move(request))
+        try #require(answer?.outcome == .done, "\(String(describing: answer))")
+        let rto = try cluster.recover().rto
+        #expect(rto.result == (isLost ? .notMeasured : .met) && (rto.atLeast != nil) == isLost)
+    }
+
     @Test func aStallLongBeforeAnOutageIsNoPartOfIt() throws {
         let cluster = Cluster.serving(rto: 30)
         cluster.stallController { cluster.run(for: .seconds(3)) }

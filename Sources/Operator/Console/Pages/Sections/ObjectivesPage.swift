@@ -98,10 +98,8 @@ struct ObjectivesPage {
         let points = history.recoveries.reversed().map { Curve.Point(at: $0.began, value: $0.took, claim: $0.claim) }
         let rows = history.recoveries.map { one -> [HTML] in
             let kind = one.drill.map { "drill \($0)" } ?? one.kind.rawValue
-            let took: String =
-                one.atLeast.map { ObjectiveFigure.text(of: one.took, atLeast: $0) } ?? TimeText.short(one.took)
             return [view.link(one.execution, to: view.places.place(of: one.execution)), view.clock(one.began)]
-                + ["\(one.place) (\(kind))", took].map { "\(text: $0)" }
+                + ["\(one.place) (\(kind))", one.range ?? TimeText.short(one.took)].map { "\(text: $0)" }
         }
         return """
             <p>\(text: late) of \(text: points.count) took longer than the plan allows.\(" Not verified against an RTO: \(text: unchecked).", if: unchecked > 0)</p>\
