@@ -105,7 +105,8 @@ extension Samples {
                 source: "us-east-1",
                 target: "us-west-2",
                 began: Samples.now + .seconds(-90_000),
-                took: .seconds(4000)
+                took: .seconds(4000),
+                atLeast: .seconds(4000)
             ),
             .init(
                 execution: "printapp-6",

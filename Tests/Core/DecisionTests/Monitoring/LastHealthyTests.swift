@@ -92,8 +92,16 @@ import Testing
         }
         cluster.run(for: .seconds(50))
         try #require(cluster.verdict("a") == .healthy)
-        let answer = cluster.ask(.move(request))
-        try #require(answer?.outcome == .done, "\(String(describing: answer))")
+        // The execution that finishes the move has to count from the same time.
+        cluster.agents["b1"]?.hookEnding = .failed(exitCode: 1, summary: "no")
+        _ = cluster.ask(.move(request))
+        try #require(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 } != nil)
+        cluster.run(for: .seconds(1))
+        _ = cluster.ask(.abort("app-1", reason: "enough"))
+        cluster.run(for: .seconds(2))
+        try #require(cluster.epoch == 2 && cluster.dnsRegion != "b")
+        cluster.agents["b1"]?.hookEnding = .succeeded(outputs: [:])
+        _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "again")))
         let rto = try cluster.recover().rto
         #expect(rto.result == (isLost ? .notMeasured : .met) && (rto.atLeast != nil) == isLost)
     }
