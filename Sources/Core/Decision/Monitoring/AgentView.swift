@@ -49,6 +49,7 @@ package struct AgentView: Hashable, Sendable {
     /// The databases of its region, as it reported them.
     var replication: ReplicationView { reported.replication }
     var lag: AgentLag { reported.lag }
+    var failures: FailureStreaks { reported.failures }
     /// Since when checks could not be run.
     var notRunSince: [SeenCheck: Instant] { reported.notRunSince }
     /// Since when checks of its own region have been down.
@@ -78,6 +79,7 @@ package struct AgentView: Hashable, Sendable {
         var sentAfter: Instant?
         /// The same for the last report in which a fence was open, as of the last change to that application.
         var openAfter: [ApplicationID: Instant] = [:]
+        var failures = FailureStreaks()
         var lag = AgentLag()
         /// When the first report of its current process came.
         var processSince = Instant.boot
@@ -150,6 +152,7 @@ package struct AgentView: Hashable, Sendable {
             reported.replication.forget(reportedBefore: whole.process)
         }
         noteFaultyChecks(of: newer, at: now)
+        reported.failures.note(newer.checks, of: region, at: now)
         reported.report = newer
         liveness.heardAt = now
         liveness.hasReported = true
@@ -233,6 +236,7 @@ package struct AgentView: Hashable, Sendable {
     @discardableResult
     mutating func take(_ hello: AgentHello, at now: Instant) -> Bool {
         defer { (reported.hello, helloAt, awaitsHello) = (hello, now, false) }
+        reported.failures.note(hello.symptoms, at: now)
         reported.fenceIndices = Dictionary(zip(hello.fences.map(\.application), 0...)) { first, _ in first }
         guard let known = reported.hello?.process, hello.process < known else { return false }
         defer { reported.olderReturnedAt = now }

@@ -42,12 +42,10 @@ extension Monitoring {
         return since + state.plan.detection.silenceAfter < known ? since : nil
     }
 
-    /// Until then, a majority heard the active region's agents, so their silence here was no symptom. The others'
-    /// verdicts are as old as a verdict takes.
+    /// Until then, a majority heard the active region's agents, so their silence here was no symptom.
     private func lastOutvoted(on state: ApplicationState) -> Timestamp? {
         let pair = JudgedPair(application: state.plan.application, region: state.assignment.region)
-        let detection: Detection = state.plan.detection
-        return verdicts.outvoted[pair].map { timestamp(of: $0.brokenAt - (detection.silenceAfter + detection.confirm)) }
+        return verdicts.outvoted[pair].map { timestamp(of: $0.brokenAt) }
     }
 
     /// Since when the active region's own agents, or those of other regions, have seen it down.

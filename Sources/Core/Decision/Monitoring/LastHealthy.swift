@@ -30,7 +30,8 @@ extension Monitoring {
         guard let state = cluster.applications[pair.application], state.assignment.region == pair.region,
             let recorded = state.recoveries.lastOutageEndedAt, !isPlanted(.unobservedStartsCount)
         else { return nil }
-        let known: Timestamp = max(recorded, lastSeenServing(pair, state.plan).map(timestamp) ?? recorded)
+        let seen: Timestamp = lastSeenServing(pair, state.plan).map(timestamp) ?? recorded
+        let known: Timestamp = max(recorded, min(seen, writtenDatabases.stop(of: state) ?? seen))
         let detection: Detection = state.plan.detection
         // A report dates an open fence by the report before it.
         return known + detection.silenceAfter + detection.reportEvery * 2 < symptom ? known : nil
@@ -52,6 +53,32 @@ extension Monitoring {
             guard let open = guardians.compactMap({ $0.lastKnownOpen(pair.application) }).max() else { return nil }
             seen = min(seen, open)
         }
-        return verdicts.stall.discounting(seen, silence: plan.detection.silenceAfter)
+        let silence: Duration = plan.detection.silenceAfter
+        let failures: [Instant] = databaseFailures(
+            of: plan,
+            seenBy: own.filter { $0.isHeard(within: silence, at: seen) }
+        )
+        return verdicts.stall.discounting(failures.reduce(seen, min), silence: silence)
+    }
+
+    /// A region counts as healthy while its database is down, unless a critical check notices that.
+    private func databaseFailures(of plan: Plan, seenBy agents: [AgentView]) -> [Instant] {
+        let symptoms: [Instant] = agents.flatMap { agent in
+            watchedDatabases(of: plan, on: agent).compactMap { agent.failures.databases[$0.name] }
+        }
+        let probes: [CheckDefinition] = plan.checks.filter { $0.database != nil && $0.measures == nil }
+        return symptoms + probes.compactMap { failingSince($0.id, of: plan.application, seenBy: agents) }
+    }
+
+    /// `nil` while the check passes for one of the agents.
+    private func failingSince(_ check: CheckID, of application: ApplicationID, seenBy agents: [AgentView]) -> Instant? {
+        var streaks: [Instant] = []
+        for agent in agents {
+            for report in agent.reports(on: application, subject: agent.region) where report.check == check {
+                if report.latest.outcome == .passed { return nil }
+                if let since = agent.failures.checks[AgentView.SeenCheck(report)] { streaks.append(since) }
+            }
+        }
+        return streaks.min()
     }
 }

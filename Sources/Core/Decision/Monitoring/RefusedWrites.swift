@@ -27,7 +27,7 @@ struct WrittenDatabases: Sendable {
     }
 
     /// When this controller has seen writes stop that had worked in the current epoch.
-    fileprivate func stop(of state: ApplicationState) -> Timestamp? {
+    func stop(of state: ApplicationState) -> Timestamp? {
         writes[state.plan.application].flatMap { $0.epoch == state.assignment.epoch ? $0.stoppedAt : nil }
     }
 

@@ -47,6 +47,11 @@ package struct RegionJudge: Sendable {
         well.since != nil ? now : well.brokenAt == .boot ? nil : well.brokenAt
     }
 
+    /// Whether `isolated` took effect by then, and the evidence still says so.
+    func isIsolated(since time: Instant) -> Bool {
+        standing == .isolated && assessment?.verdict == .isolated && standingSince ?? .never <= time
+    }
+
     /// Marks the evidence as lost. The verdict is still shown, and counts again once there is new evidence.
     package mutating func invalidateEvidence() { isOwn = false }
 

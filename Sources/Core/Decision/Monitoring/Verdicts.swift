@@ -164,7 +164,7 @@ extension Monitoring {
     mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
         guard let state = cluster.applications[pair.application] else { return [] }
         let common: CommonVerdict? = commonVerdict(on: pair.region, of: state)
-        noteIfOutvoted(on: pair, by: common)
+        noteIfOutvoted(on: pair, by: common, after: state.plan.detection.silenceAfter)
         switch common {
         case .agreed(let verdict):
             verdicts.splits[pair] = nil
@@ -185,9 +185,10 @@ extension Monitoring {
         }
     }
 
-    private mutating func noteIfOutvoted(on pair: JudgedPair, by common: CommonVerdict?) {
+    /// Controllers do not reach a verdict in the same instant, so being the first is not being outvoted.
+    private mutating func noteIfOutvoted(on pair: JudgedPair, by common: CommonVerdict?, after delay: Duration) {
         let time: Instant = now.instant
-        if common == .agreed(.healthy), verdicts.judges[pair]?.assessment?.verdict == .isolated {
+        if verdicts.judges[pair]?.isIsolated(since: time - delay) == true, common == .agreed(.healthy) {
             verdicts.outvoted[pair, default: Run()].observe(firstBad: time, at: time)
         } else {
             verdicts.outvoted[pair]?.observe(firstBad: nil, at: time)

@@ -66,7 +66,7 @@ import Testing
         cluster.peers = cluster.peers.mapValues { _ in Peer() }
         cluster.run(for: .seconds(1))
         let began = try #require(cluster.state?.recoveries.outage?.firstSymptom)
-        #expect((Duration.seconds(-5) ... .seconds(1)).contains(began - failedAt), "\(began - failedAt)")
+        #expect((Duration.zero ... .seconds(3)).contains(began - failedAt), "\(began - failedAt)")
     }
 
     @Test func aRegionThatAbstainsNowStillProvesThatItWasServed() throws {

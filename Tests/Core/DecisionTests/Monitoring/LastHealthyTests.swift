@@ -106,6 +106,37 @@ import Testing
         #expect(rto.result == (isLost ? .notMeasured : .met) && (rto.atLeast != nil) == isLost)
     }
 
+    enum DatabaseFault: CaseIterable { case failedProbes, blockedClients, refusedWrites, oneAgentsProbes }
+
+    @Test(arguments: DatabaseFault.allCases, [true, false])
+    func aDatabaseThatFailedInAHealthyRegionStartsTheRange(fault: DatabaseFault, isManual: Bool) throws {
+        var plan = Plan.example().adding("db", "postgres", with: ["database": "main"])
+        plan.objectives.rto = .seconds(30)
+        let hooks = DatabaseAction.allCases.flatMap { $0.hooks(for: "main") }
+        let cluster = Cluster.healthy(plan, more: ["a1": hooks, "a2": hooks, "b1": hooks])
+        cluster.introduce("a1") {
+            $0.databases = [DatabaseDescription(name: "main", application: "app", takesWrites: true)]
+        }
+        cluster.run(for: .seconds(30))
+        switch fault {
+        case .failedProbes: cluster.failingOn = ["a1": "db", "a2": "db"]
+        case .oneAgentsProbes: cluster.failingOn = ["a2": "db"]
+        case .refusedWrites: cluster.introduce("a1") { $0.databases[0].takesWrites = false }
+        case .blockedClients:
+            cluster.introduce("a1") {
+                $0.symptoms = [Symptom(.database("main"), .outage, summary: "locked", evidence: [])]
+            }
+        }
+        cluster.run(for: .seconds(40))
+        try #require(cluster.verdict("a") == .healthy)
+        if isManual {
+            _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "test")))
+        } else {
+            cluster.kill("a")
+        }
+        #expect(try cluster.recover().rto.result == (fault == .oneAgentsProbes ? .met : .notMeasured))
+    }
+
     @Test func aStallLongBeforeAnOutageIsNoPartOfIt() throws {
         let cluster = Cluster.serving(rto: 30)
         cluster.stallController { cluster.run(for: .seconds(3)) }
