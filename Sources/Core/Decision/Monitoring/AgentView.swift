@@ -228,6 +228,7 @@ package struct AgentView: Hashable, Sendable {
         reported.seenUp = reported.seenUp.filter { $0.application != application }
         reported.report?.checks.removeAll { $0.application == application }
         reported.replication.forgetStandbys(of: application)
+        reported.failures.forgetChecks(of: application)
         findChecks()
     }
 

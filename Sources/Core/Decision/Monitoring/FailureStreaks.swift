@@ -2,18 +2,35 @@ import Domain
 
 /// Since when one agent has had bad news about its own region, whether or not that counts for a verdict.
 struct FailureStreaks: Hashable, Sendable {
-    /// When the first failed probe was sent. Only a pass ends a streak: agents stop probing a server that hangs.
-    private(set) var checks: [AgentView.SeenCheck: Instant] = [:]
+    private struct Streak: Hashable {
+        let since: Instant
+        var passingSince: Instant?
+    }
+
+    /// Only lasting passes end a streak: agents restart, and stop probing a server that hangs.
+    private var checks: [AgentView.SeenCheck: Streak] = [:]
     /// When the agent first reported that clients of a database are affected.
     private(set) var databases: [DatabaseName: Instant] = [:]
 
+    /// When the first failed probe was sent.
+    func start(of check: CheckID, for application: ApplicationID) -> Instant? {
+        checks.first { $0.key.check == check && $0.key.application == application }?.value.since
+    }
+
     mutating func note(_ reports: [CheckReport], of region: RegionID, at now: Instant) {
-        var streaks: [AgentView.SeenCheck: Instant] = [:]
-        for report in reports where report.latest.outcome != .passed && report.subject == region {
+        for report in reports where (report.badFor != nil || !checks.isEmpty) && report.subject == region {
             let seen = AgentView.SeenCheck(report)
-            streaks[seen] = checks[seen] ?? report.badFor.map { now - $0 - report.latest.took }
+            if let age = report.badFor {
+                checks[seen] = Streak(since: checks[seen]?.since ?? now - age - report.latest.took)
+            } else if report.latest.outcome == .passed, let streak = checks[seen] {
+                let passing: Instant = streak.passingSince ?? now
+                checks[seen] = now - passing < Self.recovery ? Streak(since: streak.since, passingSince: passing) : nil
+            }
         }
-        checks = streaks
+    }
+
+    mutating func forgetChecks(of application: ApplicationID) {
+        checks = checks.filter { $0.key.application != application }
     }
 
     mutating func note(_ symptoms: [Symptom], at now: Instant) {
@@ -23,4 +40,7 @@ struct FailureStreaks: Hashable, Sendable {
         }
         databases = streaks
     }
+
+    /// Clients need about that long to notice that a server answers again.
+    private static let recovery: Duration = .seconds(10)
 }

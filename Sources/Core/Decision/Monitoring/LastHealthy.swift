@@ -30,21 +30,33 @@ extension Monitoring {
         guard let state = cluster.applications[pair.application], state.assignment.region == pair.region,
             let recorded = state.recoveries.lastOutageEndedAt, !isPlanted(.unobservedStartsCount)
         else { return nil }
-        let seen: Timestamp = lastSeenServing(pair, state.plan).map(timestamp) ?? recorded
-        let known: Timestamp = max(recorded, min(seen, writtenDatabases.stop(of: state) ?? seen))
+        guard let seen = lastSeenHealthy(pair, state.plan) else { return bound(recorded, longBefore: symptom, state) }
+        let known: Timestamp = min(timestamp(of: seen), databaseFailure(of: state, reportedAt: seen) ?? now.wall)
+        return bound(known, longBefore: symptom, state)
+    }
+
+    /// The same for a move from a region that counts as healthy, as when one of two sites is lost; otherwise `nil`.
+    func lastHealthy(before proposal: Proposal, _ state: ApplicationState) -> Timestamp? {
+        guard state.recoveries.outage == nil, proposal.source != proposal.target else { return nil }
+        let request: Timestamp = state.recoveries.requestedAt ?? now.wall
+        guard proposal.cause.isPlanned else {
+            return lastHealthy(
+                JudgedPair(application: proposal.application, region: proposal.source),
+                longBefore: request
+            )
+        }
+        // A planned move closes the fence itself, and suggests no outage unless there is evidence of one.
+        return databaseFailure(of: state, reportedAt: now.instant).flatMap { bound($0, longBefore: request, state) }
+    }
+
+    private func bound(_ time: Timestamp, longBefore symptom: Timestamp, _ state: ApplicationState) -> Timestamp? {
+        let known: Timestamp = max(time, state.recoveries.lastOutageEndedAt ?? time)
         let detection: Detection = state.plan.detection
         // A report dates an open fence by the report before it.
         return known + detection.silenceAfter + detection.reportEvery * 2 < symptom ? known : nil
     }
 
-    /// The same for a manual failover without a verdict, as when one of two sites is lost; `nil` for other moves.
-    func lastHealthy(before proposal: Proposal, _ state: ApplicationState) -> Timestamp? {
-        guard case .failover = proposal.cause, state.recoveries.outage == nil else { return nil }
-        let pair = JudgedPair(application: proposal.application, region: proposal.source)
-        return lastHealthy(pair, longBefore: state.recoveries.requestedAt ?? now.wall)
-    }
-
-    private func lastSeenServing(_ pair: JudgedPair, _ plan: Plan) -> Instant? {
+    private func lastSeenHealthy(_ pair: JudgedPair, _ plan: Plan) -> Instant? {
         guard var seen = verdicts.judges[pair]?.lastHealthy(at: now.instant) else { return nil }
         let own: [AgentView] = agents.all(in: pair.region) { $0.hasReported && $0.isExpected(at: now.instant) }
         seen = min(seen, own.map(\.heardAt).max() ?? seen)
@@ -53,32 +65,34 @@ extension Monitoring {
             guard let open = guardians.compactMap({ $0.lastKnownOpen(pair.application) }).max() else { return nil }
             seen = min(seen, open)
         }
-        let silence: Duration = plan.detection.silenceAfter
-        let failures: [Instant] = databaseFailures(
-            of: plan,
-            seenBy: own.filter { $0.isHeard(within: silence, at: seen) }
-        )
-        return verdicts.stall.discounting(failures.reduce(seen, min), silence: silence)
+        return verdicts.stall.discounting(seen, silence: plan.detection.silenceAfter)
     }
 
-    /// A region counts as healthy while its database is down, unless a critical check notices that.
-    private func databaseFailures(of plan: Plan, seenBy agents: [AgentView]) -> [Instant] {
-        let symptoms: [Instant] = agents.flatMap { agent in
+    /// Since when a database has failed, according to the agents that still reported at `time`. Its region counts as
+    /// healthy meanwhile, unless a critical check fails too.
+    private func databaseFailure(of state: ApplicationState, reportedAt time: Instant) -> Timestamp? {
+        let plan: Plan = state.plan
+        let own: [AgentView] = agents.all(in: state.assignment.region) {
+            !$0.isDrained && $0.isHeard(within: plan.detection.silenceAfter, at: time)
+        }
+        let symptoms: [Instant] = own.flatMap { agent in
             watchedDatabases(of: plan, on: agent).compactMap { agent.failures.databases[$0.name] }
         }
-        let probes: [CheckDefinition] = plan.checks.filter { $0.database != nil && $0.measures == nil }
-        return symptoms + probes.compactMap { failingSince($0.id, of: plan.application, seenBy: agents) }
+        let probes: [Instant] = plan.checks.filter { $0.database != nil && $0.measures == nil }.compactMap {
+            failingSince($0.id, of: plan.application, seenBy: own)
+        }
+        return ((symptoms + probes).map(timestamp) + [writtenDatabases.stop(of: state)].compactMap(\.self)).min()
     }
 
-    /// `nil` while the check passes for one of the agents.
+    /// `nil` if the check keeps passing for one of the agents.
     private func failingSince(_ check: CheckID, of application: ApplicationID, seenBy agents: [AgentView]) -> Instant? {
-        var streaks: [Instant] = []
-        for agent in agents {
-            for report in agent.reports(on: application, subject: agent.region) where report.check == check {
-                if report.latest.outcome == .passed { return nil }
-                if let since = agent.failures.checks[AgentView.SeenCheck(report)] { streaks.append(since) }
-            }
+        let starts: [Instant?] = agents.map { $0.failures.start(of: check, for: application) }
+        let passes: Bool = zip(agents, starts).contains { agent, start in
+            start == nil
+                && agent.reports(on: application, subject: agent.region).contains {
+                    $0.check == check && $0.latest.outcome == .passed
+                }
         }
-        return streaks.min()
+        return passes ? nil : starts.compactMap(\.self).min()
     }
 }

@@ -39,8 +39,8 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package var secretInputs: [ScenarioInput]?
     /// For a move, the most that it loses, as estimated at its commit; `nil` if that is unknown.
     package var lossBound: Duration?
-    /// For a manual failover that no verdict preceded, when its source was last known to serve, if that was well before
-    /// the request; otherwise `nil`.
+    /// For a move that no verdict preceded, when its source was last known to serve, if that was well before the
+    /// request; otherwise `nil`.
     package var lastHealthy: Timestamp?
 
     package init(

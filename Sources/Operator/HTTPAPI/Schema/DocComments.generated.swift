@@ -359,7 +359,7 @@ extension DocComments {
         ExecutionHeader.inputs The values of the scenario's inputs; absent if it has none.
         ExecutionHeader.secretInputs The inputs whose values are not recorded; absent if there are none.
         ExecutionHeader.lossBound For a move, the most that it loses, as estimated at its commit; absent if that is unknown.
-        ExecutionHeader.lastHealthy For a manual failover that no verdict preceded, when its source was last known to serve, if that was well before the request; otherwise absent.
+        ExecutionHeader.lastHealthy For a move that no verdict preceded, when its source was last known to serve, if that was well before the request; otherwise absent.
         ExecutionHeader.Kind What started an execution.
         ExecutionHeader.Kind/automatic
         ExecutionHeader.Kind/manual

@@ -106,10 +106,12 @@ import Testing
         #expect(rto.result == (isLost ? .notMeasured : .met) && (rto.atLeast != nil) == isLost)
     }
 
-    enum DatabaseFault: CaseIterable { case failedProbes, blockedClients, refusedWrites, oneAgentsProbes }
+    enum DatabaseFault: CaseIterable {
+        case failedProbes, briefPass, restartedAgents, blockedClients, refusedWrites, oneAgentsProbes
+    }
 
-    @Test(arguments: DatabaseFault.allCases, [true, false])
-    func aDatabaseThatFailedInAHealthyRegionStartsTheRange(fault: DatabaseFault, isManual: Bool) throws {
+    @Test(arguments: DatabaseFault.allCases, [MoveRequest.Kind.failover, .switchover, nil])
+    func aDatabaseThatFailedInAHealthyRegionStartsTheRange(fault: DatabaseFault, move: MoveRequest.Kind?) throws {
         var plan = Plan.example().adding("db", "postgres", with: ["database": "main"])
         plan.objectives.rto = .seconds(30)
         let hooks = DatabaseAction.allCases.flatMap { $0.hooks(for: "main") }
@@ -119,7 +121,7 @@ import Testing
         }
         cluster.run(for: .seconds(30))
         switch fault {
-        case .failedProbes: cluster.failingOn = ["a1": "db", "a2": "db"]
+        case .failedProbes, .briefPass, .restartedAgents: cluster.failingOn = ["a1": "db", "a2": "db"]
         case .oneAgentsProbes: cluster.failingOn = ["a2": "db"]
         case .refusedWrites: cluster.introduce("a1") { $0.databases[0].takesWrites = false }
         case .blockedClients:
@@ -128,13 +130,33 @@ import Testing
             }
         }
         cluster.run(for: .seconds(40))
+        if fault == .briefPass {
+            cluster.failingOn = [:]
+            cluster.run(for: .seconds(2))
+            cluster.failingOn = ["a1": "db", "a2": "db"]
+        }
+        if fault == .restartedAgents { cluster.restartAgents(in: ["a"]) }
+        cluster.run(for: .seconds(8))
         try #require(cluster.verdict("a") == .healthy)
-        if isManual {
-            _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "test")))
+        if let move {
+            let answer = cluster.ask(.move(MoveRequest(kind: move, application: "app", target: "b", reason: "test")))
+            try #require(answer?.outcome == .done, "\(answer?.message ?? "")")
         } else {
             cluster.kill("a")
         }
         #expect(try cluster.recover().rto.result == (fault == .oneAgentsProbes ? .met : .notMeasured))
+    }
+
+    @Test func aDatabaseThatHasRecoveredIsNoPartOfALaterOutage() throws {
+        let hooks = DatabaseAction.allCases.flatMap { $0.hooks(for: "main") }
+        let plan = Plan.example().adding("db", "postgres", with: ["database": "main"])
+        let cluster = Cluster.healthy(plan, more: ["a1": hooks, "a2": hooks, "b1": hooks])
+        cluster.failingOn = ["a1": "db", "a2": "db"]
+        cluster.run(for: .seconds(10))
+        cluster.failingOn = [:]
+        cluster.run(for: .seconds(12))
+        cluster.kill("a")
+        #expect(try cluster.recover().rto.atLeast == nil)
     }
 
     @Test func aStallLongBeforeAnOutageIsNoPartOfIt() throws {
