@@ -9,7 +9,7 @@ struct FailureStreaks: Hashable, Sendable {
 
     /// Only lasting passes end a streak: agents restart, and stop probing a server that hangs.
     private var checks: [AgentView.SeenCheck: Streak] = [:]
-    /// When the agent first reported that clients of a database are affected.
+    /// Since when the clients of a database may have been affected.
     private(set) var databases: [DatabaseName: Instant] = [:]
 
     /// When the first failed probe was sent.
@@ -36,11 +36,13 @@ struct FailureStreaks: Hashable, Sendable {
     mutating func note(_ symptoms: [Symptom], at now: Instant) {
         var streaks: [DatabaseName: Instant] = [:]
         for symptom in symptoms where symptom.impact == .outage {
-            if case .database(let name) = symptom.subject { streaks[name] = databases[name] ?? now }
+            if case .database(let name) = symptom.subject { streaks[name] = databases[name] ?? now - Self.symptomDelay }
         }
         databases = streaks
     }
 
+    /// Agents report a problem only once it has lasted, which takes up to this long.
+    private static let symptomDelay: Duration = .seconds(40)
     /// Clients need about that long to notice that a server answers again.
     private static let recovery: Duration = .seconds(10)
 }

@@ -129,7 +129,8 @@ import Testing
                 $0.symptoms = [Symptom(.database("main"), .outage, summary: "locked", evidence: [])]
             }
         }
-        cluster.run(for: .seconds(40))
+        // An agent reports blocked clients long after they were first affected.
+        cluster.run(for: .seconds(fault == .blockedClients ? 1 : 40))
         if fault == .briefPass {
             cluster.failingOn = [:]
             cluster.run(for: .seconds(2))
