@@ -1,27 +1,5 @@
 import Domain
 
-/// The last period in which this process did not run, beginning with the time before its start.
-struct LastStall: Sendable {
-    private var period: Range<Instant> = .boot ..< .boot
-
-    /// Stalls in quick succession count as one.
-    mutating func note(gapFrom start: Instant, to end: Instant, longerThan silence: Duration) {
-        guard end - start > silence else { return }
-        period = (isInDoubt(start, silence: silence) ? period.lowerBound : start)..<end
-    }
-
-    /// The latest time that evidence which was current at `time` can vouch for; `nil` if it vouches for none.
-    func discounting(_ time: Instant, silence: Duration) -> Instant? {
-        guard isInDoubt(time, silence: silence) else { return time }
-        return period.lowerBound == .boot ? nil : period.lowerBound
-    }
-
-    /// Reports that were queued during a stall are read afterwards, and then look current for `silence`.
-    private func isInDoubt(_ time: Instant, silence: Duration) -> Bool {
-        period.lowerBound <= time && time < period.upperBound + silence * 2
-    }
-}
-
 // How much earlier than its first symptom an outage may have begun (safety contract, 3.13). Controllers that are down or
 // stalled see no symptom, and are themselves a reason for fences to close.
 extension Monitoring {
@@ -66,33 +44,5 @@ extension Monitoring {
             seen = min(seen, open)
         }
         return verdicts.stall.discounting(seen, silence: plan.detection.silenceAfter)
-    }
-
-    /// Since when a database has failed, according to the agents that still reported at `time`. Its region counts as
-    /// healthy meanwhile, unless a critical check fails too.
-    private func databaseFailure(of state: ApplicationState, reportedAt time: Instant) -> Timestamp? {
-        let plan: Plan = state.plan
-        let own: [AgentView] = agents.all(in: state.assignment.region) {
-            !$0.isDrained && $0.isHeard(within: plan.detection.silenceAfter, at: time)
-        }
-        let symptoms: [Instant] = own.flatMap { agent in
-            watchedDatabases(of: plan, on: agent).compactMap { agent.failures.databases[$0.name] }
-        }
-        let probes: [Instant] = plan.checks.filter { $0.database != nil && $0.measures == nil }.compactMap {
-            failingSince($0.id, of: plan.application, seenBy: own)
-        }
-        return ((symptoms + probes).map(timestamp) + [writtenDatabases.stop(of: state)].compactMap(\.self)).min()
-    }
-
-    /// `nil` if the check keeps passing for one of the agents.
-    private func failingSince(_ check: CheckID, of application: ApplicationID, seenBy agents: [AgentView]) -> Instant? {
-        let starts: [Instant?] = agents.map { $0.failures.start(of: check, for: application) }
-        let passes: Bool = zip(agents, starts).contains { agent, start in
-            start == nil
-                && agent.reports(on: application, subject: agent.region).contains {
-                    $0.check == check && $0.latest.outcome == .passed
-                }
-        }
-        return passes ? nil : starts.compactMap(\.self).min()
     }
 }
