@@ -3,7 +3,6 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import Ports
-import Synchronization
 import TLS
 
 /// Answers requests of HTTP/1.1. Connections, bodies and waits are bounded.
@@ -65,7 +64,7 @@ package final class WebServer: Sendable {
     /// - Parameters:
     ///   - host: an IP address of this host.
     ///   - port: 0 for any free one.
-    ///   - maxConnections: those above are closed at once.
+    ///   - maxConnections: beyond these, a new one replaces an idle one (``ConnectionLimit``).
     ///   - maxFromOneAddress: the same for those of one peer.
     ///   - maxBodySize: a connection that sends more gets an error, and is closed.
     ///   - tls: what encrypts new connections; `nil` for plain HTTP.
@@ -85,18 +84,13 @@ package final class WebServer: Sendable {
         refusal: @escaping Refusal = { Reply(refusing: $0) },
         answer: @escaping Answer
     ) async throws(ListeningFailure) -> WebServer {
-        let connections = ConnectionCount()
+        let limit = ConnectionLimit(total: maxConnections, perAddress: maxFromOneAddress)
         let bootstrap = ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 64)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    let peer = channel.remoteAddress?.ipAddress ?? ""
-                    let (all, own) = connections.add(1, from: peer)
-                    channel.closeFuture.whenComplete { _ in connections.add(-1, from: peer) }
-                    guard all <= maxConnections, own <= maxFromOneAddress else {
-                        throw ChannelError.operationUnsupported
-                    }
+                    let slot: ConnectionLimit.Slot = try limit.admit(channel)
                     let pipeline = channel.pipeline.syncOperations
                     if let tls { try pipeline.addHandler(TLSHandler(context: tls.newest, role: .server)) }
                     var limits = NIOHTTPDecoderLimitConfiguration()
@@ -106,7 +100,9 @@ package final class WebServer: Sendable {
                         withEncoderConfiguration: .init(),
                         withDecoderLimitConfiguration: limits
                     )
-                    try pipeline.addHandler(RequestHandler(maxBodySize: maxBodySize, refusal: refusal, answer: answer))
+                    try pipeline.addHandler(
+                        RequestHandler(slot: slot, maxBodySize: maxBodySize, refusal: refusal, answer: answer)
+                    )
                 }
             }
         // The system's resolver refuses `::` if no interface has IPv6.
@@ -137,20 +133,6 @@ package final class WebServer: Sendable {
     package func close() async { try? await listener.close() }
 }
 
-private final class ConnectionCount: Sendable {
-    private let counts = Mutex<[String: Int]>([:])
-
-    /// - Returns: how many there are now, and how many of that peer.
-    @discardableResult
-    func add(_ change: Int, from peer: String) -> (all: Int, own: Int) {
-        counts.withLock { counts in
-            let own = counts[peer, default: 0] + change
-            counts[peer] = own > 0 ? own : nil
-            return (counts.values.reduce(0, +), own)
-        }
-    }
-}
-
 /// Why a program cannot listen: what happened, and what to do about it.
 package struct ListeningFailure: Error, CustomStringConvertible {
     package let description: String
@@ -171,6 +153,7 @@ private final class RequestHandler: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
+    private let slot: ConnectionLimit.Slot
     private let maxBodySize: Int
     private let refusal: WebServer.Refusal
     private let answer: WebServer.Answer
@@ -180,7 +163,13 @@ private final class RequestHandler: ChannelInboundHandler {
     private var body: [UInt8] = []
     private var timer: Scheduled<Void>?
 
-    init(maxBodySize: Int, refusal: @escaping WebServer.Refusal, answer: @escaping WebServer.Answer) {
+    init(
+        slot: ConnectionLimit.Slot,
+        maxBodySize: Int,
+        refusal: @escaping WebServer.Refusal,
+        answer: @escaping WebServer.Answer
+    ) {
+        self.slot = slot
         self.maxBodySize = maxBodySize
         self.refusal = refusal
         self.answer = answer
@@ -215,6 +204,7 @@ private final class RequestHandler: ChannelInboundHandler {
                 body: body,
                 peer: context.remoteAddress?.ipAddress ?? ""
             )
+            slot.markBusy()
             restartTimer(context)
             answer(request, context.eventLoop).assumeIsolated().whenComplete { [self] result in
                 let reply = try? result.get()
@@ -280,6 +270,8 @@ private final class RequestHandler: ChannelInboundHandler {
     private func part(_ text: String) -> NIOAny { wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: text)))) }
 
     private func end(staysOpen: Bool, _ context: ChannelHandlerContext) {
+        // Before the write, which releases the next pipelined request.
+        slot.markIdle()
         let written = context.writeAndFlush(wrapOutboundOut(.end(nil)))
         guard !staysOpen else { return }
         let channel = context.channel

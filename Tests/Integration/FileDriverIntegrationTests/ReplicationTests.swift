@@ -2,6 +2,8 @@ import AgentCommands
 import Domain
 import FileDriver
 import Foundation
+import NIOCore
+import NIOPosix
 import Ports
 import TestSupport
 import Testing
@@ -28,6 +30,21 @@ import Testing
             try west.shell("mkdir -p .holdfast/replaced/2001-01-01/old")
             try await west.pull()
             #expect(try !west.shell("ls .holdfast/replaced").contains("2001"))
+        }
+    }
+
+    @Test func idleConnectionsDoNotLockOutAStandby() async throws {
+        try await ReplicatingHost.pair { east, west in
+            let address = try #require(east.replica.definition.address(in: "east"))
+            var idle: [any NIOCore.Channel] = []
+            for _ in 0..<300 {
+                let client = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                idle.append(try await client.connect(host: address.host, port: Int(address.port)).get())
+            }
+            try east.shell("echo two >a")
+            try await west.pull()
+            #expect(try west.files() == "a:two")
+            for channel in idle { try? await channel.close() }
         }
     }
 

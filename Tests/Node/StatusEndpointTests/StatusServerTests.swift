@@ -141,7 +141,7 @@ struct StatusServerTests {
         }
     }
 
-    @Test func connectionsAreBounded() async throws {
+    @Test func idleConnectionsAreBoundedAndDoNotLockOutHealthChecks() async throws {
         try await withServer { server, port in
             server.show(status([("printapp", .seconds(60))], at: clock.instant))
             var open: [any NIOCore.Channel] = []
@@ -152,8 +152,8 @@ struct StatusServerTests {
                 )
             }
             #expect(await eventually { open.count { $0.isActive } <= 256 })
+            #expect(await curl(port, "/active").hasPrefix("active"))
             for channel in open { try? await channel.close() }
-            #expect(await eventually { await curl(port, "/active", ["--retry", "3"]).hasPrefix("active") })
         }
     }
 

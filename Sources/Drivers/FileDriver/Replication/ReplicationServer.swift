@@ -1,19 +1,20 @@
 import AgentFile
 import Domain
 import Glibc
+import HTTP
 import NIOCore
 import NIOPosix
 import Ports
-import Synchronization
 
 /// Lets the agents of other regions read this host's directories. Nothing can be written through it.
 package final class ReplicationServer: Sendable {
-    private typealias Listener = NIOAsyncChannel<ReplicationConnection.Prepared, Never>
+    private typealias Listener = NIOAsyncChannel<(ReplicationConnection.Prepared, ConnectionLimit.Slot), Never>
 
     private let replicas: [Replica]
     private let identity: ReplicationIdentity
     private let role: @Sendable (ApplicationID) -> HostRole?
-    private let connections: Atomic<Int> = Atomic(0)
+    /// Each standby needs one for each directory. Many more would take the file descriptors that leases need.
+    private let limit = ConnectionLimit(total: 256)
 
     /// - Parameters:
     ///   - replicas: all of this host, since links may lead from one into another.
@@ -34,9 +35,9 @@ package final class ReplicationServer: Sendable {
         try await listen(at: address).executeThenClose { accepted in
             started()
             try await withThrowingDiscardingTaskGroup { group in
-                for try await connection in accepted {
+                for try await (connection, slot) in accepted {
                     // The standby reports a pass that fails.
-                    group.addTask { try? await connection.use { try await self.serve(&$0, at: address) } }
+                    group.addTask { try? await connection.use { try await self.serve(&$0, in: slot, at: address) } }
                 }
             }
         }
@@ -59,17 +60,19 @@ package final class ReplicationServer: Sendable {
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .bind(to: SocketAddress(ipAddress: host, port: Int(port))) { [self] channel in
                 channel.eventLoop.makeCompletedFuture {
-                    let count: Int = connections.add(1, ordering: .relaxed).newValue
-                    channel.closeFuture.whenComplete { _ in self.connections.subtract(1, ordering: .relaxed) }
-                    guard count <= Self.maxConnections else { throw ChannelError.operationUnsupported }
-                    return try ReplicationConnection.Prepared(channel, identity, as: .server)
+                    let slot: ConnectionLimit.Slot = try limit.admit(channel)
+                    return (try ReplicationConnection.Prepared(channel, identity, as: .server), slot)
                 }
             }
     }
 
-    private func serve(_ connection: inout ReplicationConnection, at address: DirectoryDefinition.Address) async throws
-    {
+    private func serve(
+        _ connection: inout ReplicationConnection,
+        in slot: ConnectionLimit.Slot,
+        at address: DirectoryDefinition.Address
+    ) async throws {
         let request: PassRequest = try await connection.receive(PassRequest.self)
+        slot.markBusy()
         let source: Replica.Source
         let region: RegionID? = connection.peerRegion
         do {
@@ -101,7 +104,4 @@ package final class ReplicationServer: Sendable {
         }
         return try await replica.offer(for: request, as: role, among: replicated.map(\.path.path))
     }
-
-    /// Each standby needs one for each directory. Many more would take the file descriptors that leases need.
-    private static let maxConnections: Int = 256
 }
