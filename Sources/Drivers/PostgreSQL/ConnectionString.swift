@@ -120,6 +120,15 @@ package struct ConnectionString: Hashable, Sendable {
         return other
     }
 
+    /// For a program that the agent runs: by this `application_name`, agents tell their own sessions from clients'.
+    package var asAgent: ConnectionString {
+        var other: ConnectionString = self
+        other.settings["application_name"] = Self.agentName
+        return other
+    }
+
+    static let agentName: String = "holdfast"
+
     /// A value as connection strings have it.
     package static func quoted(_ value: String) -> String {
         "'" + value.backslashing("'\\") + "'"

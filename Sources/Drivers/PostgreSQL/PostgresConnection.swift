@@ -26,7 +26,8 @@ final class PostgresConnection {
         // Poolers refuse parameters that they do not know, regardless of the value.
         let mode = replicates ? [(name: "replication", value: "true")] : []
         let more =
-            [(name: "application_name", value: "holdfast"), (name: "client_encoding", value: "UTF8")] + mode + found
+            [(name: "application_name", value: ConnectionString.agentName), (name: "client_encoding", value: "UTF8")]
+            + mode + found
         let (names, values) = (["dbname"] + more.map(\.name), [place] + more.map(\.value))
         // DNS may rotate the addresses.
         let server: [String] = values.flatMap { $0.fields(separatedBy: ",") }.sorted()

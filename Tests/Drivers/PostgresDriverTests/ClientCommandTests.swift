@@ -14,6 +14,12 @@ struct ClientCommandTests {
         #expect(String(decoding: output, as: UTF8.self) == "secret1 holdfast\n[holdfast]\nsslpassword=secret $2\n")
     }
 
+    /// Otherwise a dump over the Unix socket would count as a client that bypasses the fence.
+    @Test func theClientConnectsAsTheAgent() throws {
+        let command = try ConnectionString("host=/run/postgresql application_name=shop").clientCommand(["pg_dump"])
+        #expect(command.arguments == ["pg_dump", "--dbname=application_name='holdfast' host='/run/postgresql'"])
+    }
+
     @Test func passphraseBesideAServiceIsRefused() throws {
         let place = try ConnectionString("service=shop sslpassword=secret")
         #expect(throws: PostgresFailure.self) { try place.clientCommand(["pg_dump"]) }

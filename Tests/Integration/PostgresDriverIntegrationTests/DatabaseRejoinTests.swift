@@ -47,6 +47,19 @@ import Testing
         #expect(printed.text.hasSuffix("follows the source on timeline 2"))
     }
 
+    /// The source's agent would take any other session from a standby for a client that bypasses its fence.
+    @Test(arguments: ["", "east"]) func rewindConnectsAsTheAgentAndTheStandbyKeepsItsName(name: String) async throws {
+        let (old, new) = try await host.diverged(settings: ServerHost.hints.merging(["log_connections": "on"]) { $1 })
+        let place = new.place(user: "rejoin") + (name.isEmpty ? "" : " application_name=\(name)")
+        try await DatabaseRejoin(try host.operation(on: old, source: new, place: place), keeping: "7").mustRun()
+        #expect(printed.output("method") == "rewind", "\(printed.text)")
+        let log = try String(contentsOfFile: "\(new.directory).log", encoding: .utf8)
+        let logins = log.split(separator: "\n").filter { $0.contains(":  connection authorized: user=rejoin") }
+        #expect(!logins.isEmpty && logins.allSatisfy { $0.contains("application_name=holdfast") }, "\(logins)")
+        let standby = try new.execute("SELECT application_name FROM pg_stat_replication")
+        #expect(standby == (name.isEmpty ? "walreceiver" : name))
+    }
+
     /// The number makes sure that no more has come since an operator read it.
     @Test(arguments: [nil, "app-7"]) func divergedTransactionsAreNotOverwrittenWithoutConfirmation(execution: String?)
         async throws

@@ -153,7 +153,7 @@ struct DumpSource: ResticSource {
 extension ConnectionString {
     /// Runs a client that connects once, without a secret among its arguments.
     func clientCommand(_ words: [String]) throws(PostgresFailure) -> Command {
-        var place: ConnectionString = self
+        var place: ConnectionString = asAgent
         let passphrase: String? = place.remove("sslpassword")
         var command = Command(words + ["--dbname=\(place.withoutPassword)"])
         command.environment["PGPASSWORD"] = password

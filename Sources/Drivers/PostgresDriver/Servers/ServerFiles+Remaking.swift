@@ -107,7 +107,7 @@ extension ServerFiles {
 
     private func rewinding(to source: ConnectionString) -> [String] {
         [
-            program("pg_rewind"), "--target-pgdata=\(data)", "--source-server=\(source.withoutPassword)",
+            program("pg_rewind"), "--target-pgdata=\(data)", "--source-server=\(source.asAgent.withoutPassword)",
             "--write-recovery-conf", "--no-ensure-shutdown",
         ]
     }
@@ -127,6 +127,8 @@ extension ServerFiles {
         try await stop()
         try await programs.run(rewinding(to: source) + ["--progress"], environment: source.environment, report: report)
         try confirm()
+        // `pg_rewind` has written its own `application_name`, by which `synchronous_standby_names` would not know this server.
+        try await change { $0.follow(source) }
         try await restoreOwnFiles(to: data)
         try await programs.run(["chmod", "o-x", data])
         try await programs.run(["rm", mark])
