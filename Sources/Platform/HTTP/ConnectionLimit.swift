@@ -3,8 +3,7 @@ import Synchronization
 
 /// Bounds the connections of a server, without letting idle ones lock other clients out.
 ///
-/// At the limit, a new connection replaces the longest idle one of the peer that has the most. It is refused only if all
-/// are busy.
+/// At the limit, a new connection replaces the one that has been idle longest. It is refused only if all are busy.
 package final class ConnectionLimit: Sendable {
     /// An admitted connection. It starts idle, and is released when it closes.
     package struct Slot: Sendable {
@@ -28,12 +27,8 @@ package final class ConnectionLimit: Sendable {
 
         /// Among the connections that are `eligible`; `nil` if all of those are busy.
         mutating func evict(where eligible: (Connection) -> Bool) -> Connection? {
-            let counts: [String?: Int] = connections.values.reduce(into: [:]) { $0[$1.peer, default: 0] += 1 }
-            let idle: [(id: Int, rank: (Int, NIODeadline))] = connections.compactMap { id, connection in
-                guard let since = connection.idleSince, eligible(connection) else { return nil }
-                return (id, (-counts[connection.peer, default: 0], since))
-            }
-            return idle.min { $0.rank < $1.rank }.flatMap { connections.removeValue(forKey: $0.id) }
+            let idle: [Int: NIODeadline] = connections.compactMapValues { eligible($0) ? $0.idleSince : nil }
+            return idle.min { $0.value < $1.value }.flatMap { connections.removeValue(forKey: $0.key) }
         }
     }
 

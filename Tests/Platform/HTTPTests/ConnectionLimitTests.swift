@@ -27,8 +27,8 @@ struct ConnectionLimitTests {
         """
 
     @Test(arguments: [
-        // The busiest address loses its oldest connection, although another one has been idle for longer.
-        ("1/ 2/ 2/ 2/ 3/", "open closed open open open"),
+        ("1/ 2/ 2/ 2/ 3/", "closed open open open open"),
+        // An address at its own limit replaces one of its own.
         ("1/ 2/ 2/ 2/ 2/", "open closed open open open"),
         ("2/ 2/ 2/ 2/", "closed open open open"),
         ("2/stream 2/stream 2/ 1/ 3/", "open open closed open open"),
