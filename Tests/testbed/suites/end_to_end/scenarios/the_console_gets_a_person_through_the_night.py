@@ -3,6 +3,7 @@
 REWRITE=1 regenerates the README's screenshots. SCREENS names a directory for screenshots of all screens.
 """
 
+import select
 import socket
 import threading
 import time
@@ -46,7 +47,7 @@ def run(testbed: World) -> None:
     testbed.prove(a_failed_step_is_read_and_retried_by_keyboard, browser, repaired, killed)
     testbed.prove(the_incident_gets_a_note_and_a_report, browser)
     testbed.prove(the_failback_needs_no_script, browser)
-    testbed.prove(what_is_too_much_is_closed, console, browser)
+    testbed.prove(what_is_too_much_is_closed, console)
     testbed.prove(a_page_without_its_console_says_so, console, browser)
     browser.end()
 
@@ -227,7 +228,7 @@ def the_failback_needs_no_script(testbed: World, browser: Browser) -> None:
                      lambda: not browser.script("return document.querySelector('form button:enabled')"))
 
 
-def what_is_too_much_is_closed(testbed: World, console: Console, browser: Browser) -> None:
+def what_is_too_much_is_closed(testbed: World, console: Console) -> None:
     def answer(request: bytes) -> bytes:
         with socket.create_connection(("127.0.0.1", console.port), 60) as connection:
             try:
@@ -242,10 +243,10 @@ def what_is_too_much_is_closed(testbed: World, console: Console, browser: Browse
     for more in b"a: b\r\n" * 10_000 + b"\r\n", b"a: " + b"b" * 70_000 + b"\r\n\r\n", b"content-length: 3000000\r\n\r\n" + bytes(3_000_000):
         expect(b" 401 " not in answer(head + more), f"a request of {len(more)} bytes is not examined")
     crowd = [socket.create_connection(("127.0.0.1", console.port), 60) for _ in range(300)]
-    expect(answer(head + b"\r\n") == b"", "one more connection is closed")
+    expect(b" 401 " in answer(head + b"\r\n"), "idle connections lock no one out")
+    expect(not select.select(crowd[-1:], [], [], 0)[0] and crowd[0].recv(1) == b"", "only the longest idle ones are closed")
     for connection in crowd:
         connection.close()
-    browser.wait_for("the console to answer again", lambda: b" 401 " in answer(head + b"\r\n"))
 
 
 def a_page_without_its_console_says_so(testbed: World, console: Console, browser: Browser) -> None:
