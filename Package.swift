@@ -12,7 +12,7 @@ let protobuf = Target.Dependency.product(name: "SwiftProtobuf", package: "swift-
 let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 
-// deploy/launch.sh sets this, so that one `swift build` makes the three programs and nothing else.
+// deploy/dev/launch.sh sets this, so that one `swift build` makes the three programs and nothing else.
 let isProgramsOnly = Context.environment["HOLDFAST_PROGRAMS_ONLY"] != nil
 // `deploy/test --quick` names its targets here, and the package then has only those and their dependencies.
 let onlyTargets: [String]? = Context.environment["HOLDFAST_TARGETS"]?.split(separator: " ").map(String.init)

@@ -1,4 +1,4 @@
-"""The table of deploy/prove keeps up with the repository."""
+"""The table of deploy/dev/prove keeps up with the repository."""
 
 import unittest
 
@@ -28,4 +28,4 @@ class PartsTests(unittest.TestCase):
 
     def test_every_application_runs_in_every_mode(self):
         for name, mode in RUNS:
-            self.assertTrue({f"deploy/applications {name}", f"deploy/applications {name} {mode}"} & set(COMMANDS), (name, mode))
+            self.assertTrue({f"deploy/dev/suite applications {name}", f"deploy/dev/suite applications {name} {mode}"} & set(COMMANDS), (name, mode))

@@ -1,4 +1,4 @@
-"""deploy/prove, in a small repository whose parts are shell commands."""
+"""deploy/dev/prove, in a small repository whose parts are shell commands."""
 
 import os
 import shutil
@@ -43,7 +43,7 @@ class ProveTests(unittest.TestCase):
         self.environment = ENVIRONMENT | {"OUT": str(self.out)}
         self.behave(first="", second="")
         self.git("init")
-        self.commit({"deploy/prove": (ROOT / "deploy/prove").read_text(), "deploy/prove.d/parts.toml": TABLE, "deploy/package": PACKAGE,
+        self.commit({"deploy/dev/prove": (ROOT / "deploy/dev/prove").read_text(), "deploy/dev/prove.d/parts.toml": TABLE, "deploy/package": PACKAGE,
                      ".gitignore": (ROOT / ".gitignore").read_text(), "src/a": "1", "docs/a": "1"})
 
     def git(self, *words):
@@ -66,7 +66,7 @@ class ProveTests(unittest.TestCase):
             (self.out / part).write_text(script)
 
     def start(self, *words):
-        return subprocess.Popen([self.root / "deploy/prove", "--at-once", "1", *words], env=self.environment,
+        return subprocess.Popen([self.root / "deploy/dev/prove", "--at-once", "1", *words], env=self.environment,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def prove(self, *words, status=0):
@@ -98,9 +98,9 @@ class ProveTests(unittest.TestCase):
 
     def test_a_changed_command_or_an_unknown_commit_is_stale(self):
         self.prove()
-        self.write({"deploy/prove.d/parts.toml": TABLE.replace("'true'", "'false'")})
+        self.write({"deploy/dev/prove.d/parts.toml": TABLE.replace("'true'", "'false'")})
         self.assertIn("its commands changed", self.state("first"))
-        results = self.root / "deploy/prove.d/results.tsv"
+        results = self.root / "deploy/dev/prove.d/results.tsv"
         results.write_text(results.read_text().replace(self.git("rev-parse", "--short=10", "HEAD"), "0123456789"))
         self.assertIn("lacks that commit", self.state("second"))
 
@@ -129,7 +129,7 @@ class ProveTests(unittest.TestCase):
         self.behave(first="echo SKIPPED: no tool")
         self.prove("first", status=1)
         self.assertIn("incomplete", self.state("first"))
-        self.write({"deploy/prove.d/parts.toml": TABLE.replace("minutes = 10", 'minutes = 10\nmay_skip = ["no tool"]')})
+        self.write({"deploy/dev/prove.d/parts.toml": TABLE.replace("minutes = 10", 'minutes = 10\nmay_skip = ["no tool"]')})
         self.prove("first")
         self.assertIn("SKIPPED: no tool", self.output)
 
@@ -164,7 +164,7 @@ class ProveTests(unittest.TestCase):
         self.assertEqual(self.prove("--resume"), ["first"])
 
     def test_binaries_are_rebuilt_exactly_when_their_sources_change(self):
-        self.commit({"deploy/prove.d/parts.toml": TABLE.replace("'true'", """'cmp src/a "$binaries/holdfast"'""")})
+        self.commit({"deploy/dev/prove.d/parts.toml": TABLE.replace("'true'", """'cmp src/a "$binaries/holdfast"'""")})
         self.assertEqual(self.prove("first"), ["build", "first"])
         self.commit({"docs/a": "2"})
         self.assertEqual(self.prove("first"), ["first"])
@@ -179,6 +179,6 @@ class ProveTests(unittest.TestCase):
             self.assertEqual(self.prove(*words, status=2), [])
             self.assertEqual(len(self.output.splitlines()), 1, self.output)
         for old, new in ("= 10", "= 41"), ("minutes", "minute"), ("@source", "@none"), ("[paths]", "[paths"), ('["docs"]', '"docs"'):
-            self.write({"deploy/prove.d/parts.toml": TABLE.replace(old, new)})
+            self.write({"deploy/dev/prove.d/parts.toml": TABLE.replace(old, new)})
             self.prove("--list", status=2)
             self.assertRegex(self.output, r"\A.*parts.toml.*\n\Z")

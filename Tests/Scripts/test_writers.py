@@ -1,4 +1,4 @@
-"""The check of rule S1 that deploy/applications makes on its clients' writes."""
+"""The check of rule S1 that deploy/dev/suite applications makes on its clients' writes."""
 
 import unittest
 from types import SimpleNamespace

@@ -1,1 +1,1 @@
-"""deploy/prove: selects and runs the parts of the release suite, and records their results."""
+"""deploy/dev/prove: selects and runs the parts of the release suite, and records their results."""

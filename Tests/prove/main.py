@@ -1,4 +1,4 @@
-"""The command line of deploy/prove."""
+"""The command line of deploy/dev/prove."""
 
 import argparse
 import re
@@ -20,7 +20,7 @@ def minutes(text: str) -> int:
 
 
 def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="deploy/prove", allow_abbrev=False)
+    parser = argparse.ArgumentParser(prog="deploy/dev/prove", allow_abbrev=False)
     parser.add_argument("names", nargs="*", metavar="PART")
     parser.add_argument("--list", action="store_true")
     which = parser.add_mutually_exclusive_group()
@@ -44,7 +44,7 @@ def select(known: dict[str, Part], options: argparse.Namespace) -> list[Part]:
     parts, last = list(named.values()), results.read()
     if options.resume:
         if not workspace.PENDING.exists():
-            raise UsageError("this clone has no run to resume; deploy/prove --changed runs the stale parts")
+            raise UsageError("this clone has no run to resume; deploy/dev/prove --changed runs the stale parts")
         return [named[name] for name in workspace.PENDING.read_text().split() if name in named]
     if options.since is not None:
         if (changes := changes_since(options.since)) is None:
@@ -96,13 +96,13 @@ def run(suite: Table, parts: list[Part], slots: int) -> int:
         if any(part.needs_binaries for part in parts):
             workspace.build_binaries(suite.binary_inputs)
         runner.run()
-    print(f"{len(parts) - len(runner.pending)} of {len(parts)} parts passed; commit deploy/prove.d/results.tsv to keep the results")
+    print(f"{len(parts) - len(runner.pending)} of {len(parts)} parts passed; commit deploy/dev/prove.d/results.tsv to keep the results")
     changes_since.cache_clear()
     last = results.read()
     if stale := [name for name, part in suite.parts.items() if staleness(part, last.get(name))]:
         print(f"still stale: {', '.join(stale)}")
     if runner.pending:
-        print(f"deploy/prove --resume repeats {', '.join(runner.pending)}")
+        print(f"deploy/dev/prove --resume repeats {', '.join(runner.pending)}")
     return 1 if runner.pending else 0
 
 
@@ -126,10 +126,10 @@ def main() -> int:
             print("no part needs to run")
         return 0
     except (UsageError, workspace.SetupError) as error:
-        print(f"deploy/prove: {error}", file=sys.stderr)
+        print(f"deploy/dev/prove: {error}", file=sys.stderr)
         return 2 if isinstance(error, UsageError) else 1
     except KeyboardInterrupt:
-        print("deploy/prove: interrupted; continue with deploy/prove --resume", file=sys.stderr)
+        print("deploy/dev/prove: interrupted; continue with deploy/dev/prove --resume", file=sys.stderr)
         return 130
 
 

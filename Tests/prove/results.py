@@ -9,8 +9,8 @@ from pathlib import Path
 from prove.repository import ROOT, UsageError, changes_since
 from prove.table import Part
 
-RESULTS: Path = ROOT / "deploy/prove.d/results.tsv"
-HEADER: str = "# Written by deploy/prove: part, last outcome, and the last pass (commit, end in UTC, duration, digest of its commands)."
+RESULTS: Path = ROOT / "deploy/dev/prove.d/results.tsv"
+HEADER: str = "# Written by deploy/dev/prove: part, last outcome, and the last pass (commit, end in UTC, duration, digest of its commands)."
 NEVER: str = "-"
 
 

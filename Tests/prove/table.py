@@ -1,4 +1,4 @@
-"""Reads deploy/prove.d/parts.toml, which documents the keys."""
+"""Reads deploy/dev/prove.d/parts.toml, which documents the keys."""
 
 import fnmatch
 import re
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from prove.repository import ROOT, UsageError
 
-TABLE: Path = ROOT / "deploy/prove.d/parts.toml"
+TABLE: Path = ROOT / "deploy/dev/prove.d/parts.toml"
 #: A longer part costs too much to repeat after a failure.
 MAX_MINUTES: int = 40
 

@@ -93,7 +93,7 @@ def install(groups: list[str]) -> None:
     """Runs before the parts, which would compete for the lock of apt."""
     if groups:
         print("installing missing tools")
-        set_up("installation", shlex.join(["deploy/install", *groups]))
+        set_up("installation", shlex.join(["deploy/dev/install", *groups]))
 
 
 def build_binaries(inputs: Paths) -> None:

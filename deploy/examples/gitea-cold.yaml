@@ -1,6 +1,6 @@
 # Gitea with a pilot light: the second region has agents and installed software, but no data, and runs nothing.
 # Its agent reads off-site copies of two sets of backups: `main` (PostgreSQL with WAL) and `files` (the repositories).
-# `deploy/applications gitea restores` runs this plan.
+# `deploy/dev/suite applications gitea restores` runs this plan.
 version: 1
 application: gitea
 objectives: {rto: 2h, rpo: 15m}

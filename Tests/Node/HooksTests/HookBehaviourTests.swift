@@ -149,7 +149,7 @@ struct Site {
         )
         try await Background.with(["unshare", "--mount", "--net", "sh", "-ec", script]) { server in
             let line = await server.line("listening")
-            try #require(line != nil, "run deploy/install test: \(server.lines)")
+            try #require(line != nil, "run deploy/dev/install test: \(server.lines)")
             try await body(site)
         }
     }

@@ -11,7 +11,7 @@ struct GuideTests {
     init() throws { guide = try Guide() }
 
     @Test func everyCommandLineParses() throws {
-        // `holdfast agent` has the agent's parser. deploy/commands checks those lines.
+        // `holdfast agent` has the agent's parser. deploy/dev/suite commands checks those lines.
         let commands = guide.commands(of: "holdfast").filter { $0.first != "agent" }
         #expect(commands.count > 20)
         for arguments in commands {

@@ -57,7 +57,7 @@ struct OpenAPITests {
     }
 
     @Test func everyFieldHasADescription() {
-        #expect(undescribed(in: document, at: "") == [], "add doc comments, and run deploy/generate-api-docs")
+        #expect(undescribed(in: document, at: "") == [], "add doc comments, and run deploy/dev/generate-api-docs")
     }
 
     @Test func everyOperationHasADeclaredTag() throws {

@@ -10,7 +10,7 @@ import Testing
 @testable import OperatorFixtures
 @testable import Setup
 
-/// `holdfast add-application` and `remove-application`. `deploy/applications both lifecycle` has them on real hosts.
+/// `holdfast add-application` and `remove-application`. `deploy/dev/suite applications both lifecycle` has them on real hosts.
 struct ApplicationsTests {
     private final class Testbed: Sendable {
         let scripts = Mutex<[String]>([])

@@ -11,7 +11,7 @@ import Testing
 @testable import OperatorFixtures
 @testable import Setup
 
-/// `holdfast init CLUSTER --repository`. `deploy/operations backups` runs its files on real hosts.
+/// `holdfast init CLUSTER --repository`. `deploy/dev/suite operations backups` runs its files on real hosts.
 struct ClusterBackupsTests {
     private static let east: String = "s3:east.example.com/shop"
     private static let west: String = "s3:west.example.com/shop"

@@ -47,7 +47,7 @@ struct ScriptedHost {
     }
 }
 
-/// The scripts that commands send over ssh. deploy/operations and deploy/applications run them on real hosts.
+/// The scripts that commands send over ssh. The suites `operations` and `applications` run them on real hosts.
 struct HostScriptTests {
     private static let awkward = #"it's "$HOME" `id` \n *"#
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import OperatorFixtures
 
-/// `holdfast init --aws` and `holdfast render-stack`. deploy/stacks deploys what they generate.
+/// `holdfast init --aws` and `holdfast render-stack`. deploy/dev/suite stacks deploys what they generate.
 struct InitAWSTests {
     static let regions = "us-east-1: {role: active}, us-west-2: {role: standby}, eu-west-1: {role: witness}"
     static let plan = """

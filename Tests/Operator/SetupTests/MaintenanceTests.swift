@@ -8,7 +8,7 @@ import Testing
 @testable import OperatorFixtures
 @testable import Setup
 
-/// The text edits and refusals of `change-address`, `rotate-secret` and `uninstall`. deploy/operations runs them on real hosts.
+/// The text edits and refusals of `change-address`, `rotate-secret` and `uninstall`. The suite `operations` runs them.
 struct MaintenanceTests {
     @Test(arguments: [
         (

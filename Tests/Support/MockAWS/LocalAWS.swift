@@ -41,7 +41,7 @@ package final class LocalAWS: Sendable {
         guard words.count == 2 else {
             throw CocoaError(
                 .executableLoad,
-                userInfo: [NSLocalizedDescriptionKey: "no moto: see deploy/install test"]
+                userInfo: [NSLocalizedDescriptionKey: "no moto: see deploy/dev/install test"]
             )
         }
         endpoint = "http://127.0.0.1:\(port)"

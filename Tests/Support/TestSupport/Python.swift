@@ -4,5 +4,5 @@ import Foundation
 /// it hundreds of times.
 public let python = "/usr/bin/python3"
 
-/// The virtual environment of `deploy/install test`, with the packages that Debian lacks.
+/// The virtual environment of `deploy/dev/install test`, with the packages that Debian lacks.
 package let venvPython = repositoryFile(".build/python/bin/python3").path

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Simulation
 
-/// A checker that notices nothing would pass for a rule that holds. Here are those that no planted bug proves (`deploy/simulate`).
+/// A checker that notices nothing would pass for a rule that holds. Here are those that no planted bug proves (`deploy/dev/simulate`).
 @Suite struct CheckerTests {
     private static let time = Timestamp(milliseconds: 1_700_000_000_000)
     private static let proposal = Proposal(

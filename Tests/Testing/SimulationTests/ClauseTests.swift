@@ -4,7 +4,7 @@ import Testing
 @testable import Simulation
 
 /// Runs the real code through the faults that expose each planted bug, so that a change which breaks a clause fails the gate.
-/// `deploy/simulate` verifies that the same runs violate a rule without the clause.
+/// `deploy/dev/simulate` verifies that the same runs violate a rule without the clause.
 struct ClauseTests {
     @Test(arguments: PlantedBug.allCases)
     func everyClauseHoldsUnderTheFaultsThatNeedIt(bug: PlantedBug) {

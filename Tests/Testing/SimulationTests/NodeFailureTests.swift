@@ -3,7 +3,7 @@ import Testing
 
 @testable import Simulation
 
-/// `deploy/simulate` runs all pairs, and waits for late pages.
+/// `deploy/dev/simulate` runs all pairs, and waits for late pages.
 @Suite("Node failures")
 struct NodeFailureTests {
     @Test func everyNodeAndEveryKindHasAFailure() throws {

@@ -17,7 +17,7 @@ from testbed.paths import BUILD
 from testbed.support.programs import Failure
 
 HERE = Path(__file__).parent
-#: Where deploy/install puts boto3.
+#: Where deploy/dev/install puts boto3.
 PYTHON = BUILD / "python/bin/python3"
 PORT = 9017
 KEYS = {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench", "AWS_DEFAULT_REGION": "us-east-1",

@@ -1,4 +1,4 @@
-"""Debian's Chromium at the console. Needs `deploy/install browser`."""
+"""Debian's Chromium at the console. Needs `deploy/dev/install browser`."""
 
 import os
 import site

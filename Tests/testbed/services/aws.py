@@ -30,7 +30,7 @@ class AWS:
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
         keys = self.read().split()
         if len(keys) != 2:
-            raise Failure("there is no moto: run deploy/install test")
+            raise Failure("there is no moto: run deploy/dev/install test")
         self.credentials = directory / "aws.credentials"
         self.credentials.write_text(f"[default]\naws_access_key_id = {keys[0]}\naws_secret_access_key = {keys[1]}\n")
 

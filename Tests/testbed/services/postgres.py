@@ -14,7 +14,7 @@ from testbed.support.programs import run
 VERSION, PORT = 15, 5432
 #: The newest programs of this machine.
 BIN = max(Path("/usr/lib/postgresql").glob("*/bin"), default=Path("/usr/lib/postgresql/bin"))
-#: Where deploy/install puts the versions that Debian does not have.
+#: Where deploy/dev/install puts the versions that Debian does not have.
 NEWER = BUILD / "postgresql"
 #: A server refuses to run as root.
 AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--pdeathsig", "KILL"]
@@ -230,7 +230,7 @@ class ServerPair(Generic[H]):
     def use_version(self, version: int) -> None:
         """Installs a conda-forge build at Debian's path."""
         if not (NEWER / str(version) / "bin" / "postgres").exists():
-            raise Unavailable(f"there is no PostgreSQL {version}: put micromamba into PATH, and run deploy/install variants")
+            raise Unavailable(f"there is no PostgreSQL {version}: put micromamba into PATH, and run deploy/dev/install variants")
         self.version, place = version, Path(f"/usr/lib/postgresql/{version}")
         place.mkdir(exist_ok=True)
         run("mount", "--bind", NEWER / str(version), place)

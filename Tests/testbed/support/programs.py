@@ -9,7 +9,7 @@ from pathlib import Path
 # In seconds, for everything that must happen. On a quiet machine nothing takes a tenth of it; on a busy one it may.
 DEADLINE = 120
 
-# How deploy/launch.sh is told that the arguments are right and only programs are missing (--binaries).
+# How deploy/dev/launch.sh is told that the arguments are right and only programs are missing (--binaries).
 NEEDS_PROGRAMS = 5
 
 # How a program ends that has a fault of its own.

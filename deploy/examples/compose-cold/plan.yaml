@@ -1,5 +1,5 @@
 # A Docker Compose application with a pilot light: the second region has agents and an empty Docker engine.
-# The files beside this one are for the Docker hosts. `deploy/compose-recovery cold_standby` runs these files.
+# The files beside this one are for the Docker hosts. `deploy/dev/suite compose-recovery cold_standby` runs these files.
 version: 1
 application: blog
 objectives: {rto: 1h, rpo: 2h}

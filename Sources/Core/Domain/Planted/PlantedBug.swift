@@ -1,7 +1,7 @@
 /// A clause of the safety contract that can be disabled on purpose, to prove that the simulator notices.
 ///
 /// Each rule has one, or a few: clauses that matter when processes, clocks and late messages come together in the wrong
-/// way. Only a build with the trait `PlantedBugs` can disable one. `deploy/simulate.d/planted.txt` says which rule
+/// way. Only a build with the trait `PlantedBugs` can disable one. `deploy/dev/simulate.d/planted.txt` says which rule
 /// breaks then.
 @usableFromInline
 package enum PlantedBug: String, CaseIterable, Sendable {

@@ -1,4 +1,4 @@
-/// The descriptions in the OpenAPI document, which `deploy/generate-api-docs` extracts from doc comments.
+/// The descriptions in the OpenAPI document, which `deploy/dev/generate-api-docs` extracts from doc comments.
 ///
 /// A path is `Type`, `Type.field`, `Type/case` or `Type/case.label`.
 enum DocComments {

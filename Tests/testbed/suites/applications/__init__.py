@@ -1,1 +1,1 @@
-"""deploy/applications: Gitea and Django under write load."""
+"""deploy/dev/suite applications: Gitea and Django under write load."""

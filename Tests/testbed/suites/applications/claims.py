@@ -174,7 +174,7 @@ def main(make: Callable[[Path], AnyTrial], claims: list[Callable[[AnyTrial], Non
         prove(trial, claims, trial.expect_one_writer)
         return 0
     except Failure as failure:
-        print(f"deploy/applications: {failure}", file=sys.stderr)
+        print(f"deploy/dev/suite applications: {failure}", file=sys.stderr)
         trial.cluster.keep_logs(logs)
         return 1
     finally:

@@ -1,4 +1,19 @@
-"""Starts each run in namespaces of its own; deploy/applications starts this."""
+"""Real applications on six hosts with systemd, set up with the guide's commands. Under write load they go through a drill, a partition,
+a power cut and two failbacks; finally only the application fails.
+
+  deploy/dev/suite applications                          every run, in sequence
+  deploy/dev/suite applications APPLICATION MODE         one run: gitea or django; MODE is tcp, socket or containers
+  deploy/dev/suite applications both tcp                 the two side by side
+  deploy/dev/suite applications gitea restores           a dropped table is restored; a lost region is rebuilt from backups
+  deploy/dev/suite applications both lifecycle           Gitea with its files, then Django: set up, a replaced host, a move, removed
+  deploy/dev/suite applications gitea two-sites          two hosts with confirmed fencing: watched, guarded, and each site lost
+  deploy/dev/suite applications gitea fail-open          Holdfast is broken during a pause, and with confirmed fencing
+  deploy/dev/suite applications shop files               replicated files and background jobs
+  deploy/dev/suite applications --binaries DIRECTORY …   uses prebuilt binaries
+
+A run has its own namespaces, and leaves this host unchanged. Failure logs are kept in .build/applications/failed.
+What it asserts: "Real applications" in deploy/handbook/testing.md.
+"""
 
 import argparse
 import shutil
@@ -34,7 +49,7 @@ def passes(binaries: str, name: str, mode: str) -> bool:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="deploy/applications")
+    parser = argparse.ArgumentParser(prog="deploy/dev/suite applications")
     parser.add_argument("--binaries")
     parser.add_argument("application", nargs="?", choices=["gitea", "django", "both", "shop"])
     parser.add_argument("mode", nargs="?", choices=[*MODES, *SCRIPTS])
@@ -46,7 +61,7 @@ def main() -> int:
         return NEEDS_PROGRAMS
     failed = [f"{name} {mode}" for name, mode in runs if not passes(options.binaries, name, mode)]
     if failed:
-        print(f"deploy/applications: failed: {', '.join(failed)}; the logs are in {INSTALLED / 'failed'}", file=sys.stderr)
+        print(f"deploy/dev/suite applications: failed: {', '.join(failed)}; the logs are in {INSTALLED / 'failed'}", file=sys.stderr)
     return 1 if failed else 0
 
 

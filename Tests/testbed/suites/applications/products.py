@@ -15,7 +15,7 @@ from testbed.hosts.systemd import Machine
 from testbed.paths import BUILD
 from testbed.support.answer import expect
 
-#: Where deploy/install has put them.
+#: Where deploy/dev/install has put them.
 INSTALLED = BUILD / "applications"
 PASSWORD = "example-password"
 

@@ -1,4 +1,13 @@
-"""Selects fault tests, and runs them like incident tests; deploy/faults starts this."""
+"""Fault tests: each kills, hangs or disconnects one component under write load, at rest or during one step of a planned move.
+
+  deploy/dev/suite faults                          all of them
+  deploy/dev/suite faults PATTERN…                 those that match: names are PHASE-COMPONENT-FAULT, as in 'promote-standby-*'
+  deploy/dev/suite faults --list [PATTERN…]        their names and required outcomes
+  deploy/dev/suite faults --at-once N …            that many in parallel
+  deploy/dev/suite faults --binaries DIRECTORY …   with prebuilt binaries
+
+Each test has its own namespaces, and changes nothing on this host. The transcript and logs of a failed one stay in .build/variants.
+"""
 
 import argparse
 import fnmatch
@@ -11,12 +20,12 @@ from testbed.suites.variants.main import Runner, positive
 
 def matching(pattern: str) -> list[str]:
     if not (names := fnmatch.filter(CASES, pattern)):
-        raise argparse.ArgumentTypeError(f"no fault test matches {pattern}; deploy/faults --list shows all")
+        raise argparse.ArgumentTypeError(f"no fault test matches {pattern}; deploy/dev/suite faults --list shows all")
     return names
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="deploy/faults")
+    parser = argparse.ArgumentParser(prog="deploy/dev/suite faults")
     parser.add_argument("matches", nargs="*", type=matching, metavar="PATTERN")
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--at-once", type=positive, default=1, metavar="N")
@@ -26,7 +35,7 @@ def main() -> int:
     if options.list:
         print("\n".join(f"{name:<38}{CASES[name].outcome.value}" for name in runs))
         return 0
-    return Runner(options.binaries, Path(__file__).with_name("runner.py"), "deploy/faults", shrinks=False).run(runs, options.at_once)
+    return Runner(options.binaries, Path(__file__).with_name("runner.py"), "deploy/dev/suite faults", shrinks=False).run(runs, options.at_once)
 
 
 if __name__ == "__main__":

@@ -1,1 +1,1 @@
-"""deploy/commands: the commands that README.md and the guide show."""
+"""deploy/dev/suite commands: the commands that README.md and the guide show."""

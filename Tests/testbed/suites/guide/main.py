@@ -1,4 +1,10 @@
-"""Tries the commands that README.md and the guide show; deploy/commands starts this."""
+"""Tests the commands that README.md and the guide show.
+
+  deploy/dev/suite commands                          checks that their arguments parse (about a minute)
+  deploy/dev/suite commands --run [TEXT]             runs them as a reader would, in an isolated lab; with TEXT, only those containing it
+  deploy/dev/suite commands --except TEXT …          leaves out those containing it
+  deploy/dev/suite commands --binaries DIRECTORY …   uses prebuilt binaries
+"""
 
 import argparse
 import sys
@@ -34,7 +40,7 @@ def compare(shown: list[Shown], programs: Programs) -> list[str]:
 
 
 def main() -> int:
-    options = argparse.ArgumentParser(prog="deploy/commands")
+    options = argparse.ArgumentParser(prog="deploy/dev/suite commands")
     options.add_argument("--binaries", type=Path, help=argparse.SUPPRESS)
     options.add_argument("--run", nargs="?", const="", metavar="TEXT", help="run them, or those that contain the text")
     options.add_argument("--except", dest="excluded", metavar="TEXT", help="leave out those that contain the text")

@@ -1,4 +1,4 @@
-"""How `deploy/commands --run` runs what cannot just be typed, and why it does not run the rest.
+"""How `deploy/dev/suite commands --run` runs what cannot just be typed, and why it does not run the rest.
 
 What no table here names is run as it stands: scripts of deploy on this machine, `holdfast` in the office of a laboratory, `holdfast-agent` on
 a host there. It has to end with 0.
@@ -101,21 +101,21 @@ WAYS_WITH_FAULTS = {
     "holdfast failover shop --source-stopped": "powered_off us-east-1; office {}",
 }
 
-#: Each continues from the previous one's files, so `deploy/operations tutorials` runs them, on hosts with systemd.
+#: Each continues from the previous one's files, so `deploy/dev/suite operations tutorials` runs them, on hosts with systemd.
 TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("backups", "restore-drill", "monitor", "failover")]
 
 KUBERNETES = "deploy/kubernetes does it, on three clusters"
 STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"
-#: Why others are not run, by how they begin. `deploy/commands` compares their words with the program all the same.
+#: Why others are not run, by how they begin. `deploy/dev/suite commands` compares their words with the program all the same.
 NOT_RUN = {
     "deploy/test": "it is run for every commit",
     "holdfast plan rbac": "deploy/kubernetes api applies its output to a real API server",
-    "deploy/package": "deploy/prove runs it",
-    "deploy/package.d/test": "deploy/prove runs it",
-    "deploy/end-to-end": "deploy/prove runs all scenarios",
-    "deploy/lab test": "deploy/prove runs all scenarios",
-    "holdfast add-application": "deploy/applications does it, on hosts with systemd",
-    "holdfast remove-application": "deploy/applications does it, on hosts with systemd",
+    "deploy/package": "deploy/dev/prove runs it",
+    "deploy/package.d/test": "deploy/dev/prove runs it",
+    "deploy/end-to-end": "deploy/dev/prove runs all scenarios",
+    "deploy/lab test": "deploy/dev/prove runs all scenarios",
+    "holdfast add-application": "deploy/dev/suite applications does it, on hosts with systemd",
+    "holdfast remove-application": "deploy/dev/suite applications does it, on hosts with systemd",
     "holdfast add-controllers": "deploy/package.d/test does it, on hosts with systemd",
     "holdfast check": "deploy/package.d/test does it, on hosts that holdfast init has set up",
     "holdfast break-glass": "two_operators_break_the_glass_without_a_majority does it, with a controller that is stopped",
@@ -125,28 +125,28 @@ NOT_RUN = {
     "holdfast controllers replace": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
     "holdfast plan remove": "an_application_is_watched_guarded_and_removed does it: the other commands need the plan",
     "holdfast declare": "all_of_etcd_is_lost_and_a_backup_restored does it: it is for the time after a restore",
-    "holdfast executions undo": "deploy/applications does it, after a restore",
+    "holdfast executions undo": "deploy/dev/suite applications does it, after a restore",
     "holdfast init acme --from": "Tests/Integration/AgentProgramTests does it, and has a standalone plan with a history",
     "holdfast journal export": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
     "holdfast journal import": "it is for the host of a controller that is stopped",
     "holdfast journal verify": "a_damaged_or_lost_store_is_not_trusted does it, with a controller that is stopped",
     "holdfast plan import": "Tests/Operator/CLITests does it, and has the document",
-    "holdfast recover s3:s3.amazonaws.com/acme-backups/shop": "deploy/compose-recovery does it, on a blank server",
+    "holdfast recover s3:s3.amazonaws.com/acme-backups/shop": "deploy/dev/suite compose-recovery does it, on a blank server",
     "holdfast restore": "all_of_etcd_is_lost_and_a_backup_restored does it",
-    "holdfast change-address": "deploy/operations does it, on hosts with systemd",
-    "holdfast rotate-secret": "deploy/operations does it, on hosts with systemd",
-    "holdfast uninstall": "deploy/operations does it, on hosts with systemd",
-    "deploy/kubernetes": "deploy/prove runs all scenarios",
+    "holdfast change-address": "deploy/dev/suite operations does it, on hosts with systemd",
+    "holdfast rotate-secret": "deploy/dev/suite operations does it, on hosts with systemd",
+    "holdfast uninstall": "deploy/dev/suite operations does it, on hosts with systemd",
+    "deploy/kubernetes": "deploy/dev/prove runs all scenarios",
     "holdfast backup before-upgrade.backup": KUBERNETES,
     "holdfast init --kubernetes": KUBERNETES,
     "holdfast init acme --kubernetes": KUBERNETES,
     "holdfast plan apply acme/kubernetes/lease.yaml": KUBERNETES,
     "holdfast render-manifests": KUBERNETES,
     "holdfast switchover shop --to west": KUBERNETES,
-    "holdfast render-stack": "deploy/stacks does it, with a stand-in for AWS",
-    "holdfast plan apply acme/printapp.yaml": "deploy/stacks does it, with a stand-in for AWS",
-    "holdfast run shop restore": "deploy/applications does it, and makes the backups",
-    "holdfast drill run shop weekly --reason WHY": "deploy/operations does it, and takes the backups",
+    "holdfast render-stack": "deploy/dev/suite stacks does it, with a stand-in for AWS",
+    "holdfast plan apply acme/printapp.yaml": "deploy/dev/suite stacks does it, with a stand-in for AWS",
+    "holdfast run shop restore": "deploy/dev/suite applications does it, and makes the backups",
+    "holdfast drill run shop weekly --reason WHY": "deploy/dev/suite operations does it, and takes the backups",
     "holdfast agent": STANDALONE,
     "holdfast console shop.yaml": STANDALONE,
     "holdfast drill run shop.yaml": STANDALONE,
@@ -160,7 +160,7 @@ NOT_RUN = {
     "holdfast-agent backup": "Tests/Integration/AgentProgramTests does it, and makes the backups",
     "holdfast-agent database": "scenarios of deploy/end-to-end do it, each after the failure that it is for",
     "holdfast-agent fence": "a_database_elsewhere_takes_no_writes_without_its_lease does it",
-    "holdfast-agent files": "deploy/applications does it, and has a replicated directory",
+    "holdfast-agent files": "deploy/dev/suite applications does it, and has a replicated directory",
     "holdfast dns fallback": "steered_records_fall_back_to_plain_ones does it, with services such as those of AWS",
     "holdfast-agent service": "the_plan_on_aws_runs_from_the_symptom_to_the_recovery does it, with services such as those of AWS",
 }
@@ -172,7 +172,7 @@ SHELL = "it comes with the shell, or stands behind a command of the project"
 #: The programs of others, and why nothing is known of their words here.
 OTHERS = {
     "(": SHELL,
-    "acme/aws/stack": "deploy/stacks runs it, with a stand-in for AWS",
+    "acme/aws/stack": "deploy/dev/suite stacks runs it, with a stand-in for AWS",
     "apt": HOST,
     "aws": OUTSIDE,
     "caddy": OUTSIDE,

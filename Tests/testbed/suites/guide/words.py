@@ -26,7 +26,7 @@ UNKNOWN = re.compile(r"[Uu]nexpected argument|Unknown option|unrecognized argume
 MOST_MISSING = 9
 #: How the scripts of deploy end here as soon as they would install or build something.
 BEGINS_WORK = 99
-REPLACED = ("install", "build")
+REPLACED = ("deploy/dev/install", "deploy/build")
 
 
 class Programs:
@@ -39,7 +39,7 @@ class Programs:
         # The scripts do not cache the bytecode of these files.
         compileall.compile_dir(directory / TESTBED.relative_to(ROOT), quiet=1)
         for script in REPLACED:
-            (directory / "deploy" / script).write_text(f"#!/bin/sh\nexit {BEGINS_WORK}\n")
+            (directory / script).write_text(f"#!/bin/sh\nexit {BEGINS_WORK}\n")
         (directory / "operator.yaml").write_text(OPERATOR)
 
     def run(self, call: list[str]) -> tuple[int, str]:
@@ -69,8 +69,8 @@ class Programs:
 
     def slow_answers(self) -> list[str]:
         """The deploy scripts that do not promptly print their usage or reject an invalid argument."""
-        programs = [f"deploy/{file.name}" for file in sorted(DEPLOY.iterdir())
-                    if file.is_file() and file.stat().st_mode & 0o100 and file.name not in REPLACED]
+        scripts = (file for file in sorted([*DEPLOY.iterdir(), *(DEPLOY / "dev").iterdir()]) if file.is_file())
+        programs = [name for file in scripts if file.stat().st_mode & 0o100 and (name := str(file.relative_to(ROOT))) not in REPLACED]
         expected = {"--help": 0, "--no-such-option": USAGE}
         asked = [([program, argument], right) for program in programs for argument, right in expected.items()]
         return [f"{' '.join(call)}\n    ends with {code}, not {right}: {words}" for call, right in asked

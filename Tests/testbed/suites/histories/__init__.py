@@ -1,1 +1,1 @@
-"""The property test of restores, on seeded backup histories: deploy/histories."""
+"""The property test of restores, on seeded backup histories: deploy/dev/suite histories."""

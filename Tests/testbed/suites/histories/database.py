@@ -51,7 +51,7 @@ class Database:
         self.server, self.recipe = server, recipe
         programs: Path = Path("/usr/lib/postgresql/15") if recipe.version == 15 else NEWER / str(recipe.version)
         if not (programs / "bin/postgres").exists():
-            raise Unavailable(f"there is no PostgreSQL {recipe.version}: put micromamba into PATH, and run deploy/install variants")
+            raise Unavailable(f"there is no PostgreSQL {recipe.version}: put micromamba into PATH, and run deploy/dev/install variants")
         # The user postgres may have no access to the checkout.
         server.do(f"mount --bind --mkdir '{programs}' programs")
         template: Path = Path(os.environ[TEMPLATES]) / str(recipe.version)

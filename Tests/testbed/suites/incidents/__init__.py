@@ -1,1 +1,1 @@
-"""deploy/incidents: whether the page and `holdfast status` lead out of an incident."""
+"""deploy/dev/suite incidents: whether the page and `holdfast status` lead out of an incident."""

@@ -1,4 +1,13 @@
-"""Starts each scenario in namespaces of its own; deploy/operations starts this."""
+"""Runs the procedures of deploy/guide/operate/maintenance.md on six hosts with systemd, PostgreSQL, etcd and BIND, under write load.
+
+  deploy/dev/suite operations                          every scenario but the tutorials, in sequence
+  deploy/dev/suite operations SCENARIO                 one of maintenance, upgrade, changes (addresses and secrets), two-applications, uninstall and backups
+  deploy/dev/suite operations tutorials                the guide's four tutorials for such hosts; REWRITE=1 captures the output that they show
+  deploy/dev/suite operations backups-tutorial         only start/backups.md
+  deploy/dev/suite operations --binaries DIRECTORY …   uses prebuilt binaries
+
+A scenario has its own namespaces, and leaves this host unchanged. Failure logs are kept in .build/operations.
+"""
 
 import argparse
 import shutil
@@ -29,7 +38,7 @@ def passes(binaries: str, name: str) -> bool:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="deploy/operations")
+    parser = argparse.ArgumentParser(prog="deploy/dev/suite operations")
     parser.add_argument("--binaries")
     parser.add_argument("scenario", nargs="?", choices=list(SCENARIOS))
     options = parser.parse_args()
@@ -40,7 +49,7 @@ def main() -> int:
         names = list(TUTORIALS)
     failed = [name for name in names if not passes(options.binaries, name)]
     if failed:
-        print(f"deploy/operations: failed: {', '.join(failed)}; the logs are in {LOGS}", file=sys.stderr)
+        print(f"deploy/dev/suite operations: failed: {', '.join(failed)}; the logs are in {LOGS}", file=sys.stderr)
     return 1 if failed else 0
 
 

@@ -1,4 +1,4 @@
-"""One scenario of deploy/operations. Commands come from the guide wherever it shows them.
+"""One scenario of deploy/dev/suite operations. Commands come from the guide wherever it shows them.
 
     procedures.py BINARIES WORK LOGS SCENARIO
 """
@@ -311,7 +311,7 @@ def main() -> int:
         prove(cluster, SCENARIOS[sys.argv[4]], cluster.expect_one_writer if keeps_writes else lambda: None)
         return 0
     except Failure as failure:
-        print(f"deploy/operations: {failure}", file=sys.stderr)
+        print(f"deploy/dev/suite operations: {failure}", file=sys.stderr)
         cluster.keep_logs(logs)
         return 1
     finally:

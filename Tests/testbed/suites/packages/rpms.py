@@ -2,7 +2,7 @@
 
     rpms.py DIRECTORY NEW BASE OLD    NEW and OLD are directories that deploy/package has filled; BASE is a tree of debootstrap
 
-Until the upgrade, the programs run on AlmaLinux 9's glibc and GCC 11's libstdc++, if `deploy/install el9` has fetched them.
+Until the upgrade, the programs run on AlmaLinux 9's glibc and GCC 11's libstdc++, if `deploy/dev/install el9` has fetched them.
 """
 
 import shutil

@@ -1,4 +1,13 @@
-"""Starts each scenario in namespaces of its own; deploy/stacks starts this."""
+"""Tests what `holdfast init --aws` generates, against a stand-in for AWS.
+
+  deploy/dev/suite stacks                          every scenario, in sequence
+  deploy/dev/suite stacks templates                cfn-lint, and a deployment of each kind of template; it starts no host
+  deploy/dev/suite stacks automatic | monitored    the tutorial, with each instance's user data run in a container with systemd
+  deploy/dev/suite stacks --binaries DIRECTORY …   uses prebuilt binaries
+
+With REWRITE=1, automatic captures the output that the tutorial shows.
+A scenario has its own namespaces, without a route to AWS. Failure logs are kept in .build/stacks.
+"""
 
 import argparse
 import os
@@ -28,7 +37,7 @@ def passes(binaries: str, name: str) -> bool:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="deploy/stacks")
+    parser = argparse.ArgumentParser(prog="deploy/dev/suite stacks")
     parser.add_argument("--binaries")
     parser.add_argument("scenario", nargs="?", choices=list(SCENARIOS))
     options = parser.parse_args()
@@ -36,7 +45,7 @@ def main() -> int:
         return NEEDS_PROGRAMS
     failed = [name for name in SCENARIOS if options.scenario in (None, name) and not passes(options.binaries, name)]
     if failed:
-        print(f"deploy/stacks: failed: {', '.join(failed)}", file=sys.stderr)
+        print(f"deploy/dev/suite stacks: failed: {', '.join(failed)}", file=sys.stderr)
     return 1 if failed else 0
 
 

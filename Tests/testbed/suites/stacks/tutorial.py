@@ -329,7 +329,7 @@ def main() -> int:
         prove(team, SCENARIOS[sys.argv[2]])
         return 0
     except Failure as failure:
-        print(f"deploy/stacks: {failure}\nthe logs are in {logs}", file=sys.stderr)
+        print(f"deploy/dev/suite stacks: {failure}\nthe logs are in {logs}", file=sys.stderr)
         return 1
     finally:
         team.close()

@@ -1,1 +1,1 @@
-"""Ten days of scheduled backups on a moved clock: deploy/ten-days."""
+"""Ten days of scheduled backups on a moved clock: deploy/dev/suite ten-days."""

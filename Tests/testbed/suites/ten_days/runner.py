@@ -287,7 +287,7 @@ def expect_exactly(found: set[str], writes: Writes, earliest: float, latest: flo
 
 def execute(cluster: NamespaceCluster, arguments: list[str]) -> dict[str, str]:
     if not Gitea.PROGRAM.exists():
-        raise Unavailable("there is no Gitea: put micromamba into PATH, and run deploy/install applications")
+        raise Unavailable("there is no Gitea: put micromamba into PATH, and run deploy/dev/install applications")
     test = TenDays(cluster, int(arguments[0]))
     outcome: dict[str, str] = {}
     try:

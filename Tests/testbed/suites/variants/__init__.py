@@ -1,1 +1,1 @@
-"""deploy/variants: the same lifecycle in many environment variants."""
+"""deploy/dev/suite variants: the same lifecycle in many environment variants."""

@@ -242,7 +242,7 @@ class Lifecycle:
 
 def main(execute: Callable[[NamespaceCluster, list[str]], dict[str, str] | None]) -> None:
     if os.getppid() != 1 or run("ip", "-oneline", "link", "show", "up"):
-        sys.exit("a run would change this machine unless it has namespaces of its own: run deploy/variants")
+        sys.exit("a run would change this machine unless it has namespaces of its own: run deploy/dev/suite variants")
     binaries, directory = map(Path, sys.argv[1:3])
     disks, diary = directory / "disks", Diary(directory / "diary")
     disks.mkdir()

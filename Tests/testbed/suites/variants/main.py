@@ -1,7 +1,18 @@
-"""Draws sets of variants, runs each through the lifecycle, and shrinks those that break a rule; deploy/variants starts this."""
+"""Environment variants: each run combines two to four, takes the real programs through the same lifecycle, and checks the same six rules.
+
+  deploy/dev/suite variants                          one run with a new seed
+  deploy/dev/suite variants --seed N --runs N        that many runs, starting at that seed
+  deploy/dev/suite variants --only NAME…             one run with exactly these variants; without a name, with none
+  deploy/dev/suite variants --list                   the variants, and where they occur
+  deploy/dev/suite variants --at-once N …            that many runs in parallel
+  deploy/dev/suite variants --no-shrink …            do not search for the fewest variants that still violate the rule
+  deploy/dev/suite variants --binaries DIRECTORY …   with prebuilt binaries
+
+Each run has its own namespaces, and changes nothing on this host. The transcript and logs of a failed run stay in .build/variants.
+The rules, and how to add a variant: "Environment variants" in deploy/handbook/testing.md.
+"""
 
 import argparse
-import ast
 import json
 import secrets
 import shutil
@@ -21,7 +32,6 @@ from testbed.support.apart import BOUND, remove
 from testbed.support.programs import NEEDS_PROGRAMS
 
 HERE = Path(__file__).parent
-INCIDENTS = HERE.parent / "incidents"
 #: What failed runs leave.
 KEPT = BUILD / "variants"
 #: Debian's own, which has Debian's modules.
@@ -122,33 +132,15 @@ def positive(text: str) -> int:
 
 def variant_name(text: str) -> str:
     if (name := Path(text).stem) not in known():
-        raise argparse.ArgumentTypeError(f"there is no variant {text}; deploy/variants --list has all")
+        raise argparse.ArgumentTypeError(f"there is no variant {text}; deploy/dev/suite variants --list has all")
     return name
 
 
-def incidents() -> list[str]:
-    """Without running them, as with variants."""
-    module = ast.parse((INCIDENTS / "catalog.py").read_text())
-    return [one.name for one in module.body if isinstance(one, ast.FunctionDef)]
-
-
-def incident_name(text: str) -> str:
-    if text not in incidents():
-        raise argparse.ArgumentTypeError(f"there is no incident test {text}; there are {', '.join(incidents())}")
-    return text
-
-
-def run_incidents(names: list[str], binaries: str, at_once: int) -> int:
-    runner = Runner(binaries, INCIDENTS / "runner.py", "deploy/incidents", shrinks=False)
-    return runner.run({name: [name] for name in names or incidents()}, at_once)
-
-
 def arguments() -> argparse.Namespace:
-    options = argparse.ArgumentParser(prog="deploy/variants")
+    options = argparse.ArgumentParser(prog="deploy/dev/suite variants")
     which = options.add_mutually_exclusive_group()
     which.add_argument("--list", action="store_true")
     which.add_argument("--only", nargs="*", type=variant_name, metavar="NAME")
-    which.add_argument("--troubles", dest="incidents", nargs="*", type=incident_name, metavar="NAME")
     which.add_argument("--seed", type=positive, metavar="N")
     options.add_argument("--runs", type=positive, default=1, metavar="N")
     options.add_argument("--at-once", type=positive, default=1, metavar="N")
@@ -162,14 +154,12 @@ def main() -> int:
     if chosen.list:
         print("\n".join(f"{one.name}\n    {one.who}" for one in known().values()))
         return 0
-    if chosen.incidents is not None:
-        return run_incidents(chosen.incidents, chosen.binaries, chosen.at_once)
     first = chosen.seed or 1 + secrets.randbelow(1_000_000)
     if chosen.only is not None:
         runs = {f"only-{number}": sorted(set(chosen.only)) for number in range(first, first + chosen.runs)}
     else:
         runs = {f"seed-{seed}": draw(seed) for seed in range(first, first + chosen.runs)}
-    runner = Runner(chosen.binaries, HERE / "lifecycle.py", "deploy/variants --only", shrinks=not chosen.no_shrink)
+    runner = Runner(chosen.binaries, HERE / "lifecycle.py", "deploy/dev/suite variants --only", shrinks=not chosen.no_shrink)
     return runner.run(runs, chosen.at_once)
 
 

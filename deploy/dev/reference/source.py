@@ -6,7 +6,7 @@ import textwrap
 from functools import cache
 from pathlib import Path
 
-ROOT: Path = Path(__file__).resolve().parents[2]
+ROOT: Path = Path(__file__).resolve().parents[3]
 LITERAL: str = r'\s*(?:"([^"]*)"|(?:\w+\(|Duration)?\.(seconds|milliseconds)\((\d+)\)|(\d+|true|false)\b|\.(\w+)$)'
 
 
@@ -28,7 +28,7 @@ def body(name: str) -> str:
         found: list[str] = [match[1] or match[2] for match in re.finditer(rf"struct {part}\b.*?\{{(?: (.*) \}}\n|\n((?: .*\n|\n)*))", text)
                             if text[text.rfind("\n", 0, match.start()) + 1] != " "]
         if len(found) != 1:
-            sys.exit(f"deploy/reference/keys.toml: Sources has {len(found)} structs named {name}")
+            sys.exit(f"deploy/dev/reference/keys.toml: Sources has {len(found)} structs named {name}")
         text = textwrap.dedent(found[0])
     return text
 
@@ -55,5 +55,5 @@ def literal(place: str) -> str:
         for string, unit, amount, plain, case in re.findall(r"\s+".join(map(re.escape, code.split())) + LITERAL, text, re.MULTILINE)
     }
     if len(values) != 1:
-        sys.exit(f"deploy/reference/keys.toml: {len(values)} values follow `{code}` in {name}.swift: say where that default is now")
+        sys.exit(f"deploy/dev/reference/keys.toml: {len(values)} values follow `{code}` in {name}.swift: say where that default is now")
     return values.pop()

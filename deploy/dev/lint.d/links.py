@@ -1,6 +1,6 @@
 """Checks the links and anchors of the README, the guide and the handbook, and the pages that programs and packages name.
 
-    python3 deploy/lint.d/links.py [PAGE]...    with pages, only the links on those
+    python3 deploy/dev/lint.d/links.py [PAGE]...    with pages, only the links on those
 """
 
 import re

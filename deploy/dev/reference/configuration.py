@@ -30,14 +30,14 @@ def value(kind: str, sections: Sections) -> str:
             return link(heading.lstrip("# "), heading.lstrip("# "))
     if kind.endswith(("ID", "Name")):
         return "name"
-    return VALUES.get(kind) or sys.exit(f"deploy/reference/keys.toml: add a section for the type {kind}")
+    return VALUES.get(kind) or sys.exit(f"deploy/dev/reference/keys.toml: add a section for the type {kind}")
 
 
 def rows(heading: str, sections: Sections) -> Iterator[list[str]]:
     section: dict[str, Any] = sections[heading]
     kinds: dict[str, str] = {key: kind for name in section["types"] for key, kind in source.keys(source.body(name)).items()}
     if different := set(kinds) ^ set(section["keys"]):
-        sys.exit(f"deploy/reference/keys.toml: '{heading}' and the code differ in these keys: {', '.join(sorted(different))}")
+        sys.exit(f"deploy/dev/reference/keys.toml: '{heading}' and the code differ in these keys: {', '.join(sorted(different))}")
     for key, described in section["keys"].items():
         meaning, _, default = re.sub(r"<<(.+?)>>", lambda place: f"`{source.literal(place[1])}`", described).partition(" | ")
         yield [f"`{key}`", value(kinds[key].rstrip("?"), sections), default or ("" if kinds[key].endswith("?") else "required"), meaning]

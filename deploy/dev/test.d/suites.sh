@@ -6,7 +6,7 @@ longest=(PostgresDriverIntegrationTests DecisionTests SimulationTests StoreTests
 # These block threads while they wait for servers, and would starve concurrent tests.
 serial='^((Postgres?(SQL|Driver)|(RDS|CloudNativePG|Service)?Driver|Checks|Fences|Hooks)IntegrationTests\.|StoreTests\.EtcdProbe)'
 # shellcheck disable=SC2034 # deploy/test uses it.
-slow="^(?!$(sed -n 's/^!//p' deploy/test.d/slow | paste -sd '|'))($(grep '^[^#!]' deploy/test.d/slow | paste -sd '|'))"
+slow="^(?!$(sed -n 's/^!//p' deploy/dev/test.d/slow | paste -sd '|'))($(grep '^[^#!]' deploy/dev/test.d/slow | paste -sd '|'))"
 # With all tests of a suite started at once, those that block hold up the others until etcd sessions and HTTP requests time out.
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=8
 
@@ -86,6 +86,6 @@ run_suites() {
 check_slow_patterns() {
     local pattern
     while read -r pattern; do
-        grep -qE "^${pattern#!}" "$work/tests" || { echo "deploy/test.d/slow: no test matches $pattern" >&2; return 1; }
-    done < <(grep '^[^#]' deploy/test.d/slow)
+        grep -qE "^${pattern#!}" "$work/tests" || { echo "deploy/dev/test.d/slow: no test matches $pattern" >&2; return 1; }
+    done < <(grep '^[^#]' deploy/dev/test.d/slow)
 }

@@ -1,6 +1,6 @@
-# What the scripts here have in common that run the real programs. They source it with their own arguments.
+# Shared by the scripts that run the real programs. They source it with their own arguments.
 
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 testbed=$root/Tests/testbed
 export PYTHONPATH=$root/Tests
 binaries=
@@ -32,15 +32,15 @@ announce() { :; }
 # programs are all that is missing.
 prepare() {
     local code=0 announced=
-    command -v python3 >/dev/null || { announce "$@"; announced=yes; "$root/deploy/install" "$@"; }
+    command -v python3 >/dev/null || { announce "$@"; announced=yes; "$root/deploy/dev/install" "$@"; }
     python3 -B "$main" ${arguments[@]+"${arguments[@]}"} || code=$?
     [ "$code" -eq 5 ] || exit "$code"
     [ -n "$announced" ] || announce "$@"
     if [ -n "$binaries" ]; then
-        "$root/deploy/install" "$@"
+        "$root/deploy/dev/install" "$@"
         return
     fi
-    "$root/deploy/install" build "$@"
+    "$root/deploy/dev/install" build "$@"
     local build=("$root/deploy/build" ${build_options-})
     # A debug build beside the tests keeps their settings: otherwise each would recompile what the other has built.
     if [ -n "${build_options-}" ] || [ ! -e "$root/.build/debug/holdfastPackageTests.xctest" ]; then
