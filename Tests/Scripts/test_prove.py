@@ -28,6 +28,21 @@ minutes = 5
 run = ['echo second >>$OUT/ran; . $OUT/second']
 covers = ["docs"]
 """
+ROTATING = """
+[parts.seeds]
+minutes = 14
+run = ['bash $OUT/seeds']
+cases = "seq 7"
+turns = 3
+covers = ["src"]
+"""
+SEEDS = """
+for seed; do
+    echo $seed >>$OUT/ran
+    [[ " $BROKEN " != *" $seed "* ]] || { echo "FAILED      3 s  $seed: a description"; status=1; }
+done
+exit $status
+"""
 PACKAGE = """#!/bin/bash -e
 echo build >>$OUT/ran
 mkdir -p .build/release
@@ -41,7 +56,7 @@ class ProveTests(unittest.TestCase):
         self.root = self.out / "a clone"
         shutil.copytree(ROOT / "Tests/prove", self.root / "Tests/prove")
         self.environment = ENVIRONMENT | {"OUT": str(self.out)}
-        self.behave(first="", second="")
+        self.behave(first="", second="", seeds=SEEDS)
         self.git("init")
         self.commit({"deploy/dev/prove": (ROOT / "deploy/dev/prove").read_text(), "deploy/dev/prove.d/parts.toml": TABLE, "deploy/package": PACKAGE,
                      ".gitignore": (ROOT / ".gitignore").read_text(), "src/a": "1", "docs/a": "1"})
@@ -80,6 +95,74 @@ class ProveTests(unittest.TestCase):
     def state(self, part):
         self.assertEqual(self.prove("--list", part), [])
         return self.output.splitlines()[1]
+
+    def release(self, count):
+        sections = "".join(f"## 0.{3 * number}.0\n" for number in range(count))
+        self.commit({"deploy/guide/changelog.md": sections, "deploy/dev/prove.d/parts.toml": TABLE + ROTATING})
+
+    def test_successive_releases_run_every_case_once(self):
+        ran = []
+        for count in 1, 2, 3:
+            self.release(count)
+            ran += self.prove("seeds", "--changed")
+        self.assertEqual(sorted(ran), list("1234567"))
+        self.assertEqual(self.prove("seeds"), ["1", "4", "7"])
+
+    def test_a_run_of_all_cases_counts_for_the_share(self):
+        self.release(1)
+        self.assertEqual(self.prove("seeds", "--all-cases"), list("1234567"))
+        self.assertRegex(self.state("seeds"), " 4 +2/7 .*up to date")
+
+    def test_a_failed_case_is_pinned_and_runs_for_every_release(self):
+        self.release(1)
+        self.environment["BROKEN"] = "5"
+        for _ in range(2):
+            self.assertEqual(self.prove("seeds", status=1), ["2", "5"])
+        self.assertRegex((self.root / "deploy/dev/prove.d/pinned.tsv").read_text(), r"\Aseeds\t5\tfailed at \w+\n\Z")
+        self.environment["BROKEN"] = ""
+        for count, cases in (2, "356"), (3, "1457"):
+            self.release(count)
+            self.assertEqual(self.prove("seeds"), list(cases))
+
+    def test_a_case_that_failed_before_an_interruption_is_pinned(self):
+        self.release(1)
+        self.behave(seeds="echo 'FAILED  3 s  2'; touch $OUT/started; sleep 600")
+        process = self.start("seeds")
+        self.addCleanup(process.terminate)
+        wait_for("the failure", (self.out / "started").exists)
+        process.send_signal(signal.SIGTERM)
+        process.communicate(timeout=120)
+        self.assertIn("seeds\t2\t", (self.root / "deploy/dev/prove.d/pinned.tsv").read_text())
+
+    def test_a_part_covers_only_the_harness_that_it_uses(self):
+        used = {"Tests/testbed/__init__.py": "", "Tests/testbed/one/main.py": "from testbed.two.main import Runner\nrun('runner.py')",
+                "Tests/testbed/one/runner.py": "from testbed import hosts", "Tests/testbed/hosts.py": "read('boot.sh')",
+                "Tests/testbed/boot.sh": "", "Tests/testbed/two/main.py": "run('runner.py')"}
+        unused = {"Tests/testbed/two/runner.py": "", "Tests/testbed/other.py": ""}
+        self.commit(used | unused | {"deploy/dev/prove.d/parts.toml": TABLE.replace('"docs"', '"Tests/testbed/one/main.py"')})
+        self.prove("second")
+        self.commit(dict.fromkeys(unused, "x = 1") | {"Tests/testbed/hosts.py": '"""Prose."""\n# More prose.\nread("boot.sh")'})
+        self.assertIn("up to date", self.state("second"))
+        for name, text in used.items():
+            self.write({name: text + "\nx = 1"})
+            self.assertIn(f"{name} changed", self.state("second"))
+            self.write({name: text})
+
+    def test_only_the_code_of_a_page_makes_a_part_stale(self):
+        page = "# Title\n\nRun `holdfast ready` first.\n\n```\nholdfast status\n```\n"
+        self.commit({"deploy/guide/a.md": page, "deploy/dev/prove.d/parts.toml": TABLE.replace('"docs"', '"deploy/guide"')})
+        self.prove("second")
+        self.write({"deploy/guide/a.md": page.replace("first", "beforehand")})
+        self.assertIn("up to date", self.state("second"))
+        for word in "Title", "ready", "status":
+            self.write({"deploy/guide/a.md": page.replace(word, "other")})
+            self.assertIn("a.md changed", self.state("second"))
+
+    def test_the_wall_time_follows_slots_and_the_compiler(self):
+        for old, new, minutes in ("", "", 10), ("= 5", "= 5\nslots = 2", 15), ("run =", "compiles = true\nrun =", 15), ("true", "$binaries", 25):
+            self.write({"deploy/dev/prove.d/parts.toml": TABLE.replace(old, new)})
+            self.prove("--list", "--at-once", "2")
+            self.assertIn(f"including the build: {minutes} minutes", self.output)
 
     def test_a_pass_is_recorded_with_its_commit(self):
         self.assertEqual(self.prove("f*"), ["first"])
@@ -182,3 +265,7 @@ class ProveTests(unittest.TestCase):
             self.write({"deploy/dev/prove.d/parts.toml": TABLE.replace(old, new)})
             self.prove("--list", status=2)
             self.assertRegex(self.output, r"\A.*parts.toml.*\n\Z")
+        for old, new in ("seq 7", "seq 7; false"), ("seq 7", "seq 2"), ("turns = 3", "turns = 0"), ("turns = 3", ""):
+            self.write({"deploy/dev/prove.d/parts.toml": TABLE + ROTATING.replace(old, new)})
+            self.assertEqual(self.prove("seeds", status=2), [])
+            self.assertRegex(self.output, r"\A.*part seeds.*\n\Z")

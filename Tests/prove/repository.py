@@ -24,6 +24,11 @@ def files(*options: str) -> list[str]:
 
 
 @functools.cache
+def present() -> frozenset[str]:
+    return frozenset(files("--cached", "--others"))
+
+
+@functools.cache
 def changes_since(revision: str) -> list[str] | None:
     """The paths in which the working tree differs from a commit; None if this clone does not have that commit."""
     try:

@@ -31,7 +31,8 @@ class Result:
 
 
 def digest(part: Part) -> str:
-    return hashlib.sha256("\n".join(part.run).encode()).hexdigest()[:8]
+    """Of this release's share, which a run of all cases includes."""
+    return hashlib.sha256("\n".join(part.commands(everything=False)).encode()).hexdigest()[:8]
 
 
 def read() -> dict[str, Result]:
@@ -66,8 +67,8 @@ def staleness(part: Part, result: Result | None) -> str | None:
         return "never run"
     if result.outcome is not Outcome.PASSED:
         return f"last run {result.outcome}"
-    if (changes := changes_since(result.commit)) is None:
+    if changes_since(result.commit) is None:
         return "this clone lacks that commit"
-    if covered := part.covers.among(changes):
-        return covered[0] + (f" and {len(covered) - 1} more" if covered[1:] else "") + " changed"
+    if path := part.first_change(result.commit):
+        return f"{path} changed"
     return None if result.commands == digest(part) else "its commands changed"

@@ -1,13 +1,16 @@
 """Reads deploy/dev/prove.d/parts.toml, which documents the keys."""
 
 import fnmatch
+import math
 import re
 import tomllib
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-from prove.repository import ROOT, UsageError
+from prove import harness, prose
+from prove.repository import ROOT, UsageError, changes_since, present
+from prove.rotation import Rotation
 
 TABLE: Path = ROOT / "deploy/dev/prove.d/parts.toml"
 #: A longer part costs too much to repeat after a failure.
@@ -35,13 +38,36 @@ class Paths:
 @dataclass
 class Part:
     name: str
-    minutes: int
+    #: With all of its cases.
+    full_minutes: int
     run: list[str]
     covers: Paths
     install: list[str] = field(default_factory=list)
     may_skip: list[str] = field(default_factory=list)
     slots: int = 1
     compiles: bool = False
+    rotation: Rotation | None = None
+    #: Whether it runs all cases instead of this release's share.
+    everything: bool = False
+
+    @cached_property
+    def minutes(self) -> int:
+        if not self.rotation:
+            return self.full_minutes
+        return math.ceil(self.full_minutes * len(self.rotation.cases(self.everything)) / len(self.rotation.listed))
+
+    def commands(self, everything: bool) -> list[str]:
+        cases = self.rotation.cases(everything) if self.rotation else []
+        return [" ".join([command, *cases]) for command in self.run]
+
+    @cached_property
+    def files(self) -> set[str]:
+        return harness.used_by(set(self.covers.among(list(present()))))
+
+    def first_change(self, revision: str) -> str | None:
+        """A covered file that differs from that commit in more than prose. Only the patterns still match a deleted one."""
+        covered = (path for path in changes_since(revision) or [] if path in self.files or self.covers.among([path]))
+        return next((path for path in covered if not prose.is_only_change(path, revision)), None)
 
     @property
     def needs_binaries(self) -> bool:
@@ -55,7 +81,7 @@ class Table:
     binary_inputs: Paths
 
 
-def read() -> Table:
+def read(everything: bool = False) -> Table:
     try:
         document = tomllib.loads(TABLE.read_text())
     except (OSError, tomllib.TOMLDecodeError) as error:
@@ -72,11 +98,16 @@ def read() -> Table:
             if not isinstance(keys.get(key), list) or not keys[key]:
                 raise UsageError(f"{TABLE}: part {name}: {key} must be a list with at least one entry")
         try:
-            part = parts[name] = Part(name, covers=Paths(expand(keys.pop("covers"))), **keys)
+            rotation = Rotation(name, keys.pop("cases"), keys.pop("turns")) if "cases" in keys else None
+            minutes, covers = keys.pop("minutes"), Paths(expand(keys.pop("covers")))
+            part = parts[name] = Part(name, minutes, covers=covers, rotation=rotation, everything=everything, **keys)
         except (KeyError, TypeError) as error:
             raise UsageError(f"{TABLE}: part {name} has a missing or unknown name: {error}") from error
-        if part.minutes not in range(1, MAX_MINUTES + 1):
-            raise UsageError(f"{TABLE}: part {name}: minutes must be 1 to {MAX_MINUTES}; split a longer part")
+        turns = rotation.turns if rotation else 1
+        if not isinstance(turns, int) or turns < 1:
+            raise UsageError(f"{TABLE}: part {name}: turns must be a number from 1 on")
+        if minutes not in range(1, MAX_MINUTES * turns + 1):
+            raise UsageError(f"{TABLE}: part {name}: minutes must be 1 to {MAX_MINUTES * turns}; split a longer part")
         if folder:
             scenarios = sorted({one for one in (ROOT / folder).rglob("*.py") if re.search(matching, one.stem)} - taken)
             if not scenarios:

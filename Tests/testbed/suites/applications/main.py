@@ -2,7 +2,7 @@
 a power cut and two failbacks; finally only the application fails.
 
   deploy/dev/suite applications                          every run, in sequence
-  deploy/dev/suite applications APPLICATION MODE         one run: gitea or django; MODE is tcp, socket or containers
+  deploy/dev/suite applications APPLICATION MODE …       these runs: gitea or django; MODE is tcp, socket or containers
   deploy/dev/suite applications both tcp                 the two side by side
   deploy/dev/suite applications gitea restores           a dropped table is restored; a lost region is rebuilt from backups
   deploy/dev/suite applications both lifecycle           Gitea with its files, then Django: set up, a replaced host, a move, removed
@@ -20,6 +20,8 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
+from itertools import zip_longest
 from pathlib import Path
 
 from testbed.suites.applications.cluster import MODES
@@ -40,22 +42,28 @@ def passes(binaries: str, name: str, mode: str) -> bool:
         print(f"SKIPPED {name} {mode}: Gitea comes from conda-forge, and there is no micromamba", flush=True)
         return True
     print(f"== {name} {mode}", flush=True)
+    began = time.monotonic()
     logs = INSTALLED / "failed" / f"{name}-{mode}"
     shutil.rmtree(logs, ignore_errors=True)
     with tempfile.TemporaryDirectory(prefix="holdfast-applications-") as work:
         script = Path(__file__).with_name(SCRIPTS.get(mode, "claims.py"))
         command = [*APART, sys.executable, "-B", str(script), binaries, work, str(logs), name, mode]
-        return subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode == 0
+        has_passed = subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode == 0
+    print(f"{'ok' if has_passed else 'FAILED':<8}{time.monotonic() - began:5.0f} s  {name} {mode}", flush=True)
+    return has_passed
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="deploy/dev/suite applications")
     parser.add_argument("--binaries")
-    parser.add_argument("application", nargs="?", choices=["gitea", "django", "both", "shop"])
-    parser.add_argument("mode", nargs="?", choices=[*MODES, *SCRIPTS])
+    parser.add_argument("words", nargs="*", metavar="APPLICATION MODE")
     options = parser.parse_args()
-    runs = [(name, mode) for name, mode in RUNS if options.application in (None, name) and options.mode in (None, mode)]
-    if not runs:
+    words: list[str] = options.words
+    if len(words) < 2:
+        runs = [(name, mode) for name, mode in RUNS if words in ([], [name])]
+    else:
+        runs = list(zip_longest(words[::2], words[1::2], fillvalue=""))
+    if not runs or not set(runs) <= set(RUNS):
         parser.error(f"there is no such run; choose one of: {', '.join(map(' '.join, RUNS))}")
     if not options.binaries:
         return NEEDS_PROGRAMS

@@ -3,6 +3,8 @@
   deploy/dev/suite variants                          one run with a new seed
   deploy/dev/suite variants --seed N --runs N        that many runs, starting at that seed
   deploy/dev/suite variants --only NAME…             one run with exactly these variants; without a name, with none
+  deploy/dev/suite variants NAME+NAME…               one run for each of these combinations
+  deploy/dev/suite variants --partition SEED         prints combinations that together contain every variant once
   deploy/dev/suite variants --list                   the variants, and where they occur
   deploy/dev/suite variants --at-once N …            that many runs in parallel
   deploy/dev/suite variants --no-shrink …            do not search for the fewest variants that still violate the rule
@@ -14,6 +16,7 @@ The rules, and how to add a variant: "Environment variants" in deploy/handbook/t
 
 import argparse
 import json
+import random
 import secrets
 import shutil
 import signal
@@ -93,7 +96,7 @@ class Runner:
     def judge(self, name: str, variants: list[str]) -> Outcome:
         outcome = self.execute(name, variants)
         state = "FAILED" if outcome.reason else "skipped" if outcome.lacks else "ok"
-        title = name if variants == [name] else f"{name}: {', '.join(variants) or 'no variant'}"
+        title = name if variants == name.split("+") else f"{name}: {', '.join(variants) or 'no variant'}"
         lines = [f"{state:<8}{outcome.seconds:5.0f} s  {title}", *outcome.lacks.splitlines(), *outcome.read.splitlines()]
         if outcome.reason:
             lines += [f"rule {outcome.rule}: {RULES[outcome.rule]}"] if outcome.rule else []
@@ -136,9 +139,28 @@ def variant_name(text: str) -> str:
     return name
 
 
+def combination(text: str) -> list[str]:
+    return [variant_name(name) for name in text.split("+")]
+
+
+def partition(seed: int) -> list[list[str]]:
+    """Groups of three compatible variants, as far as they add up."""
+    groups: list[list[str]] = []
+    for name in random.Random(seed).sample(list(known()), len(known())):
+        for group in groups:
+            if len(group) < 3 and not any(known()[name].about & known()[other].about for other in group):
+                group.append(name)
+                break
+        else:
+            groups.append([name])
+    return groups
+
+
 def arguments() -> argparse.Namespace:
     options = argparse.ArgumentParser(prog="deploy/dev/suite variants")
     which = options.add_mutually_exclusive_group()
+    which.add_argument("combinations", nargs="*", type=combination, default=[], metavar="NAME+NAME")
+    which.add_argument("--partition", type=positive, metavar="SEED")
     which.add_argument("--list", action="store_true")
     which.add_argument("--only", nargs="*", type=variant_name, metavar="NAME")
     which.add_argument("--seed", type=positive, metavar="N")
@@ -154,8 +176,13 @@ def main() -> int:
     if chosen.list:
         print("\n".join(f"{one.name}\n    {one.who}" for one in known().values()))
         return 0
+    if chosen.partition:
+        print("\n".join("+".join(sorted(group)) for group in partition(chosen.partition)))
+        return 0
     first = chosen.seed or 1 + secrets.randbelow(1_000_000)
-    if chosen.only is not None:
+    if chosen.combinations:
+        runs = {"+".join(names): sorted(set(names)) for names in chosen.combinations}
+    elif chosen.only is not None:
         runs = {f"only-{number}": sorted(set(chosen.only)) for number in range(first, first + chosen.runs)}
     else:
         runs = {f"seed-{seed}": draw(seed) for seed in range(first, first + chosen.runs)}
