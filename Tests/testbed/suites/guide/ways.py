@@ -105,6 +105,7 @@ WAYS_WITH_FAULTS = {
 TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("backups", "restore-drill", "monitor", "failover")]
 
 KUBERNETES = "deploy/kubernetes does it, on three clusters"
+UPGRADE = "deploy/dev/suite upgrade does it, on hosts with systemd"
 STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"
 #: Why others are not run, by how they begin. `deploy/dev/suite commands` compares their words with the program all the same.
 NOT_RUN = {
@@ -137,7 +138,8 @@ NOT_RUN = {
     "holdfast rotate-secret": "deploy/dev/suite operations does it, on hosts with systemd",
     "holdfast uninstall": "deploy/dev/suite operations does it, on hosts with systemd",
     "deploy/kubernetes": "deploy/dev/prove runs all scenarios",
-    "holdfast backup before-upgrade.backup": KUBERNETES,
+    "holdfast backup before-upgrade.backup": UPGRADE,
+    "holdfast backup verify before-upgrade.backup": UPGRADE,
     "holdfast init --kubernetes": KUBERNETES,
     "holdfast init acme --kubernetes": KUBERNETES,
     "holdfast plan apply acme/kubernetes/lease.yaml": KUBERNETES,

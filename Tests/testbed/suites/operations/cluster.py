@@ -18,11 +18,11 @@ from testbed.support.answer import DONE, expect
 NEXT_VERSION: Path = NEWER / "16"
 
 
-def guide(heading: str) -> list[str]:
-    """The commands in the code blocks under a heading of operate/maintenance.md."""
-    section = (DEPLOY / "guide/operate/maintenance.md").read_text().split(f"# {heading}\n")[1].split("\n#")[0]
+def guide(heading: str, page: str = "operate/maintenance.md") -> list[str]:
+    """The commands in the code blocks under a heading of that page."""
+    section = (DEPLOY / "guide" / page).read_text().split(f"# {heading}\n")[1].split("\n#")[0]
     commands = [line.strip() for block in re.findall(r"```\n(.*?)\s*```", section, re.DOTALL) for line in block.splitlines()]
-    expect(commands, f"operate/maintenance.md has commands under {heading}")
+    expect(commands, f"{page} has commands under {heading}")
     return commands
 
 

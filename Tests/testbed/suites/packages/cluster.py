@@ -30,8 +30,11 @@ SOFTWARE = ["bind9", "bind9-dnsutils", "iproute2", "nftables", "openssh-server",
 LEASE = 17
 
 
-def make_image(work: Path, base: Path, packages: Path) -> None:
-    """All hosts begin as copies of it. etcd is only downloaded: the bundles have to install it."""
+def make_image(work: Path, base: Path, packages: Path, upgrade: Path | None = None) -> None:
+    """All hosts begin as copies of it. etcd is only downloaded: the bundles have to install it.
+
+    The packages in `upgrade` are copied to /opt/upgrade, and their dependencies are downloaded too.
+    """
     image = SystemdHost(work)
     overlay(base, work / "image", image.root)
     for kind, place in ("proc", "proc"), ("devtmpfs", "dev"):
@@ -41,6 +44,9 @@ def make_image(work: Path, base: Path, packages: Path) -> None:
     image.apt("update")
     image.apt("install", "--no-install-recommends", *SOFTWARE, *(f"/opt/packages/{file.name}" for file in packages.glob("*.deb")))
     image.apt("install", "--download-only", "etcd-server", "etcd-client")
+    if upgrade:
+        shutil.copytree(upgrade, image.root / "opt/upgrade", ignore=shutil.ignore_patterns("*.rpm", "*.tar.xz"))
+        image.apt("install", "--download-only", *(f"/opt/upgrade/{file.name}" for file in upgrade.glob("*.deb")))
     image.run("systemctl", "disable", "named", "postgresql")
     prepare_copies(image)
     image.write("/etc/apt/apt.conf.d/offline", 'Acquire::Retries "0";\nAcquire::http::Timeout "1";\n')
