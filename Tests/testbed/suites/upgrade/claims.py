@@ -41,6 +41,13 @@ def back_up(cluster: UpgradeCluster, heading: str) -> None:
     cluster.follow(cluster.commands(heading))
 
 
+def upgrade_cli(cluster: UpgradeCluster, heading: str) -> None:
+    for host in cluster.desk, *cluster.controllers:
+        for command in cluster.commands(heading):
+            host.do(f"cd {NEW} && {command}")
+    expect_clis_to_work(cluster)
+
+
 def check_configuration(cluster: UpgradeCluster, heading: str) -> None:
     for host in cluster.agents:
         commands: list[str] = cluster.commands(heading, host)
@@ -53,6 +60,8 @@ def upgrade_controllers(cluster: UpgradeCluster, heading: str) -> None:
         cluster.desk.do(instead or install)
         for check in checks:
             wait_for_controllers(cluster, check)
+        if not instead:
+            try_old_cli(cluster, host)
 
     leader: Machine = cluster.leader()
     followers: list[Machine] = [host for host in cluster.controllers if host is not leader]
@@ -60,14 +69,14 @@ def upgrade_controllers(cluster: UpgradeCluster, heading: str) -> None:
         restart(host)
     if followers:
         expect(cluster.leader() is leader, "upgrading a follower changes no leader")
-        expect_both_clis_to_work(cluster)
+        expect_clis_to_work(cluster)
         # The page's order never has a new leader with an old follower, but any election during an upgrade may.
         restart(leader, instead=f"ssh root@{leader.address} systemctl restart holdfast-controller")
         expect(cluster.leader() in followers, "a controller of the new release leads")
         expect(cluster.running_version(leader, "holdfast-controller") == cluster.old_version, "one of the old release follows it")
-        expect_both_clis_to_work(cluster)
+        expect_clis_to_work(cluster)
     restart(leader)
-    expect_both_clis_to_work(cluster)
+    expect_clis_to_work(cluster)
 
 
 def wait_for_controllers(cluster: UpgradeCluster, check: str) -> None:
@@ -78,6 +87,16 @@ def wait_for_controllers(cluster: UpgradeCluster, check: str) -> None:
     wait_for(f"`{check}` to allow the next restart", may_continue)
 
 
+def try_old_cli(cluster: UpgradeCluster, upgraded: Machine) -> None:
+    """A release may refuse the previous CLI, if it names the upgrade step. Otherwise that CLI has to work until the end."""
+    answer: Answer = cluster.desk.type(f"{OLD_CLI} status --controller {upgraded.address}")
+    if answer.code != DONE:
+        step: str = f"install holdfast {cluster.new_version.split()[0]}"
+        expect(step in answer.text + answer.error, f"the old CLI works, or is told to {step}: {answer}")
+        print(f"   {upgraded.address} refuses the old CLI, and names the upgrade step", flush=True)
+        cluster.clis = [NEW_CLI]
+
+
 def upgrade_agents(cluster: UpgradeCluster, heading: str) -> None:
     for site in cluster.witness, cluster.west, cluster.east:
         for host in reversed(site.hosts):
@@ -86,7 +105,7 @@ def upgrade_agents(cluster: UpgradeCluster, heading: str) -> None:
             wait_for_agent(cluster, agents, host)
         if site is cluster.west:
             # A new agent may find the triggers outdated, until the next step.
-            expect_both_clis_to_work(cluster, must_be_ready=False)
+            expect_clis_to_work(cluster, must_be_ready=False)
 
 
 def wait_for_agent(cluster: UpgradeCluster, agents: str, host: Machine) -> None:
@@ -97,13 +116,7 @@ def wait_for_agent(cluster: UpgradeCluster, agents: str, host: Machine) -> None:
 def update_triggers(cluster: UpgradeCluster, heading: str) -> None:
     outputs: list[str] = [cluster.desk.do(command) for command in cluster.commands(heading, cluster.home)]
     expect("1 of 1 tables have the fence" in outputs[-1], f"the shop's table has the triggers: {outputs}")
-    expect_both_clis_to_work(cluster)
-
-
-def upgrade_cli(cluster: UpgradeCluster, heading: str) -> None:
-    for host in cluster.desk, *cluster.controllers:
-        for command in cluster.commands(heading):
-            host.do(f"cd {NEW} && {command}")
+    expect_clis_to_work(cluster)
 
 
 def verify(cluster: UpgradeCluster, heading: str) -> None:
@@ -114,11 +127,11 @@ def verify(cluster: UpgradeCluster, heading: str) -> None:
 #: By the page's headings, without their numbers.
 STEPS: dict[str, Callable[[UpgradeCluster, str], None]] = {
     "Back up Holdfast": back_up,
+    "Upgrade the CLI": upgrade_cli,
     "Check the configuration": check_configuration,
     "Upgrade the controllers": upgrade_controllers,
     "Upgrade the agents": upgrade_agents,
     "Update the fence inside PostgreSQL": update_triggers,
-    "Upgrade the CLI": upgrade_cli,
     "Verify the upgrade": verify,
 }
 
@@ -128,9 +141,9 @@ def wait_until_passing(cluster: UpgradeCluster, command: str) -> None:
     wait_for(f"`{command}` to pass", lambda: cluster.desk.type(command).code == DONE, pause=1)
 
 
-def expect_both_clis_to_work(cluster: UpgradeCluster, must_be_ready: bool = True) -> None:
+def expect_clis_to_work(cluster: UpgradeCluster, must_be_ready: bool = True) -> None:
     """Each also writes records, which the other reads and every controller has to apply."""
-    for cli, other in (OLD_CLI, NEW_CLI), (NEW_CLI, OLD_CLI):
+    for cli, other in zip(cluster.clis, reversed(cluster.clis)):
         cluster.desk.type(f"{cli} status").must_be(DONE, "shop", cluster.east.name)
         cluster.desk.type(f"{cli} agents").must_be(DONE, *(host.address for host in cluster.agents))
         reason: str = f"probe-{time.monotonic_ns()}"
@@ -154,8 +167,8 @@ def the_procedure_of_the_guide_disturbs_nothing(cluster: UpgradeCluster) -> None
         for heading, title in headings:
             began: float = time.monotonic()
             STEPS[title](cluster, heading)
-            expect(not pauses(cluster.home, since), f"no write is refused, but by step {heading} they were for "
-                                                    f"{pauses(cluster.home, since)} s")
+            outages: list[float] = [round(one, 1) for one in pauses(cluster.home, since)]
+            expect(not outages, f"no write is refused, but by the end of '{heading}' they were for {outages} s")
             print(f"   {time.monotonic() - began:6.1f} s  {heading}", flush=True)
     cluster.expect_one_writer()
 

@@ -30,6 +30,8 @@ class UpgradeCluster(ShopCluster):
     def __init__(self, work: Path) -> None:
         super().__init__(work)
         self.controllers: list[Machine] = []
+        #: Those that the controllers accept.
+        self.clis: list[str] = [OLD_CLI, NEW_CLI]
         #: What `--version` prints in each release.
         self.old_version: str = ""
         self.new_version: str = ""

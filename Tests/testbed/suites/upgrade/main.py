@@ -1,6 +1,6 @@
 """Upgrades six hosts with systemd from the previous release's Debian packages, by the commands of deploy/guide/operate/upgrading.md and
-under write load. No write may be refused or lost, no fence may close, and both releases' CLIs must work throughout. Then the active
-region is partitioned, and must fail over.
+under write load. No write may be refused or lost, and no fence may close. The new CLI must work throughout, and the old one
+unless it is refused with the upgrade step. Then the active region is partitioned, and must fail over.
 
   deploy/dev/suite upgrade --binaries DIRECTORY   packages these programs, which must be a release build with --static-swift-stdlib
   deploy/dev/suite upgrade --to PACKAGES          uses a directory that deploy/package has filled
