@@ -45,7 +45,7 @@ class ByPatroni(Kept):
                 "data_dir": str(self.data(region)), "bin_dir": str(BIN), "pgpass": str(self.directory / f"{region.name}.pass"),
                 "authentication": {"superuser": {"username": "postgres"}, "replication": {"username": "postgres"}},
                 "pg_hba": ["local all all trust", "host all all all trust", "host replication all all trust"],
-                "parameters": {"fsync": "off"}},
+                "parameters": {"fsync": "off", "unix_socket_directories": str(self.socket(region))}},
         }
 
     def store(self, region):

@@ -1,8 +1,8 @@
 #!/bin/bash
-# boot.sh DIRECTORY PACKAGES COMPOSE: the first process of a server's namespaces. It mounts the server's files and runs Docker.
+# boot.sh DIRECTORY PACKAGES COMPOSE DAEMON_JSON: the first process of a server's namespaces. It mounts the server's files and runs Docker.
 set -euo pipefail
 [ $$ -eq 1 ] || { echo "$0: needs namespaces of its own: start it with Engine.start" >&2; exit 2; }
-state=$1 packages=$2 compose=$3
+state=$1 packages=$2 compose=$3 settings=$4
 cd "$state"
 mkdir -p bin home work client/cli-plugins disk/{etc/docker,srv,var/lib,var/cache}
 
@@ -18,7 +18,7 @@ ln -sf "$compose" client/cli-plugins/docker-compose
 # The first backup of holdfast init gets no DOCKER_CONFIG.
 ln -sfn ../client home/.docker
 echo "nameserver 127.0.0.53" >disk/etc/resolv.conf
-echo '{"containerd": "/run/containerd/containerd.sock"}' >disk/etc/docker/daemon.json
+echo "$settings" >disk/etc/docker/daemon.json
 cat >containerd.toml <<END
 version = 2
 disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt", "io.containerd.monitor.v1.cgroups"]

@@ -5,6 +5,7 @@ project therefore have their usual paths on every server. All other paths are sh
 No cgroup is created, so resource limits and `docker pause` do not work.
 """
 
+import json
 import os
 import signal
 import subprocess
@@ -25,6 +26,8 @@ class Engine:
         """`network` is the file of a network namespace, by default the current one. Two engines cannot share one."""
         self.directory, self.network = directory, network
         self.program: Program | None = None
+        #: Docker's daemon.json, from the next start on.
+        self.settings: dict[str, object] = {"containerd": "/run/containerd/containerd.sock"}
         folders = [binaries, directory / "bin", PACKAGES / "usr/bin", PACKAGES / "usr/sbin", "/usr/sbin:/usr/bin:/sbin:/bin"]
         #: The whole environment of the server's commands. It is valid only in the server's namespaces.
         self.environment: dict[str, str] = {
@@ -44,7 +47,7 @@ class Engine:
         mounted = self.directory / "mounted"
         mounted.unlink(missing_ok=True)
         command = ["unshare", "--mount", "--ipc", "--uts", "--pid", "--mount-proc", "--kill-child", *self._env("/"),
-                   "bash", Path(__file__).with_name("boot.sh"), self.directory, PACKAGES, COMPOSE]
+                   "bash", Path(__file__).with_name("boot.sh"), self.directory, PACKAGES, COMPOSE, json.dumps(self.settings)]
         program = self.program = Program(command, self.directory / f"{self.directory.name}.log", "/", self.network)
 
         def answers() -> bool:

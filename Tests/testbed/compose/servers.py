@@ -22,8 +22,8 @@ class Servers:
         self.credentials: dict[str, str] = {}
         run("ip", "-batch", "-", input=f"link set lo up\nlink add servers up type bridge\naddress add {GATEWAY}/24 dev servers\n")
 
-    def add(self, name: str) -> Engine:
-        """Starts a server that has no image and no project."""
+    def add(self, name: str, settings: dict[str, object] | None = None) -> Engine:
+        """Starts a server that has no image and no project. `settings` are added to Docker's daemon.json."""
         number = 10 + len(self.engines)
         address = self.addresses[name] = f"192.0.2.{number}"
         network = self.directory / f"{name}.network"
@@ -34,6 +34,7 @@ class Servers:
             input=f"link set eth0 up\naddress add {address}/24 dev eth0\nroute add default via {GATEWAY}\n")
         engine = Engine(self.directory / name, network, self.binaries)
         engine.environment |= self.credentials
+        engine.settings |= settings or {}
         self.engines.append(engine)
         engine.start()
         return engine

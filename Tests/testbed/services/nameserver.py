@@ -26,7 +26,7 @@ ns2 IN A {secondary}
 CONFIGURATION = """
 include "{directory}/{key_file}";
 options {{
-    directory "{directory}/{role}"; pid-file none; session-keyfile none; lock-file none;
+    directory "{directory}/{role}"; pid-file none; session-keyfile none;
     listen-on port 53 {{ {address}; }}; listen-on-v6 {{ none; }};
     query-source address {address}; notify-source {address}; transfer-source {address};
     recursion no; dnssec-validation no; allow-transfer {{ {primary}; {secondary}; }};

@@ -52,6 +52,7 @@ class Etcd:
         """An authority of its own; each member and each controller has a certificate of it. They have no common name: etcd's
         gateway takes none beside users with passwords."""
         self.openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "365",
+                     "-addext", "keyUsage=critical,keyCertSign",  # Python 3.13, and so Patroni, requires it.
                      "-subj", "/CN=etcd of the lab", "-keyout", "ca.key", "-out", "ca.crt")
         for region in REGIONS:
             self.certify(self.name(region), f"subjectAltName=IP:{region.address},IP:127.0.0.1")
