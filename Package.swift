@@ -25,6 +25,10 @@ let optimized: [SwiftSetting] =
 
 // Modules without heavy computation are optimised for size.
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
+// These mostly wait for operators, programs or the network. Optimising a module takes six times as long as compiling it.
+let unoptimized: [SwiftSetting] = [
+    .unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))
+]
 let smallProgram: [LinkerSetting] = [
     .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release)),
     // It comes before Foundation, which has some of the same functions and would be linked whole for one of them.
@@ -105,7 +109,7 @@ let platform: [Target] = [
         ["Cryptography", "DNS", "Domain", "Host", "Ports", "TLS", nio, nioHTTP1, nioPosix],
         small
     ),
-    library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], small),
+    library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], unoptimized),
     // Without pkg-config: libnftnl.pc names libmnl, which only static linking needs, and SwiftPM warns if that is missing.
     .systemLibrary(name: "CNFTables", path: "Sources/Platform/CNFTables", providers: [.apt(["libnftnl-dev"])]),
     // The kernel's packet filter, over netlink.
@@ -144,7 +148,7 @@ let formats: [Target] = [
     library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "TimeZones", "YAML"], small),
     library("Formats/ConfigurationFile", ["Cryptography", "Domain", "Host", "Ports", "TLS", "YAML"], small),
     // The databases, backups and services of agent.yaml, which `holdfast plan iam` reads too.
-    library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], small),
+    library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], unoptimized),
     // What an agent keeps on its disk.
     library("Formats/AgentState", ["Cryptography", "Domain", "Host", "Ports"], small),
     library("Formats/JournalFormat", ["Cryptography", "Domain", "Ports"], small),
@@ -174,14 +178,18 @@ let drivers: [Target] = [
         providers: [.apt(["libpq-dev"])]
     ),
     library("Drivers/PostgreSQL", ["CLibPQ", "DNS", "Domain", "Ports"], small),
-    library("Drivers/Kubernetes", ["Cryptography", "Domain", "HTTP", "Host", "Logs", "Ports", "TLS", "YAML"], small),
+    library(
+        "Drivers/Kubernetes",
+        ["Cryptography", "Domain", "HTTP", "Host", "Logs", "Ports", "TLS", "YAML"],
+        unoptimized
+    ),
     // The scripts of drivers and hooks, which the compiler embeds.
     library("Drivers/CDriverScripts", [], exclude: ["Files"]),
     // The protocols for databases and backups, and what their implementations share.
     library(
         "Drivers/Driver",
         ["AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "HTTP", "Host", "Kubernetes", "Ports"],
-        small
+        unoptimized
     ),
     // Self-hosted PostgreSQL: checks, steps, base backups and archived WAL.
     library(
@@ -190,7 +198,7 @@ let drivers: [Target] = [
             "AWS", "AgentFile", "AgentState", "CDriverScripts", "CLinux", "ConfigurationFile", "Cryptography", "Domain",
             "Driver", "HTTP", "Host", "Logs", "Ports", "PostgreSQL",
         ],
-        small
+        unoptimized
     ),
     library(
         "Drivers/RDSDriver",
@@ -198,7 +206,7 @@ let drivers: [Target] = [
             "AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "Driver", "HTTP", "Host", "Ports",
             "PostgreSQL", "PostgresDriver",
         ],
-        small
+        unoptimized
     ),
     library(
         "Drivers/CloudNativePGDriver",
@@ -206,7 +214,7 @@ let drivers: [Target] = [
             "AgentFile", "ConfigurationFile", "Domain", "Driver", "Host", "Kubernetes", "Ports", "PostgreSQL",
             "PostgresDriver",
         ],
-        small
+        unoptimized
     ),
     // Directories of files, from tar and restic, and their replication with rsync.
     library(
@@ -215,22 +223,22 @@ let drivers: [Target] = [
             "AgentFile", "AgentState", "CDriverScripts", "CLinux", "Domain", "Driver", "HTTP", "Host", "Ports", "TLS",
             nio, nioPosix,
         ],
-        small
+        unoptimized
     ),
     // Dumps of MariaDB and MySQL.
     library(
         "Drivers/MySQLDriver",
         ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports"],
-        small
+        unoptimized
     ),
     // Whole applications of Docker Compose.
     library(
         "Drivers/ComposeDriver",
         ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports", "SQLite"],
-        small
+        unoptimized
     ),
     // Backups of any other store, behind an operator's program.
-    library("Drivers/CommandDriver", ["AgentFile", "Domain", "Driver", "Host", "Ports"], small),
+    library("Drivers/CommandDriver", ["AgentFile", "Domain", "Driver", "Host", "Ports"], unoptimized),
     // Chooses the driver for a database or a set of backups.
     library(
         "Drivers/DriverFactory",
@@ -239,19 +247,19 @@ let drivers: [Target] = [
             "HTTP",
             "MySQLDriver", "PostgresDriver", "RDSDriver",
         ],
-        small
+        unoptimized
     ),
     // systemd units, Lambda, CloudFront, S3 content, CloudFormation and Kubernetes workloads.
     library(
         "Drivers/ServiceDriver",
         ["AWS", "AgentFile", "AgentState", "Cryptography", "Domain", "Driver", "HTTP", "Host", "Kubernetes", "Ports"],
-        small
+        unoptimized
     ),
     // Parameters in files and in the AWS Parameter Store.
     library(
         "Drivers/ParameterDriver",
         ["AWS", "AgentFile", "Domain", "Driver", "HTTP", "Host", "Ports", logging],
-        small
+        unoptimized
     ),
 ]
 
@@ -273,7 +281,7 @@ let node: [Target] = [
             "AgentFile", "CDriverScripts", "ConfigurationFile", "Cryptography", "Domain", "Driver", "DriverFactory",
             "FileDriver", "HTTP", "Host", "ParameterDriver", "Ports", "ServiceDriver", logging,
         ],
-        small
+        unoptimized
     ),
     library(
         "Node/Checks",
@@ -298,7 +306,7 @@ let node: [Target] = [
             "Ports",
             "PostgresDriver", "Program", "ServiceDriver", "TLS", "TimeZones", arguments, logging,
         ],
-        small
+        unoptimized
     ),
 ]
 
@@ -316,14 +324,14 @@ let control: [Target] = [
     library(
         "Control/DNSProviders",
         ["AWS", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix],
-        small
+        unoptimized
     ),
     library(
         "Control/Notifiers",
         ["Cryptography", "DNS", "Domain", "HTTP", "Host", "Ports", "ProviderSettings", logging],
-        small
+        unoptimized
     ),
-    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"], small),
+    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"], unoptimized),
     // Serves metrics, and the links in pages.
     library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio], small),
 ]
@@ -345,7 +353,7 @@ let operatorTools: [Target] = [
     library(
         "Operator/Reports",
         ["AgentFile", "Client", "ConfigurationFile", "Domain", "OperatorAPI", "Ports", "Runbook", "YAML"],
-        small
+        unoptimized
     ),
     // The CloudFormation template and its scripts, which the compiler embeds.
     library("Operator/CStack", [], exclude: ["Files"]),
@@ -358,7 +366,7 @@ let operatorTools: [Target] = [
             "AgentFile", "CHostScripts", "CStack", "Client", "Cryptography", "Domain", "OperatorAPI", "PlanFile",
             "Ports", "Reports", "Runbook", "YAML", arguments,
         ],
-        small
+        unoptimized
     ),
     .systemLibrary(
         name: "CMarkGFM",
@@ -370,7 +378,7 @@ let operatorTools: [Target] = [
     library(
         "Operator/HTTPAPI",
         ["Client", "Cryptography", "Domain", "OperatorAPI", "Ports", "Reports", arguments],
-        small
+        unoptimized
     ),
     library(
         "Operator/Console",
@@ -378,7 +386,7 @@ let operatorTools: [Target] = [
             "CPages", "Client", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile", "Ports", "Reports",
             "Runbook", arguments,
         ],
-        small
+        unoptimized
     ),
     // The root command, and all commands that are in none of the targets above.
     library(
@@ -387,7 +395,7 @@ let operatorTools: [Target] = [
             "AgentFile", "Client", "CommandSyntax", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI",
             "PlanFile", "PlanImport", "Ports", "Reports", "Runbook", "Setup", "TimeZones", arguments,
         ],
-        small
+        unoptimized
     ),
 ]
 
@@ -412,7 +420,7 @@ let programs: [Target] = [
             "HTTP", "Host", "JournalFormat", "LineTransport", "Notifiers", "OnCallCalendars", "PlanFile", "Ports",
             "Program", "StoreEtcd", "StoreSQLite", "TLS", arguments, logging,
         ],
-        small
+        unoptimized
     ),
     program(
         "holdfast",
@@ -423,7 +431,7 @@ let programs: [Target] = [
             "LineTransport", "Notifiers", "OperatorAPI", "PlanFile", "Ports", "PostgreSQL", "Program", "Runbook",
             "StoreEtcd", "StoreSQLite", "TLS", arguments, logging, nio, signals,
         ],
-        small
+        unoptimized
     ),
 ]
 
