@@ -11,7 +11,7 @@ import Testing
 @Suite struct ReleasedDataTests {
     private static let released = Golden(below: "Released").folder
 
-    @Test(arguments: [("1", 34), ("2", 281), ("3", 47)])
+    @Test(arguments: [("1", 34), ("2", 281), ("3", 47), ("4", 118), ("5", 72)])
     func aControllersDataOpenWhole(format: String, records: Int) async throws {
         try await withDirectory { directory in
             let file = Self.released.appending(path: "\(format)/coordination.sqlite").path
@@ -25,7 +25,10 @@ import Testing
         }
     }
 
-    @Test(arguments: ["1/control-plane", "2/control-plane", "2/restored", "3/control-plane"])
+    @Test(arguments: [
+        "1/control-plane", "2/control-plane", "2/restored", "3/control-plane", "4/control-plane", "5/control-plane",
+        "5/held",
+    ])
     func aBackupOpensWhole(name: String) throws {
         var count: UInt64 = 0
         let path = Self.released.appending(path: "\(name).backup").path

@@ -14,6 +14,8 @@ struct ReleasedStateTests {
             [HighestSeen(application: "blog", epoch: 3, term: 0), HighestSeen(application: "shop", epoch: 3, term: 1)]
         ),
         ("3", 1_798_375_024, [HighestSeen(application: "printapp", epoch: 2, term: 1)]),
+        ("4", 1_798_641_838, [HighestSeen(application: "printapp", epoch: 2, term: 2)]),
+        ("5", 1_799_153_285, [HighestSeen(application: "shop", epoch: 4, term: 1)]),
     ])
     func anAgentRecallsWhatAnEarlierReleaseHasSeen(
         format: String,
