@@ -77,6 +77,8 @@ extension Controller {
             if let damage { throw damage }
             if let led = term {
                 try await renew(led, process)
+            } else if machine?.defersToOlderMember == true {
+                handle(.storeAnswered(ago: ports.store.silence))
             } else if defersToLeader, ports.time.now.instant < triedAt + .seconds(10) {
                 handle(.storeAnswered(ago: ports.store.silence))
             } else if !isRefolding, !isStopping, isMember {

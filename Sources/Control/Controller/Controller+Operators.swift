@@ -30,6 +30,8 @@ extension Controller {
                 let key: IdempotencyKey? = try call.idempotencyKey(of: name, in: machine?.cluster)
                 await carryOut(command, key: key, by: name, for: number)
             }
+        } catch let refusal as Refusal {
+            reply(OperatorAnswer(.failed, refusal.message), to: number)
         } catch {
             reply(
                 OperatorAnswer(
@@ -50,8 +52,7 @@ extension Controller {
         async
     {
         switch command {
-        case .journal(let after, let limit, let kinds):
-            await showJournal(after: after, limit: limit, to: kinds, for: number)
+        case .journal(let after, let limit, _): await showJournal(after: after, limit: limit, for: number)
         case .pastPlan(let application, let version): await showPlan(of: application, version, for: number)
         case .backup(let after): await showBackup(after: after, for: number)
         case .testChannel(let channel, let application): test(channel, of: application, by: name, for: number)
@@ -92,10 +93,9 @@ extension Controller {
         )
     }
 
-    private func showJournal(after: JournalPosition, limit: Int, to kinds: Int?, for number: RequestNumber) async {
+    private func showJournal(after: JournalPosition, limit: Int, for number: RequestNumber) async {
         do throws(PortError) {
-            var records = try await ports.store.records(after: after, limit: min(max(limit, 0), Self.recordsAtOnce))
-            for index in records.indices { records[index].event = records[index].event.readable(by: kinds) }
+            let records = try await ports.store.records(after: after, limit: min(max(limit, 0), Self.recordsAtOnce))
             reply(OperatorAnswer(.done, "", body: .journal(records)), to: number)
         } catch {
             reply(OperatorAnswer(unread: error), to: number)
@@ -254,11 +254,11 @@ extension Controller: LinkHandler {
 extension OperatorCall {
     fileprivate func idempotencyKey(of name: OperatorName, in cluster: ClusterState?) throws -> IdempotencyKey? {
         guard let key, let cluster, !command.isQuestion else { return nil }
-        let body = String(
-            decoding: try OperatorJSON.body(of: OperatorCall(cluster.withoutSecrets(command))),
-            as: UTF8.self
+        return IdempotencyKey(
+            by: name,
+            text: key,
+            order: try OperatorJSON.fingerprint(of: cluster.withoutSecrets(command))
         )
-        return IdempotencyKey(by: name, text: key, order: String(body.fingerprint, radix: 16))
     }
 }
 

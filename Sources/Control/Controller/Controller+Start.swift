@@ -89,7 +89,7 @@ extension Controller {
         let command = (try? OperatorJSON.call(from: request.body)).flatMap { $0.token == nil ? $0.command : nil }
         if command == .status {
             answer.body = .status(.beforeTheStart(of: settings.id, obstacle: start.obstacle, at: now))
-        } else if command == .agents {
+        } else if command == .someAgents(AgentFilter()) {
             answer.body = .agents(start.connected.map(AgentStateView.init))
         }
         reply(answer, to: number)

@@ -52,7 +52,7 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
     }
 
     package func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)? {
-        guard group.isSteered else { return nil }
+        guard group.isSteered, let cluster else { return nil }
         let provider = try route53.provider(for: group)
         return try Route53Steering(of: group, for: application, in: cluster, by: provider, asking: client)
     }

@@ -191,9 +191,8 @@ package struct AgentMachine: Sendable {
 
     // MARK: Checks
 
-    /// For the same version, an older controller may have assigned only some of the checks.
     private mutating func adopt(_ assignment: CheckAssignment, at now: Instant) {
-        guard (assignment.version, assignment.checks.count) > (assignmentVersion, checks.count) else { return }
+        guard assignment.version > assignmentVersion else { return }
         assignmentVersion = assignment.version
         reportEvery = max(assignment.reportEvery, Self.minReportInterval)
         let old = checks

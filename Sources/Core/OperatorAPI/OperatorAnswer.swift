@@ -19,7 +19,7 @@ package struct OperatorAnswer: Hashable, Codable, Sendable {
     /// Where the leader is, from a controller that does not lead and knows.
     package var leader: String?
     /// Which name in a refused command is wrong, and which was probably meant. This line is shown in place of
-    /// ``message``. `nil` if all names are right, and from controllers that predate this field.
+    /// ``message``. `nil` if all names are right.
     package var unknownName: String?
     /// `nil` if the call was admitted and the command itself was evaluated.
     package var refusal: CallRefusal?

@@ -5,11 +5,11 @@ import Domain
 
 /// An operator's command to a controller. The certificate identifies the operator.
 ///
-/// On the wire it is one JSON document, carried by `chunk` frames (handbook, 4.1).
+/// On the wire it is one JSON document, carried by `chunk` frames (handbook, 4.1). The names of the cases are its
+/// keys, which controllers of the previous release must understand.
 package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     case status
     case explain(region: RegionID)
-    case agents
     case someAgents(AgentFilter)
     /// How many agents of each region are healthy, and which checks are down.
     case census
@@ -56,7 +56,6 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     /// Begins a drill now, whether or not it is due.
     case drill(DrillID, application: ApplicationID, reason: String)
     /// Runs a scenario that moves nothing, or only shows what it would do.
-    case run(ScenarioID, application: ApplicationID, reason: String, dryRun: Bool)
     case runWithOptions(RunRequest)
     /// Reverses the switch to restored data that an execution has made.
     case undo(ExecutionID, reason: String, dryRun: Bool, acceptedLoss: Duration? = nil)
@@ -82,9 +81,8 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     case fallBackDNS(application: ApplicationID, group: DNSGroupID, override: String?, reason: String)
     /// Sends a test over a channel: of that application's plan, or of any that has it.
     case testChannel(ChannelID, application: ApplicationID?)
-    /// - Parameter kinds: the record kinds that the reader knows (``JournalKinds``); `nil` from programs that predate
-    ///   this field.
-    case journal(after: JournalPosition, limit: Int, kinds: Int? = nil)
+    /// - Parameter kinds: the record kinds that the reader knows (``JournalKinds``).
+    case journal(after: JournalPosition, limit: Int, kinds: Int = JournalKinds.newest)
     /// The records after a position as they are stored, and the current state.
     case backup(after: JournalPosition)
     case controllers
@@ -103,11 +101,11 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     /// The least role that allows it.
     package var needs: OperatorRole {
         switch self {
-        case .status, .explain, .agents, .someAgents, .census, .ready, .objectives, .objectivesHistory, .map, .showPlan,
+        case .status, .explain, .someAgents, .census, .ready, .objectives, .objectivesHistory, .map, .showPlan,
             .planHistory, .pastPlan, .incidents, .incident, .followUps, .executions, .execution, .drills, .journal,
             .backup, .controllers, .tokens, .recoveryPoints:
             .look
-        case .move, .run, .runWithOptions, .undo: isQuestion ? .look : .act
+        case .move, .runWithOptions, .undo: isQuestion ? .look : .act
         case .answer, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan: .answer
         // Even the dry run of a plan has the controller open the files and addresses that it names.
         case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .pause, .resume, .confirmStopped, .drain,
@@ -119,7 +117,7 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
 
     private var traits: (changes: Bool, names: [CommandName?]) {
         switch self {
-        case .status, .agents, .ready, .objectives, .incidents, .followUps, .executions, .drills, .journal, .backup,
+        case .status, .ready, .objectives, .incidents, .followUps, .executions, .drills, .journal, .backup,
             .controllers, .someAgents, .census, .tokens:
             (changes: false, names: [])
         case .explain(let region): (changes: false, names: [.region(region, of: nil)])
@@ -140,8 +138,6 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
         case .undo(let id, _, let dryRun, _): (changes: !dryRun, names: [.execution(id)])
         case .applyPlan(_, _, _, let dryRun, _): (changes: !dryRun, names: [])
         case .move(let request): (changes: !request.dryRun, names: request.names)
-        case .run(let scenario, let application, _, let dryRun):
-            (changes: !dryRun, names: [.application(application), .scenario(scenario, of: application)])
 
         case .finishAction, .changeControllers, .addToken: (changes: true, names: [])
         case .acknowledge(let id), .note(let id, _), .resolve(let id, _), .handOver(let id, _):
@@ -181,7 +177,7 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
 
     package static var status: OperatorQuestion<StatusView> { .init(.status) }
     package static var controllers: OperatorQuestion<ControllersView> { .init(.controllers) }
-    package static var agents: OperatorQuestion<[AgentStateView]> { .init(.agents) }
+    package static var agents: OperatorQuestion<[AgentStateView]> { agents(AgentFilter()) }
     package static var objectives: OperatorQuestion<[ObjectivesView]> { .init(.objectives) }
     package static var ready: OperatorQuestion<[ReadinessView]> { .init(.ready) }
     package static var executions: OperatorQuestion<[ExecutionView]> { .init(.executions) }
@@ -190,7 +186,7 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
     package static var tokens: OperatorQuestion<[TokenView]> { .init(.tokens) }
 
     package static func agents(_ filter: AgentFilter) -> OperatorQuestion<[AgentStateView]> {
-        .init(filter == AgentFilter() ? .agents : .someAgents(filter))
+        .init(.someAgents(filter))
     }
 
     package static func recoveryPoints(_ application: ApplicationID?) -> OperatorQuestion<[BackupSetView]> {
@@ -233,7 +229,7 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
     }
 
     package static func journal(after position: JournalPosition, limit: Int) -> OperatorQuestion<[JournalRecord]> {
-        .init(.journal(after: position, limit: limit, kinds: JournalKinds.newest))
+        .init(.journal(after: position, limit: limit))
     }
 
     package static func backup(after position: JournalPosition) -> OperatorQuestion<BackupPage> {

@@ -1,17 +1,34 @@
+import Domain
 // The only import beside Domain in this target.
 import FoundationEssentials
 
 /// Operators' commands and their answers as the JSON documents that travel in `chunk` frames (handbook, 4.1).
 package enum OperatorJSON {
-    /// Equal calls encode to equal bytes.
     package static func body(of call: OperatorCall) throws -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = .sortedKeys
-        return [UInt8](try encoder.encode(Envelope(call: call)))
+        try sorted(Envelope(call: call, release: "\(Release.current)"))
     }
 
+    /// - Throws: ``Refusal`` with the upgrade step if the sender is too old, or a decoding error.
     package static func call(from body: [UInt8]) throws -> OperatorCall {
-        try JSONDecoder().decode(Envelope.self, from: Data(body)).call
+        let sender: Sender = try JSONDecoder().decode(Sender.self, from: Data(body))
+        if let step = PeerProgram.command.refusal(of: sender.release.flatMap { Release($0) }) {
+            throw Refusal(.unavailable, "the request is refused: \(step)")
+        }
+        return try JSONDecoder().decode(Envelope.self, from: Data(body)).call
+    }
+
+    /// What the journal keeps of a command with an idempotency key. It must not change between releases, or a request
+    /// that is repeated across an upgrade would count as another one.
+    package static func fingerprint(of command: OperatorCommand) throws -> String {
+        let body: [UInt8] =
+            try RunRequest(command).flatMap(PlainRun.init).map { try sorted(["run": $0]) } ?? sorted(command)
+        return String(String(decoding: body, as: UTF8.self).fingerprint, radix: 16)
+    }
+
+    private static func sorted(_ value: some Encodable) throws -> [UInt8] {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        return [UInt8](try encoder.encode(value))
     }
 
     /// An answer that cannot be encoded is replaced by an error answer, because the operator is waiting.
@@ -30,25 +47,30 @@ package enum OperatorJSON {
     }
 }
 
-/// A bare command is encoded at the top level. With a token or a key it is nested under `call`, so an older controller
-/// fails to decode it instead of ignoring them.
 private struct Envelope: Codable {
     let call: OperatorCall
+    let release: String
+}
 
-    private enum Keys: CodingKey {
-        case call
+/// The part of an envelope that every release can read.
+private struct Sender: Decodable {
+    let release: String?
+}
+
+/// The stored form of a run without options.
+private struct PlainRun: Encodable {
+    let scenario: ScenarioID
+    let application: ApplicationID
+    let reason: String
+    let dryRun: Bool
+
+    private enum CodingKeys: String, CodingKey {
+        case scenario = "_0"
+        case application, reason, dryRun
     }
 
-    init(call: OperatorCall) { self.call = call }
-
-    init(from decoder: any Decoder) throws {
-        let inner = try decoder.container(keyedBy: Keys.self).decodeIfPresent(OperatorCall.self, forKey: .call)
-        call = try inner ?? OperatorCall(OperatorCommand(from: decoder))
-    }
-
-    func encode(to encoder: any Encoder) throws {
-        guard call.token != nil || call.key != nil else { return try call.command.encode(to: encoder) }
-        var fields = encoder.container(keyedBy: Keys.self)
-        try fields.encode(call, forKey: .call)
+    init?(_ run: RunRequest) {
+        (scenario, application, reason, dryRun) = (run.scenario, run.application, run.reason, run.dryRun)
+        guard run == RunRequest(scenario, application: application, reason: reason, dryRun: dryRun) else { return nil }
     }
 }

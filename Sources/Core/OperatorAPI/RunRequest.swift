@@ -21,18 +21,9 @@ package struct RunRequest: Hashable, Codable, Sendable {
 
     /// `nil` for other commands.
     package init?(_ command: OperatorCommand) {
-        if case .runWithOptions(let request) = command {
-            self = request
-        } else if case .run(let scenario, let application, let reason, let dryRun) = command {
-            self.init(scenario, application: application, reason: reason, dryRun: dryRun)
-        } else {
-            return nil
-        }
+        guard case .runWithOptions(let request) = command else { return nil }
+        self = request
     }
 
-    /// Options have a command of their own, so that an older controller refuses them instead of ignoring them.
-    package var command: OperatorCommand {
-        let plain = OperatorCommand.run(scenario, application: application, reason: reason, dryRun: dryRun)
-        return RunRequest(plain) == self ? plain : .runWithOptions(self)
-    }
+    package var command: OperatorCommand { .runWithOptions(self) }
 }

@@ -77,7 +77,7 @@ struct FilesPromoteCommand: AsyncParsableCommand {
         context.print("\(replica.definition.path) is the source in epoch \(epoch)")
     }
 
-    /// The source refuses until its jobs have stopped, for which an older agent allows systemd's 90 s.
+    /// The source refuses until its jobs have stopped.
     private func promote(
         _ replica: Replica,
         in epoch: Epoch,

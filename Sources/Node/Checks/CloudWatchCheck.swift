@@ -124,7 +124,7 @@ extension LocalCheckRunner {
 
     /// Publishes to CloudWatch whether the region is active, as `/active` does. Steered records follow that.
     func publishActivity(_ check: AssignedCheck) async -> Observation {
-        guard let isActive = status?.isActive(check.application) else {
+        guard let isActive = status?.isActive(check.application), let cluster else {
             return Observation(outcome: .passed, summary: "left to the agents that have a fence", took: .zero)
         }
         return await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in

@@ -12,7 +12,6 @@ struct BriefingText {
     /// The controller that answers has not read the journal yet.
     private let isUnread: Bool
 
-    /// Older controllers send no briefings, in which case there are no lines.
     init(_ view: StatusView) {
         let all = view.applications.compactMap { one in
             one.briefing.map { (application: one.application, briefing: $0) }

@@ -212,17 +212,11 @@ private struct PlanCheckCommand: RunnableCommand {
         let answer = try await connection.cluster(in: environment).send(request)
         guard case .planChange(let change) = answer.body else { throw .otherVersion }
         try output.show(change, in: environment, as: change.findings.map { StyledText($0) })
-        let blockers = change.blockers ?? change.findings.count(where: Self.blocksOnOlderController)
-        guard blockers == 0 else {
-            throw CommandFailure(.failed, "\(file): \(blockers) of these would stop a step now")
+        guard change.blockers == 0 else {
+            throw CommandFailure(.failed, "\(file): \(change.blockers) of these would stop a step now")
         }
         guard output.output == .text else { return }
         environment.print(StyledText("agents and controllers know of nothing that would stop a step now", .good))
-    }
-
-    /// Controllers of earlier releases send only lines, each ending in its code.
-    private static func blocksOnOlderController(_ finding: String) -> Bool {
-        ["failing-hook", "dns-unusable", "channel-unusable"].contains { finding.hasSuffix("[\($0)]") }
     }
 }
 

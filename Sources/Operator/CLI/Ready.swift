@@ -61,7 +61,7 @@ struct ReadyCommand: StandaloneCommand {
             if let remedy = obstacle.remedy { lines.append(StyledText("    \(remedy)", .accent)) }
         }
         if let doubt { lines.append(doubt) }
-        return lines + (view.notes ?? []).flatMap { StyledText.lines(of: "  · \($0)") }
+        return lines + view.notes.flatMap { StyledText.lines(of: "  · \($0)") }
     }
 
     private static func coverage(_ view: ReadinessView) -> [StyledText] {

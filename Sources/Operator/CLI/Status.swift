@@ -108,7 +108,7 @@ enum StatusText {
         let since = view.leaderSince.map { " since \(times.both($0))" } ?? ""
         let seen = "seen by \(view.controller) at \(times.clock(view.at))"
         let rest = StyledText("\(since) · term \(view.term) · \(seen)", .faint)
-        let silent = (view.channelTrouble ?? []).map {
+        let silent = view.channelTrouble.map {
             StyledText("the last notification was not delivered on ", .bad) + StyledText($0)
         }
         return [leader + rest] + undecided(view.undecided, times) + waits(view) + silent

@@ -110,8 +110,6 @@ struct AgentCheck {
     private func finding(_ response: ControllerProbe.Response, at address: NetworkAddress) -> SetupFinding {
         let name = "controllers: \(address) is \(response.controller) and lets this agent in"
         let lead = response.clockLead.components.seconds
-        // A controller of an older version sends a random time. With clocks so far apart, neither certificate would be valid.
-        guard abs(lead) < 366 * 86_400 else { return .ok(name) }
         // It sends whole seconds, and the handshake takes time.
         guard abs(lead) > 5 else { return .ok("\(name); the clocks agree") }
         let difference = "\(Duration.seconds(abs(lead)).text) \(lead < 0 ? "behind" : "ahead of") this host's"

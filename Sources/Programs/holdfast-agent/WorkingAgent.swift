@@ -64,9 +64,7 @@ struct WorkingAgent {
             fences: fences.map(\.description),
             ledger: hooks.ledger,
             configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place),
-            configurationFile: URL(filePath: path).path,
-            acceptsRepeatedAcks: true,
-            hidesSecrets: true
+            configurationFile: URL(filePath: path).path
         )
         let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
         logger.warn(of: tls)

@@ -65,7 +65,7 @@ package struct ChunkSequence: Sequence, IteratorProtocol, Sendable {
     }
 
     /// The rest of the frame needs far less than the 4 KiB left.
-    private static let maxEscapedPieceSize = ProtocolLimits.guaranteedLine - 4096
+    private static let maxEscapedPieceSize = ProtocolLimits.maxShortLineLength - 4096
     private static let maxCharacterBytes = 4
 }
 

@@ -13,7 +13,7 @@ final class FrameHandler: ChannelDuplexHandler {
     typealias OutboundOut = ByteBuffer
 
     private let codec = FrameCodec()
-    private var memory: ReportMemory
+    private var memory = ReportMemory()
     private var lines = LineBuffer()
     private var context: ChannelHandlerContext?
     private var isPaused = false
@@ -23,12 +23,6 @@ final class FrameHandler: ChannelDuplexHandler {
 
     /// Whether long reports are fired as ``EncodedReport`` user events, in order with the frames.
     var defersReports: Bool = false
-
-    /// - Parameter mostChecks: how many the other side took in its last connection.
-    init(mostChecks: Int = AgentReport.guaranteedChecks) { memory = ReportMemory(mostChecks: mostChecks) }
-
-    /// How many checks the peer accepts in one message, as far as it has advertised.
-    var mostChecks: Int { memory.mostChecks }
 
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }

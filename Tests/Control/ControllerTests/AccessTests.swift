@@ -22,10 +22,10 @@ import Testing
         (.status, .look), (.incidents(includeResolved: true), .look), (.journal(after: 0, limit: 1), .look),
         (.backup(after: 0), .look),
         (.move(MoveRequest(kind: .failover, application: "shop", target: nil, reason: "x", dryRun: true)), .look),
-        (.run("rollback", application: "shop", reason: "x", dryRun: true), .look),
+        (RunRequest("rollback", application: "shop", reason: "x", dryRun: true).command, .look),
         (.answer("Q-1", isApproved: true, reason: "x"), .answer), (.note("INC-1", text: "x"), .answer),
         (.move(MoveRequest(kind: .failover, application: "shop", target: nil, reason: "x")), .act),
-        (.run("rollback", application: "shop", reason: "x", dryRun: false), .act),
+        (RunRequest("rollback", application: "shop", reason: "x", dryRun: false).command, .act),
         (.skip("shop-1", step: "dns", reason: "x"), .act),
         (.applyPlan(source: "", fileName: "", reason: "x", dryRun: true), .act),
         (.testChannel("pager", application: nil), .act),
@@ -72,17 +72,6 @@ import Testing
             #expect(try await bench.ask(.removeToken("ci", reason: "test")).outcome == .done)
             #expect(try await bench.ask(.status, token: "ci").refusal == .token)
         }
-    }
-
-    /// Such a controller would ignore the token, and go by the certificate alone.
-    @Test func aControllerWithoutTokensCannotReadACallWithOne() throws {
-        func read(_ call: OperatorCall) throws -> OperatorCommand? {
-            try? JSONDecoder().decode(OperatorCommand.self, from: Data(OperatorJSON.body(of: call)))
-        }
-        #expect(try read(OperatorCall(Self.freeze)) == Self.freeze)
-        #expect(
-            try read(OperatorCall(Self.freeze, token: "t")) == nil && read(OperatorCall(Self.freeze, key: "k")) == nil
-        )
     }
 
     @Test func aKeyWhoseCommitHasFailedIsNotTaken() async throws {

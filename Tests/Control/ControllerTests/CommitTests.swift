@@ -15,7 +15,7 @@ import Testing
             try await bench.waitUntilItLeads()
             bench.store.refuseAppends(beyond: most)
             let command = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
-            let body = [UInt8](try JSONEncoder().encode(command))
+            let body = try OperatorJSON.body(of: OperatorCall(command))
             let requests = (0..<10).map { _ in bench.gateway.ask(body, at: bench.time.now.instant) }
             try await bench.wait(
                 until: { requests.allSatisfy { bench.gateway.answer(to: $0) != nil } },

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Ports
 import Testing
 
@@ -22,7 +23,7 @@ import Testing
             }
             #expect(view.leader == nil && view.controller == "c1")
             #expect(view.undecided?.reason.contains("did not take register") == true)
-            let agents = try await bench.ask(.agents)
+            let agents = try await bench.ask(.someAgents(AgentFilter()))
             #expect(agents.outcome == .noQuorumOrLeader && agents.body == .agents([]))
             let request = try await bench.ask(.freeze(application: nil, reason: "storm", duration: nil))
             #expect(request.outcome == .noQuorumOrLeader)
@@ -40,7 +41,7 @@ import Testing
         bench.gateway.disconnect("a-2", of: "a")
         try await bench.run {
             try await bench.waitUntilItLeads()
-            guard case .agents(let agents)? = try await bench.ask(.agents).body else {
+            guard case .agents(let agents)? = try await bench.ask(.someAgents(AgentFilter())).body else {
                 Issue.record("no agents")
                 return
             }

@@ -30,19 +30,6 @@ import Testing
         #expect(read == record)
     }
 
-    /// The first release's program for operators shows the journal of today's controllers.
-    @Test(arguments: JournalEvent.samples)
-    func earlierReadersGetOnlyKindsThatTheyKnow(event: JournalEvent) throws {
-        let bytes = try JournalCodec.encode(Self.record(event.readable(by: nil)))
-        let newer = [
-            "configurations", "removed", "watched",
-            "followUp", "handedOver", "escalated", "announced", "obstacles", "controller", "store", "announcement",
-            "certificates", "shortages", "access", "gapChanged", "breached", "closed", "fenceClosings",
-        ]
-        for kind in newer { #expect(!String(decoding: bytes, as: UTF8.self).contains("\"\(kind)\":{")) }
-        #expect(event.readable(by: JournalKinds.newest) == event)
-    }
-
     @Test func aRecordIsStoredInTheseVeryBytes() throws {
         let bytes = try JournalCodec.encode(Self.record(.incident(.noted(id: "i1", text: "a/b", by: "ann"))))
         let text = String(decoding: bytes, as: UTF8.self)

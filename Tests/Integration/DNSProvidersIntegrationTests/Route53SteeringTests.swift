@@ -13,7 +13,7 @@ import Testing
     private let east: RegionID = "us-east-1"
     private let west: RegionID = "us-west-2"
 
-    private func active(_ region: RegionID, cluster: String? = "prod") -> [Report] {
+    private func active(_ region: RegionID, cluster: String = "prod") -> [Report] {
         [east, west].map { Report(region: $0, isActive: $0 == region, cluster: cluster) }
     }
 
@@ -66,22 +66,16 @@ import Testing
         #expect(try await steering.state(under: new) == .plain)
     }
 
-    @Test func afterAnUpgradeAnotherClusterSteersNothing() async throws {
-        let zone = try SteeredZone("upgrade")
+    @Test func recordsThatFollowAnotherAlarmAreDamagedUntilAdopted() async throws {
+        let zone = try SteeredZone("foreign")
         let (steering, token) = (try zone.steering(), zone.token(1, east))
-        let mixed = [Report(region: east, isActive: true), Report(region: west, isActive: false, cluster: nil)]
-        try await zone.adopt(by: try zone.steering(cluster: nil), under: token, while: mixed)
-        try await zone.report(mixed) {
-            _ = try await steering.refresh(under: token)
-            return try await zone.alarm(in: east) == .ok
-        }
-        #expect("\(try await steering.state(under: token))".contains("other clusters"))
-        try await zone.report(active(east)) {
-            _ = try await steering.refresh(under: token)
-            return try await steering.state(under: token) == .intact(warnings: [])
-        }
-        try await zone.report(active(west, cluster: "staging") + [Report(region: east, isActive: false)]) {
-            try await [zone.alarm(in: east, of: nil), zone.alarm(in: west, of: nil)] == [.on, .ok]
+        let foreign = active(east, cluster: "staging")
+        try await zone.adopt(by: try zone.steering(cluster: "staging"), under: token, while: foreign)
+        _ = try await steering.refresh(under: token)
+        #expect("\(try await steering.state(under: token))".contains("does not follow this cluster"))
+        try await zone.adopt(by: steering, under: token, while: active(east))
+        try await zone.report(active(west, cluster: "staging") + [Report(region: east, isActive: true)]) {
+            try await zone.alarm(in: west, of: "staging") == .ok
         }
         #expect(try zone.region == east)
     }
@@ -97,9 +91,6 @@ import Testing
             zone.clock.skipped.withLock { $0 += .seconds(120) }
         }
         #expect(try zone.zone.sets.isEmpty)
-        // Agents of an earlier release are enough.
-        try await zone.adopt(by: steering, under: token, while: active(east, cluster: nil))
-        #expect(try zone.region == east)
     }
 
     /// The stand-in refuses the other value of `EvaluateTargetHealth` for each.

@@ -266,7 +266,6 @@ import Testing
         try scratch.write("sums", "\(sum)  sub/part\n")
         try store.upload(scratch.file("sums"), to: "\(bucket)/main/one/SHA256SUMS", minutesAgo: 5)
         try await test()
-        try await test(restore: RestoreDefinition(scratch: ConfiguredPath(scratch.file("copies"))))
         await #expect(throws: PortError.self) { try await test(restore: RestoreDefinition()) }
         try upload("main/one/sub/part", bytes: 999, minutesAgo: 6)
         await #expect(throws: PortError.self) { try await test() }

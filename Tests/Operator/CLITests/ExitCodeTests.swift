@@ -100,7 +100,7 @@ struct ExitCodeTests {
         #expect(controller.asked.count == 1)
     }
 
-    @Test func refusalOfAnOlderControllerIsShownAsItIs() async throws {
+    @Test func refusalWithoutASuggestionIsShownAsItIs() async throws {
         let controller = FakeController { _ in OperatorAnswer(.usage, "there is no such incident") }
         let run = try await Bench([controller]).runAsOperator(["incidents", "ack", "inc-9"])
         #expect(run.code == 2)

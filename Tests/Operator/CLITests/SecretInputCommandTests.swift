@@ -18,7 +18,7 @@ struct SecretInputCommandTests {
             ]
             plan.scenarios[0].inputs = [input]
             return OperatorAnswer(.done, "", body: .plan(PlanView(version: 1, source: "", plan: plan)))
-        case .run(_, _, _, dryRun: true):
+        case .runWithOptions(let run) where run.dryRun:
             let view = RunView(
                 application: "printapp",
                 scenario: "job",

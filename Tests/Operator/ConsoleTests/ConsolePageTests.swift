@@ -153,7 +153,7 @@ struct ConsolePageTests {
     @Test func aControllerThatIsOnlyFarAwayIsAskedEachSecond() async throws {
         let (visit, controller) = try await visitOfSlowController()
         _ = await visit.get()
-        #expect(await eventually { controller.asked.count == 2 })
+        #expect(await eventually { controller.asked.count { $0 == .status } == 2 })
     }
 
     @Test func quorumLossIsShownUntilTheQuorumRecovers() async throws {

@@ -14,7 +14,8 @@ struct ConsoleSectionTests {
         let visit = try await Visit(controller)
         await visit.console.poller.keepUp(isExpected: true)
         while controller.asked.isEmpty { await Task.yield() }
-        #expect(await visit.get().status == 200 && controller.asked == [.status], "the first page finds it there")
+        #expect(await visit.get().status == 200)
+        #expect(controller.asked.count { $0 == .status } == 1, "the first page finds it there")
     }
 
     @Test func theLongestFaultComesFirst() async throws {

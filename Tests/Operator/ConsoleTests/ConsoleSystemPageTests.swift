@@ -55,13 +55,6 @@ struct ConsoleSystemPageTests {
         #expect(repairs(in: page) == ["main"] && page.contains("&lt;main&gt; is down"))
     }
 
-    @Test(arguments: ["regions/us-east-1", "dns/printapp", "backups/printapp", "controllers"])
-    func olderControllersAreNotAskedForMaps(page: String) async throws {
-        let controller = Day.controller()
-        #expect(try await Visit(controller).get(page).status == 200)
-        #expect(!controller.asked.contains(.map("printapp")))
-    }
-
     @Test(arguments: [true, false]) func deadMemberAndChannelAreShownWithOrWithoutQuorum(hasQuorum: Bool) async throws {
         let controller = controller(hasQuorum: hasQuorum)
         let page = try await Visit(controller).get("controllers").body

@@ -21,7 +21,7 @@ struct ApplicationsTests {
 
         func answer(_ command: OperatorCommand) -> OperatorAnswer {
             switch command {
-            case .agents:
+            case .someAgents:
                 let agents = ["10.1.0.5", "10.1.0.6", "10.2.0.5", "10.2.0.6"].map { id in
                     var agent = Samples.agents[0]
                     (agent.agent, agent.isConnected) = (AgentID(id), true)

@@ -39,7 +39,7 @@ struct SetUpTests {
             let body: OperatorView =
                 switch command {
                 case .controllers: .controllers(controllers)
-                case .agents: .agents(agents)
+                case .someAgents: .agents(agents)
                 case .status: .status(Samples.status([]))
                 default: .readiness(state.ready)
                 }

@@ -28,7 +28,7 @@ enum Day {
             switch command {
             case .status: .status(PendingApproval.asking(loss: .seconds(41)))
             case .explain: .explanation(Samples.explanation)
-            case .agents, .someAgents: .agents(Samples.agents)
+            case .someAgents: .agents(Samples.agents)
             case .census: .census(CensusView(regions: [CensusView.Region("us-east-1")], checks: []))
             case .ready: .readiness(readiness)
             case .map: .map(.stoppedStandby)

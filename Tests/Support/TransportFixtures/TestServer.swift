@@ -85,7 +85,8 @@ extension Logger {
 
 /// Lines that agents send.
 enum Line {
-    static let hello = #"{"hello":{"process":"1","version":"test"}}"#
+    static let hello =
+        #"{"hello":{"process":"1","version":"test","mostChecks":4096,"acceptsRepeatedAcks":true,"hidesSecrets":true}}"#
     static func report(_ number: Int) -> String { #"{"report":{"process":"1","number":"\#(number)"}}"# }
     static func output(_ text: String) -> String {
         #"{"hookOutput":{"key":{"execution":"e","step":"s","attempt":1},"text":"\#(text)"}}"#

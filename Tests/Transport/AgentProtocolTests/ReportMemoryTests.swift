@@ -32,11 +32,10 @@ struct ReportMemoryTests {
         #expect((5...10).contains(full))
     }
 
-    @Test mutating func aControllerThatIsBehindFromTheStartAnnouncesItsCacheAndLimit() throws {
+    @Test mutating func aControllerThatIsBehindFromTheStartAnnouncesItsCache() throws {
         _ = try isShort(report(1))
         _ = try isShort(report(2))
         try acknowledge(1)
-        #expect(agent.mostChecks == AgentReport.mostChecks)
         #expect(try isShort(report(3)))
     }
 
@@ -163,39 +162,31 @@ struct ReportMemoryTests {
         }
     }
 
-    @Test mutating func controllerGetsMoreChecksOnceItAnnouncesSupport() throws {
+    @Test mutating func firstReportHasAllItsChecks() throws {
         var many = report(1)
         many.checks = (1...100).map { number in
             var check = many.checks[0]
             check.check = CheckID("check-\(number)")
             return check
         }
-        #expect(try received(many)?.checks == Array(many.checks.prefix(64)))
-        let older = #"{"ack":{"process":"1","number":"1","reportEvery":"1s"}}"#
-        _ = try codec.decode(Array(older.utf8), &agent)
-        #expect(try received(many)?.checks.count == 64)
-        try acknowledge(1)
         #expect(try received(many) == many)
     }
 
-    @Test mutating func agentGetsLongerLinesOnceItAnnouncesSupport() throws {
-        let check = FrameExamples.assignment.checks[0]
+    @Test mutating func longAssignmentIsSentInOneLine() throws {
         var long = CheckAssignment(version: 1, reportEvery: .seconds(1), checks: [])
         long.checks = (1...400).map { number in
-            var check = check
+            var check = FrameExamples.assignment.checks[0]
             check.check = CheckID("check-\(number)")
             return check
         }
         let frame = ProtocolFrame.controller(.assignment(long))
-        #expect(throws: Refusal.self) { try codec.encode(frame, &controller) }
-        let hello = try codec.encode(.agent(.hello(FrameExamples.hello)), &agent)
-        _ = try codec.decode(Array(hello.dropLast()), &controller)
         let line = try codec.encode(frame, &controller)
+        #expect(line.count > ProtocolLimits.maxShortLineLength)
         #expect(try codec.decode(Array(line.dropLast()), &agent) == frame)
     }
 
     private mutating func received(_ report: AgentReport) throws -> AgentReport? {
-        let line = try codec.encode(.agent(.report(report)), &agent)
+        let line = try FrameCodec(maxLineLength: 65_536).encode(.agent(.report(report)), &agent)
         guard case .agent(.report(let received)) = try codec.decode(Array(line.dropLast()), &controller) else {
             return nil
         }

@@ -4,10 +4,9 @@ import Testing
 
 @Suite struct SecretInputWireTests {
     @Test func secretsAndTheirFlagsArriveUnchanged() throws {
-        var (hello, request) = (FrameExamples.hello, FrameExamples.hookRequest)
-        (hello.hidesSecrets, request.secrets, request.lacksSecrets) = (true, [" a ü "], true)
-        for frame in [ProtocolFrame.agent(.hello(hello)), .controller(.hookOrder(request))] {
-            #expect(try FrameCodec().decode(Array(FrameCodec().encode(frame).dropLast())) == frame)
-        }
+        var request = FrameExamples.hookRequest
+        (request.secrets, request.lacksSecrets) = ([" a ü "], true)
+        let frame = ProtocolFrame.controller(.hookOrder(request))
+        #expect(try FrameCodec().decode(Array(FrameCodec().encode(frame).dropLast())) == frame)
     }
 }

@@ -7,8 +7,7 @@ struct ShorteningTests {
     let codec = FrameCodec()
 
     private func sent(_ frame: ProtocolFrame, takingChecks most: Int = 64) throws -> ProtocolFrame {
-        var memory = ReportMemory(mostChecks: most)
-        let line = try codec.encode(frame, &memory)
+        let line = try FrameCodec(maxLineLength: 1024 * most).encode(frame)
         #expect(line.count <= 1024 * most + 1)
         return try codec.decode(Array(line.dropLast()))
     }
@@ -83,7 +82,7 @@ struct ShorteningTests {
     }
 
     @Test func outputsThatAreTooLongFailTheStepInsteadOfBeingCut() throws {
-        let outputs = ["blob": String(repeating: "x", count: ProtocolLimits.guaranteedLine)]
+        let outputs = ["blob": String(repeating: "x", count: ProtocolLimits.maxShortLineLength)]
         let status = HookStatus(key: FrameExamples.key, state: .succeeded(outputs: outputs))
         guard case .agent(.hookStatus(let received)) = try sent(.agent(.hookStatus(status))),
             case .failed(0, let summary) = received.state
@@ -95,7 +94,7 @@ struct ShorteningTests {
     }
 
     @Test func whatAHookPrintedIsLeftOutBeforeItsOutputs() throws {
-        let outputs = ["blob": String(repeating: "x", count: ProtocolLimits.guaranteedLine - 1000)]
+        let outputs = ["blob": String(repeating: "x", count: ProtocolLimits.maxShortLineLength - 1000)]
         let printed = [String](repeating: "a line of the hook", count: 100)
         let status = HookStatus(key: FrameExamples.key, state: .succeeded(outputs: outputs), printed: printed)
         let received = try sent(.agent(.hookStatus(status)))
@@ -105,7 +104,7 @@ struct ShorteningTests {
     @Test func frameThatCannotBeShortenedIsRefused() {
         let refusal = #expect(throws: Refusal.self) {
             var request = FrameExamples.hookRequest
-            request.parameters = ["blob": String(repeating: "x", count: ProtocolLimits.guaranteedLine)]
+            request.parameters = ["blob": String(repeating: "x", count: ProtocolLimits.maxShortLineLength)]
             _ = try codec.encode(.controller(.hookOrder(request)))
         }
         #expect(refusal?.code == .lineTooLong)

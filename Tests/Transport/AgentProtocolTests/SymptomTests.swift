@@ -32,10 +32,9 @@ struct SymptomTests {
             evidence: (0..<9).map { "\($0)\(text)" }
         )
         sent.symptoms = Array(repeating: symptom, count: Symptom.maxCount)
-        var memory = ReportMemory(mostChecks: AgentReport.guaranteedChecks)
-        let line = try FrameCodec().encode(.agent(.hello(sent)), &memory).dropLast()
+        let line = try FrameCodec(maxLineLength: 65_536).encode(.agent(.hello(sent))).dropLast()
         let received = try hello(in: line)
-        #expect(line.count <= ProtocolLimits.guaranteedLine && received.hookDefects.count == defects)
+        #expect(line.count <= 65_536 && received.hookDefects.count == defects)
         #expect(received.symptoms.count == kept)
         #expect(received.symptoms.allSatisfy { $0.evidence.first == symptom.evidence.first })
     }

@@ -72,6 +72,8 @@ def main():
     hello = frame()
     hello.hello.process = 1
     hello.hello.version = "python"
+    hello.hello.most_checks = 4096
+    hello.hello.accepts_repeated_acks = hello.hello.hides_secrets = True
     hello.hello.hooks.append("deploy")
     send(hello)
     send(report(frame))

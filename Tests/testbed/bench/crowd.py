@@ -15,6 +15,8 @@ from testbed.support.programs import Failure, Program, run
 
 HERE = Path(__file__).parent
 SECONDS_TO_ANSWER = 10
+#: What a controller requires of every hello.
+AGENT: dict[str, Any] = {"version": "crowd", "mostChecks": 4096, "acceptsRepeatedAcks": True, "hidesSecrets": True}
 # As the programs that are measured.
 QUICKLY = ["nice", "-n", "-10"]
 # The host's settings for OpenSSL may ask for a key exchange that takes twenty times as long.
@@ -50,7 +52,7 @@ class Crowd:
         """Starts them, each as a new process. The program prints a line when all are connected, and another one at the end."""
         self.processes += 1
         name = f"crowd-{self.region.name}-{self.processes}"
-        frames = {"hello": {"hello": {"process": str(self.processes), "version": "crowd"}},
+        frames = {"hello": {"hello": {"process": str(self.processes), **AGENT}},
                   "report": {"report": self.report()}, "repetition": {"report": self.repetition()}}
         for kind, frame in frames.items():
             (self.lab.directory / f"{name}.{kind}").write_text(json.dumps(frame, separators=(",", ":")) + "\n")
@@ -91,6 +93,6 @@ class Crowd:
         host, port = address.split(":")
         with (in_network(self.region.network), socket.create_connection((host, int(port)), SECONDS_TO_ANSWER) as plain,
               context.wrap_socket(plain) as connection, connection.makefile("rw") as lines):
-            lines.write(f'{{"hello":{{{process},"version":"crowd"}}}}\n{{"report":{{{process},"number":"1"}}}}\n')
+            lines.write(f'{{"hello":{{{process},{json.dumps(AGENT)[1:]}}}\n{{"report":{{{process},"number":"1"}}}}\n')
             lines.flush()
             return next(frame["assignment"] for frame in map(json.loads, lines) if "assignment" in frame)

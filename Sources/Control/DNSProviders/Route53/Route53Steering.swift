@@ -29,7 +29,6 @@ struct Route53Steering: DNSSteering {
     }
 
     private typealias Checks = [String: AlarmHealthCheck]
-    private typealias Scope = SteeringSignals.Scope
 
     private let records: SteeredRecords
     private let signals: SteeringSignals
@@ -40,7 +39,7 @@ struct Route53Steering: DNSSteering {
     init(
         of group: DNSGroup,
         for application: ApplicationID,
-        in cluster: String?,
+        in cluster: String,
         by provider: Route53Provider,
         asking resolvers: DNSClient
     ) throws(PortError) {
@@ -56,15 +55,15 @@ struct Route53Steering: DNSSteering {
         try records.requirePlace(in: standing, under: token, override)
         var checks: Checks = try await signals.healthChecks()
         let present: FailoverPair? = records.pair(in: standing)
-        let followed: Scope? = present.flatMap { signals.scope(of: $0.sides, among: checks) }
-        var alarms: SteeringAlarms = try await alarms(followed ?? .cluster, for: token, repairing: true)
-        if followed == nil {
+        let isSteered: Bool = present?.sides.allSatisfy { signals.followsAlarm($0, among: checks) } ?? false
+        var alarms: SteeringAlarms = try await alarms(for: token, repairing: true)
+        if !isSteered {
             // Health checks are created now, so that they and the alarms get their data during one wait.
-            _ = try await strictPair(.cluster, for: token, &checks)
+            _ = try await strictPair(for: token, &checks)
             alarms = try await provenAlarms(given: alarms, for: token)
         }
         let pair: FailoverPair = try await bestPair(by: alarms, for: token, &checks)
-        try await requireStatus(of: pair, replacing: followed == nil ? nil : present, alarms)
+        try await requireStatus(of: pair, replacing: isSteered ? present : nil, alarms)
         try await write(pair, over: standing, under: token)
         remember { $0.misrouting = Misrouting() }
     }
@@ -89,13 +88,10 @@ struct Route53Steering: DNSSteering {
                     + (own.active == .silent ? "; \(account)" : "")
             )
         }
-        let shared: SteeringAlarms = try await alarms(.account, for: token, repairing: true)
-        if shared.showAssignment { return shared }
         throw PortError(
             .unavailable,
             "the alarm in \(token.region) gets no data, and no record was changed: see the check steering in holdfast agents. "
-                + "If it passes, the agents probably report to another account: \(account) (credentials_file). "
-                + "If they are of an older version, try again in two minutes"
+                + "If it passes, the agents probably report to another account: \(account) (credentials_file)"
         )
     }
 
@@ -124,10 +120,10 @@ struct Route53Steering: DNSSteering {
         }
         // CloudWatch is not asked: it may be down in either region.
         var checks: Checks = try await signals.healthChecks()
-        guard let scope = present.sides.compactMap({ signals.scope(of: [$0], among: checks) }).first else {
+        guard present.sides.contains(where: { signals.followsAlarm($0, among: checks) }) else {
             throw PortError(.rejected, "both health checks were deleted or changed: adopt the records again")
         }
-        try await write(try await strictPair(scope, for: token, &checks), over: standing, under: token)
+        try await write(try await strictPair(for: token, &checks), over: standing, under: token)
         remember { $0.misrouting = Misrouting() }
     }
 
@@ -177,48 +173,37 @@ struct Route53Steering: DNSSteering {
             return true
         }
         var checks: Checks = try await signals.healthChecks()
-        guard let scope = signals.scope(of: present.sides, among: checks) else {
+        guard present.sides.allSatisfy({ signals.followsAlarm($0, among: checks) }) else {
             let names: [String] = present.sides.map { "\($0.healthCheck) of \($0.name)" }
-            keep(.damaged(["the health check \(names.joined(separator: " or ")) was deleted or changed"]), token)
+            let fault: String = "was deleted or changed, or does not follow this cluster's alarm"
+            keep(.damaged(["the health check \(names.joined(separator: " or ")) \(fault)"]), token)
             return false
         }
-        let followed: SteeringAlarms = try await alarms(scope, for: token, repairing: false)
+        let alarms: SteeringAlarms = try await alarms(for: token, repairing: false)
         let standby: RegionID = records.other(than: token.region)
-        let deleted: [String] = [(token.region, followed.active), (standby, followed.standby)]
+        let deleted: [String] = [(token.region, alarms.active), (standby, alarms.standby)]
             .filter { $0.1 == .missing }.map {
-                "the alarm \(signals.alarmName(scope, in: $0.0)) in \($0.0) was deleted"
+                "the alarm \(signals.alarmName(in: $0.0)) in \($0.0) was deleted"
             }
         guard deleted.isEmpty else {
             keep(.damaged(deleted), token)
             return false
         }
         do throws(PortError) {
-            let alarms: SteeringAlarms = try await upgraded(followed, for: token)
             let pair: FailoverPair = try await bestPair(by: alarms, for: token, &checks)
             if pair != present {
                 try await requireStatus(of: pair, replacing: present, alarms)
                 try await write(pair, over: standing, under: token)
             }
-            let isSettled: Bool = alarms.scope == .cluster && checks[pair.secondary.healthCheck]?.silence == .asBefore
+            let isSettled: Bool = checks[pair.secondary.healthCheck]?.silence == .asBefore
             keep(.intact(warnings: alarms.warnings(standby: standby)), token, isSettled: isSettled)
             return pair != present
         } catch {
             // The records still work as they are.
             let failure: String = "its health checks are not updated yet: \(error.message)"
-            keep(.intact(warnings: followed.warnings(standby: standby) + [failure]), token)
+            keep(.intact(warnings: alarms.warnings(standby: standby) + [failure]), token)
             return false
         }
-    }
-
-    /// The cluster's own alarms, as soon as they show all that the account-wide ones do.
-    private func upgraded(_ followed: SteeringAlarms, for token: DNSToken) async throws(PortError) -> SteeringAlarms {
-        guard followed.scope == .account else { return followed }
-        var own: SteeringAlarms = try await alarms(.cluster, for: token, repairing: false)
-        if own.active == .missing || own.standby == .missing {
-            own = try await alarms(.cluster, for: token, repairing: true)
-        }
-        let coversStandby: Bool = own.standby == .inactive || own.standby == .silent && followed.standby == .silent
-        return own.active == .active && coversStandby ? own : followed
     }
 
     func route(under token: DNSToken) async throws(PortError) -> DNSRoute {
@@ -239,12 +224,12 @@ struct Route53Steering: DNSSteering {
     // MARK: Desired state
 
     /// The pair in which a region without data is unhealthy.
-    private func strictPair(_ scope: Scope, for token: DNSToken, _ checks: inout Checks) async throws(PortError)
+    private func strictPair(for token: DNSToken, _ checks: inout Checks) async throws(PortError)
         -> FailoverPair
     {
         let standby: RegionID = records.other(than: token.region)
-        let first: String = try await signals.healthCheck(scope, of: token.region, silence: .unhealthy, &checks)
-        let second: String = try await signals.healthCheck(scope, of: standby, silence: .unhealthy, &checks)
+        let first: String = try await signals.healthCheck(of: token.region, silence: .unhealthy, &checks)
+        let second: String = try await signals.healthCheck(of: standby, silence: .unhealthy, &checks)
         return FailoverPair(
             primary: RecordSet.Failover(named: "\(token.region)", isPrimary: true, healthCheck: first),
             secondary: RecordSet.Failover(named: "\(standby)", isPrimary: false, healthCheck: second)
@@ -257,20 +242,18 @@ struct Route53Steering: DNSSteering {
     private func bestPair(by alarms: SteeringAlarms, for token: DNSToken, _ checks: inout Checks)
         async throws(PortError) -> FailoverPair
     {
-        var pair: FailoverPair = try await strictPair(alarms.scope, for: token, &checks)
+        var pair: FailoverPair = try await strictPair(for: token, &checks)
         guard alarms.standby == .inactive else { return pair }
         let standby: RegionID = records.other(than: token.region)
-        let id: String = try await signals.healthCheck(alarms.scope, of: standby, silence: .asBefore, &checks)
+        let id: String = try await signals.healthCheck(of: standby, silence: .asBefore, &checks)
         if try await signals.isHealthy(id) == false { pair.secondary.healthCheck = id }
         return pair
     }
 
-    private func alarms(_ scope: Scope, for token: DNSToken, repairing: Bool) async throws(PortError) -> SteeringAlarms
-    {
+    private func alarms(for token: DNSToken, repairing: Bool) async throws(PortError) -> SteeringAlarms {
         SteeringAlarms(
-            scope: scope,
-            active: try await signals.reading(scope, in: token.region, repairing: repairing),
-            standby: try await signals.reading(scope, in: records.other(than: token.region), repairing: repairing)
+            active: try await signals.reading(in: token.region, repairing: repairing),
+            standby: try await signals.reading(in: records.other(than: token.region), repairing: repairing)
         )
     }
 

@@ -65,8 +65,7 @@ struct SteeredRecords {
         return conflicts.isEmpty ? .due : .damaged(conflicts)
     }
 
-    /// Whether they were written for an earlier epoch. A missing fencing token alone is no reason to rewrite them:
-    /// during an upgrade, an older controller would page about that as drift.
+    /// Whether they were written for an earlier epoch. A missing fencing token alone is no reason to rewrite them.
     func isOutdated(_ pair: FailoverPair, in standing: Route53Records, under token: DNSToken) -> Bool {
         pair.primary.name != token.region.rawValue || fence(in: standing) ?? token != token
     }

@@ -4,26 +4,17 @@ import Ports
 
 /// The CloudWatch alarms and Route 53 health checks that carry the agents' reports to steered records.
 struct SteeringSignals {
-    /// Whose agents an alarm follows.
-    enum Scope: CaseIterable {
-        case cluster
-        /// Those of every cluster in the AWS account that has an application of this name. Agents of earlier releases
-        /// publish no other metric.
-        case account
-    }
-
     let application: ApplicationID
-    let cluster: String?
+    let cluster: String
     let provider: Route53Provider
 
     // MARK: Alarms
 
-    func alarmName(_ scope: Scope, in region: RegionID) -> String { activity(scope, in: region).alarm.name }
+    func alarmName(in region: RegionID) -> String { activity(in: region).alarm.name }
 
     /// Reads an alarm. With `repairing`, it is created or reset to its settings first.
-    func reading(_ scope: Scope, in region: RegionID, repairing: Bool) async throws(PortError) -> SteeringAlarms.Reading
-    {
-        let activity: RegionActivity = activity(scope, in: region)
+    func reading(in region: RegionID, repairing: Bool) async throws(PortError) -> SteeringAlarms.Reading {
+        let activity: RegionActivity = activity(in: region)
         do throws(AWSFailure) {
             if repairing { _ = try await ask(activity.makingAlarm, of: activity) }
             let response: [UInt8] = try await ask(activity.alarm.reading, of: activity)
@@ -39,10 +30,10 @@ struct SteeringSignals {
         }
     }
 
-    private func activity(_ scope: Scope, in region: RegionID) -> RegionActivity {
+    private func activity(in region: RegionID) -> RegionActivity {
         RegionActivity(
             of: application,
-            cluster: scope == .cluster ? cluster : nil,
+            cluster: cluster,
             in: region.rawValue,
             endpoint: provider.settings.endpoint
         )
@@ -81,25 +72,20 @@ struct SteeringSignals {
         return all
     }
 
-    /// The alarms that records follow; `nil` if one of their health checks was deleted or changed.
-    func scope(of sides: [RecordSet.Failover], among known: [String: AlarmHealthCheck]) -> Scope? {
-        Scope.allCases.first { scope in
-            sides.allSatisfy { side in
-                guard let check = known[side.healthCheck] else { return false }
-                let alarm: CloudWatchAlarm = activity(scope, in: RegionID(side.name)).alarm
-                return check == AlarmHealthCheck(following: alarm, silence: side.isPrimary ? .unhealthy : check.silence)
-            }
-        }
+    /// Whether a record has a health check that follows this cluster's alarm, with the settings that Holdfast gave it.
+    func followsAlarm(_ side: RecordSet.Failover, among known: [String: AlarmHealthCheck]) -> Bool {
+        guard let check = known[side.healthCheck] else { return false }
+        let alarm: CloudWatchAlarm = activity(in: RegionID(side.name)).alarm
+        return check == AlarmHealthCheck(following: alarm, silence: side.isPrimary ? .unhealthy : check.silence)
     }
 
     /// The id of such a health check, which is created if missing. None is ever updated, because no token fences that.
     func healthCheck(
-        _ scope: Scope,
         of region: RegionID,
         silence: AlarmHealthCheck.Silence,
         _ known: inout [String: AlarmHealthCheck]
     ) async throws(PortError) -> String {
-        let wanted = AlarmHealthCheck(following: activity(scope, in: region).alarm, silence: silence)
+        let wanted = AlarmHealthCheck(following: activity(in: region).alarm, silence: silence)
         if let id = known.filter({ $0.value == wanted }).keys.min() { return id }
         let digest = String("\(wanted.alarm) \(region) \(silence.rawValue)".fingerprint, radix: 16)
         let reference: String = "holdfast-\(provider.time.now.wall.milliseconds)-\(digest)"
@@ -129,7 +115,6 @@ struct SteeringAlarms {
         case unreachable
     }
 
-    let scope: SteeringSignals.Scope
     let active: Reading
     let standby: Reading
 
@@ -141,8 +126,6 @@ struct SteeringAlarms {
         let silence: String =
             "the alarm in \(region) shows no data, so a move there depends on Route 53 accepting changes; "
             + "if the check steering passes there, give it credentials for the AWS account of the zone"
-        let sharing: String =
-            "it follows a metric that other clusters in the AWS account can write too, until the agents of both regions are upgraded"
-        return (standby == .silent || standby == .unreachable ? [silence] : []) + (scope == .account ? [sharing] : [])
+        return standby == .silent || standby == .unreachable ? [silence] : []
     }
 }

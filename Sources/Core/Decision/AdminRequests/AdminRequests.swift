@@ -45,7 +45,7 @@ struct AdminRequests: Layer {
         guard isLeader, !monitoring.isStoreSilent(at: now) else { return pointToLeader(request) }
         if let refusal = recovery.refusalWhileWatching(command) { return answer(request, .refused, refusal) }
         switch command {
-        case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .map, .showPlan, .incidents,
+        case .status, .explain, .ready, .objectives, .objectivesHistory, .map, .showPlan, .incidents,
             .incident,
             .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps, .someAgents,
             .census, .planHistory, .pastPlan, .tokens, .recoveryPoints:
@@ -62,7 +62,7 @@ struct AdminRequests: Layer {
             recovery.decide(question, isApproved: isApproved, reason: reason, inputs: inputs, for: request, by: name)
         case .drill(let drill, let application, let reason):
             recovery.drill(drill, of: application, reason: reason, for: request, by: name)
-        case .run, .runWithOptions: if let run = RunRequest(command) { recovery.run(run, for: request, by: name) }
+        case .runWithOptions(let run): recovery.run(run, for: request, by: name)
         case .undo(let execution, let reason, let dryRun, let loss):
             let order = Attribution(by: name, reason: reason, acceptedLoss: loss)
             recovery.undo(execution, order: order, dryRun: dryRun, for: request)

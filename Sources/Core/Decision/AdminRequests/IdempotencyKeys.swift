@@ -29,7 +29,7 @@ extension AdminRequests {
             let message = "the first request with the key \(key.text) is still under way; send it again in a moment"
             return OperatorAnswer(refusal: .keyInUse, message)
         }
-        return context.refusal(ofKinds: JournalKinds.access).map { OperatorAnswer(.refused, $0) }
+        return nil
     }
 
     /// Runs at the end of each event. A refused command may be retried with the same key.

@@ -13,7 +13,7 @@ extension AdminRequests {
     ) {
         let states: [ApplicationState] = states(of: application)
         guard !states.isEmpty else { return answer(request, .usage, "there is no plan to pause") }
-        if let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) ?? states.firstNonNil(refusalOfPause) {
+        if let refusal = states.firstNonNil(refusalOfPause) {
             return answer(request, .refused, refusal)
         }
         let end: Timestamp = now.wall + (duration ?? FailOpenState.usualPause)

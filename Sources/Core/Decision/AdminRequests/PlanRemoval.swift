@@ -15,7 +15,7 @@ extension AdminRequests {
         guard let state = cluster.applications[application] else {
             return answer(request, .usage, "there is no plan for \(application)")
         }
-        if let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) ?? unfinishedWork(of: state) {
+        if let refusal = unfinishedWork(of: state) {
             return answer(request, .refused, refusal)
         }
         // Even a fence that fails open needs a lease after the next boot.

@@ -32,26 +32,10 @@ extension AdminRequests {
             return answer(request, .refused, "the plan has errors:\n" + offer.findings.joined(separator: "\n"))
         }
         guard isLeader else { return pointToLeader(request) }
-        if plan.fencing == .confirmed, let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) {
-            return answer(request, .refused, refusal)
-        }
-        if plan.checks.contains(where: \.supervisesServer) || plan.scenarios.contains(where: { $0.maxDowntime != nil }),
-            let refusal = context.refusal(ofKinds: JournalKinds.supervision)
-        {
-            return answer(request, .refused, refusal)
-        }
-        if plan.scenarios.contains(where: { $0.inputs?.secrets.isEmpty == false }),
-            let refusal = context.refusal(ofKinds: JournalKinds.secretInputs)
-        {
-            return answer(request, .refused, refusal)
-        }
-        if plan.needsRestoreKinds, let refusal = context.refusal(ofKinds: JournalKinds.restores) {
-            return answer(request, .refused, refusal)
-        }
+        // As a later leader, that member would ignore what it does not know, such as that an input is secret.
+        if let refusal = context.refusalOfOutdatedMember { return answer(request, .refused, refusal) }
         let state = cluster.applications[plan.application]
-        if plan.isWatchOnly,
-            let refusal = context.refusal(ofKinds: JournalKinds.dayTwo) ?? state.flatMap(unfinishedWork)
-        {
+        if plan.isWatchOnly, let refusal = state.flatMap(unfinishedWork) {
             return answer(request, .refused, refusal)
         }
         let removed: ApplicationState? = cluster.removed[plan.application]

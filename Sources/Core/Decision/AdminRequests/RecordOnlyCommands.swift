@@ -84,7 +84,6 @@ extension AdminRequests {
     ) {
         let about = incident.flatMap { cluster.incidents[$0] }
         guard incident == nil || about != nil else { return answer(request, .usage, "there is no such incident") }
-        if let refusal = context.refusalOfNewRecords { return answer(request, .refused, refusal) }
         guard application.map({ cluster.applications[$0] != nil }) ?? true else {
             return answer(request, .usage, "there is no such application")
         }
@@ -101,7 +100,6 @@ extension AdminRequests {
     }
 
     mutating func finish(_ id: ActionID, _ reason: String, for request: RequestNumber, by name: OperatorName) {
-        if let refusal = context.refusalOfNewRecords { return answer(request, .refused, refusal) }
         guard let action = cluster.actions[id]?.action else {
             return answer(request, .usage, "there is no action \(id); see holdfast actions --all")
         }
@@ -115,7 +113,6 @@ extension AdminRequests {
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        if let refusal = context.refusalOfNewRecords { return answer(request, .refused, refusal) }
         guard let state = cluster.applications[application] else {
             return answer(request, .usage, "there is no plan for \(application)")
         }

@@ -26,7 +26,6 @@ extension AdminRequests {
         for request: RequestNumber,
         by operatorName: OperatorName
     ) {
-        if let refusal = context.refusal(ofKinds: JournalKinds.access) { return answer(request, .refused, refusal) }
         guard name.isWellFormed else { return answer(request, .usage, "\"\(name)\" cannot be the name of a token") }
         guard !cluster.access.allTokens.contains(where: { $0.name == name && now.wall < $0.until }) else {
             let remedy = "choose another name, or first: holdfast token remove \(name)"

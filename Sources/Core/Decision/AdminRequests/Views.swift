@@ -9,7 +9,6 @@ extension AdminRequests {
         switch command {
         case .status: .status(status(at: now))
         case .explain(let region): explanation(of: region, at: now).map { .explanation($0) }
-        case .agents: .agents(views(of: monitoring.agents.values, at: now))
         case .someAgents(let filter): .agents(views(of: monitoring.agents(chosenBy: filter), at: now))
         case .census: .census(monitoring.census)
         case .tokens: .tokens(cluster.access.allTokens)
@@ -28,7 +27,7 @@ extension AdminRequests {
                 return .execution(execution.view(at: now), output: lines, nextOutput: next)
             }
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
-            .skip, .drill, .run, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .pause, .resume,
+            .skip, .drill, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .pause, .resume,
             .confirmStopped, .drain, .undrain,
             .adoptDNS, .fallBackDNS, .declare,
             .testChannel, .removePlan,

@@ -35,7 +35,6 @@ struct Alerting: Layer {
     var controllers = ControllerPages()
     var store = StoreWatch()
     var leaseHolders = LeaseHolderWatch()
-    var fencePages = FencePages()
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
     var symptomWatch = SymptomWatch()
@@ -118,22 +117,16 @@ struct Alerting: Layer {
         pageAboutLostLeaseHolders()
         reviewFences()
         pageAboutConfigurations()
-        // These write records that a member which is not upgraded yet could not read.
-        let isReadByAll = context.olderMember == nil
-        if isReadByAll {
-            pageAboutStore()
-            pageAboutReadiness()
-            pageAboutHosts()
-        }
+        pageAboutStore()
+        pageAboutReadiness()
+        pageAboutHosts()
         reviewPauses()
         sendProgressUpdates()
         watchAcknowledgements()
-        if isReadByAll {
-            escalate()
-            announceToCustomers()
-            watchInfrastructure()
-            remindOfFollowUps()
-        }
+        escalate()
+        announceToCustomers()
+        watchInfrastructure()
+        remindOfFollowUps()
         sendNotifications()
     }
 
@@ -164,6 +157,6 @@ struct Alerting: Layer {
         symptomWatch = SymptomWatch()
         (mutedIncidents, pagedOutages, correlated) = ([], [:], CorrelatedAlerts())
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
-        (store, leaseHolders, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
+        (store, leaseHolders, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), nil)
     }
 }

@@ -14,7 +14,6 @@ extension Alerting {
 
     /// Pages once for each program, and resolves the incident when all have accepted their files.
     mutating func pageAboutConfigurations() {
-        guard context.refusal(ofKinds: JournalKinds.dayTwo) == nil else { return }
         let found: [Fallback] = fallbacks(among: monitoring.agents.all { $0.hello?.configurationDefect != nil })
         let unpaged: [Fallback] = found.filter { !cluster.hasReported($0.fact, about: .configurations) }
         if let first = unpaged.first {

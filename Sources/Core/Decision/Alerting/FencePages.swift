@@ -1,22 +1,13 @@
 import Domain
 
-/// The breaches that this leader has paged about while the journal could not take their records.
-struct FencePages: Sendable {
-    fileprivate var breaches: Set<FenceBreach> = []
-}
-
 // What agents find out about their own fences: unplanned closings, gaps and breaches. The leader journals each of them once.
 extension Alerting {
     mutating func reviewFences() {
-        let isReadByAll = context.refusal(ofKinds: JournalKinds.fences) == nil
         let reporting = monitoring.agents.all { $0.isConnected && $0.hello?.fences.isEmpty == false }
         var finder = GapFinder()
         for agent in reporting {
             for fence in agent.hello?.fences ?? [] where cluster.applications.index(of: fence.application) != nil {
-                if let breach = fence.breach {
-                    page(about: breach, of: fence.application, by: agent, records: isReadByAll)
-                }
-                guard isReadByAll else { continue }
+                if let breach = fence.breach { page(about: breach, of: fence.application, by: agent) }
                 recordGap(finder.gap(in: fence, monitoring), in: fence, of: agent.id)
                 recordClosings(of: fence.application, by: agent)
             }
@@ -52,20 +43,9 @@ extension Alerting {
         record(.agent(.fence(agent: agent, application: fence.application, .gapChanged(gap))))
     }
 
-    private mutating func page(
-        about breach: FenceBreach,
-        of application: ApplicationID,
-        by agent: AgentView,
-        records: Bool
-    ) {
-        guard history(of: agent.id, application)?.breach != breach, !fencePages.breaches.contains(breach) else {
-            return
-        }
-        if records {
-            record(.agent(.fence(agent: agent.id, application: application, .breached(breach))))
-        } else {
-            fencePages.breaches.insert(breach)
-        }
+    private mutating func page(about breach: FenceBreach, of application: ApplicationID, by agent: AgentView) {
+        guard history(of: agent.id, application)?.breach != breach else { return }
+        record(.agent(.fence(agent: agent.id, application: application, .breached(breach))))
         let isDeposed = cluster.applications[application]?.assignment.region != agent.region
         let next =
             isDeposed

@@ -27,7 +27,7 @@ extension Alerting {
     mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
         guard let delay = cluster.applications[recovery.application]?.plan.communications.postMortem,
             recovery.drill == nil,
-            let incident = recovery.incident.flatMap({ cluster.incidents[$0] }), context.refusalOfNewRecords == nil
+            let incident = recovery.incident.flatMap({ cluster.incidents[$0] })
         else { return [] }
         guard !cluster.actions.values.contains(where: { $0.isPostMortem && $0.action.incident == incident.id }) else {
             return []
@@ -152,8 +152,7 @@ extension Alerting {
         return (found, silent)
     }
 
-    /// The first check is late, because older versions cannot read its record: by then an upgrade of all controllers is
-    /// done.
+    /// The first check is late, so that a new leader has heard from every agent.
     var infrastructureDueAt: Instant {
         infrastructureSeenAt.map { $0 + .seconds(600) } ?? (context.leadsSince ?? context.startedAt) + .seconds(3600)
     }

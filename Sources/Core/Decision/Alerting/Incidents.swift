@@ -215,7 +215,6 @@ extension Alerting {
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        if let refusal = context.refusalOfNewRecords { return answer(request, .refused, refusal) }
         record(.incident(.handedOver(id: incident.id, to: operatorName, by: name)))
         let own = channels(to: operatorName, in: incident)
         let title = "\(operatorName) leads the work on: \(incident.headline)"

@@ -17,9 +17,8 @@ struct ControllerContext: Sendable {
     private(set) var term: Term?
     /// When this process became leader. A new leader has not heard from every agent yet.
     private(set) var leadsSince: Instant?
-    /// The record kinds that each controller could read when last seen. One that is briefly offline is assumed
-    /// unchanged.
-    private var journalKinds: [ControllerID: Int] = [:]
+    /// The controllers that read fewer record kinds when last seen. One that is offline is assumed unchanged.
+    private var outdated: Set<ControllerID> = []
 
     /// The time of the current event.
     private(set) var now: Moment
@@ -44,6 +43,7 @@ struct ControllerContext: Sendable {
         self.snapshot = snapshot
         self.cluster = cluster
         now = Moment(instant: startedAt, wall: Timestamp(milliseconds: 0))
+        adopt(snapshot)
     }
 
     // MARK: Records and effects
@@ -78,7 +78,10 @@ struct ControllerContext: Sendable {
 
     mutating func adopt(_ snapshot: CoordinationSnapshot) {
         self.snapshot = snapshot
-        for (member, publication) in snapshot.publications { journalKinds[member] = publication.journalKinds ?? 1 }
+        for (member, publication) in snapshot.publications {
+            let isOutdated: Bool = publication.journalKinds ?? 0 < JournalKinds.newest
+            if isOutdated { outdated.insert(member) } else { outdated.remove(member) }
+        }
     }
 
     mutating func adopt(_ cluster: ClusterState) { self.cluster = cluster }
@@ -88,21 +91,14 @@ struct ControllerContext: Sendable {
 
     // MARK: The other members
 
-    /// A member that could not read `JournalKinds.people` records when last seen, and so could not lead once one is
-    /// written.
-    var olderMember: ControllerID? { member(before: JournalKinds.people) }
-
-    /// Why a command that would write such a record is refused; `nil` if all members can read it, as far as is known.
-    var refusalOfNewRecords: String? { refusal(ofKinds: JournalKinds.people) }
-
-    func refusal(ofKinds kinds: Int) -> String? {
-        member(before: kinds).map {
-            "controller \($0) is of an older version, and could not lead after this: upgrade it first"
-        }
+    /// The members that could not read every record of this release when last seen.
+    var outdatedMembers: [ControllerID] {
+        snapshot.controllerSet.everyone.sorted().filter { $0 != settings.id && outdated.contains($0) }
     }
 
-    private func member(before kinds: Int) -> ControllerID? {
-        snapshot.controllerSet.everyone.sorted().first { $0 != settings.id && journalKinds[$0, default: kinds] < kinds }
+    /// The upgrade step for the first of them; `nil` if there is none.
+    var refusalOfOutdatedMember: String? {
+        outdatedMembers.first.map { "controller \($0): \(PeerProgram.controller.upgradeStep)" }
     }
 
     /// The version of the newest controller set in the journal, including records that are not committed yet.

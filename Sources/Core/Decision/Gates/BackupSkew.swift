@@ -69,9 +69,8 @@ extension [RecoveryTarget.Selection] {
 }
 
 extension GateEvaluator {
-    /// The gate is open while a controller could not read its override.
     func skewDenials(_ skew: BackupSkew?, overrides: [GateOverride]) -> [Denial] {
-        guard let skew, !overrides.contains(.skew), refusal(of: [.skew]) == nil else { return [] }
+        guard let skew, !overrides.contains(.skew) else { return [] }
         let reason: String =
             "\(skew.summary); \(skew.remedy) (to restore these anyway: --override \(GateOverride.skew.rawValue))"
         return [Denial(.dataLoss, reason, code: .backupsSkewed, override: .skew)]

@@ -98,7 +98,7 @@ extension Plan {
 }
 
 extension CheckDefinition {
-    /// Alarms and older agents do not report it. An alarm over five-minute periods may take three of them to clear.
+    /// Alarms do not report it. An alarm over five-minute periods may take three of them to clear.
     fileprivate func lookback(of result: Observation) -> Duration {
         result.lookback
             ?? ([.cloudWatchAlarm, .cloudWatchMetric, .cloudWatchLogs].contains(uses.kind) ? .seconds(900) : .zero)

@@ -64,20 +64,4 @@ extension GateEvaluator {
             ids.min().map { "agent \($0)\(ids.count > 1 ? " and \(ids.count - 1) more" : ""): \(warning)" }
         }.sorted()
     }
-
-    /// Standbys inherit the fence inside a database. It refuses all writes until an agent opens it, which older ones do not.
-    func unopenedTableFences(_ state: ApplicationState, in target: RegionID?) -> [FoundObstacle] {
-        func counts(in region: RegionID) -> [Int?] {
-            let fences = monitoring.agents.all(in: region) { $0.isConnected && !$0.isDrained }.flatMap {
-                $0.hello?.fences ?? []
-            }
-            return fences.filter { $0.application == state.plan.application }.map(\.tableFences)
-        }
-        guard let target, counts(in: state.assignment.region).contains(where: { $0 ?? 0 > 0 }),
-            !counts(in: target).isEmpty, counts(in: target).allSatisfy({ $0 == nil })
-        else { return [] }
-        let reason =
-            "no agent in \(target) would open the fence inside the database: upgrade holdfast-agent on its server's host"
-        return [FoundObstacle(.fence, ReadinessView.Obstacle(reason, code: .agentOutdated), regions: [target])]
-    }
 }

@@ -98,14 +98,18 @@ extension GateEvaluator {
             + RegionLossAnalysis(of: state, in: monitoring).obstacles(to: target, needing: hooks) + laterEpoch(state)
             + shortfalls(of: state) { $0.dns == nil }
         found += coldObstacles(state, to: target) + fencingObstacles(state) + unmeasuredRPO(state.plan)
-        found += knownFailures(state)
+        found += knownFailures(state) + outdatedMember()
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
 
     /// What would stop the runbook or cause an outage during it. Shared by readiness queries, dry runs and moves.
     func obstacles(inRunbookOf scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
         adoptions(state) + runbookObstacles(scenario, state, in: target) + dnsIncidentObstacles(state)
-            + unopenedTableFences(state, in: target) + shortfalls(of: state) { $0.dns != nil }
+            + shortfalls(of: state) { $0.dns != nil }
+    }
+
+    private func outdatedMember() -> [FoundObstacle] {
+        context.refusalOfOutdatedMember.map { [FoundObstacle(.shortfall, .init($0, code: .controllerFaulty))] } ?? []
     }
 
     /// What would stop a planned move by another scenario, but not a failover.

@@ -5,7 +5,7 @@ import Runbook
 /// Whether the controllers and the members of etcd that outlive the active region could fail an application over.
 ///
 /// The controller that is asked may be lost with the region. So the analysis uses what each controller publishes of
-/// itself (``ControllerHealth``). One of an older version publishes nothing of it, and is trusted.
+/// itself (``ControllerHealth``).
 struct RegionLossAnalysis {
     private let monitoring: Monitoring
     private let state: ApplicationState
@@ -129,11 +129,7 @@ struct RegionLossAnalysis {
 
     private func lastGrant(of controller: ControllerID) -> [FoundObstacle] {
         let application = state.plan.application
-        let stored = snapshot.handOvers[controller]?.entries.first {
-            $0.application == application && $0.epoch == state.assignment.epoch
-        }
-        // An older version does not say whether the lease holder has replaced it.
-        let awaited = monitoring.health(of: controller)?.awaitedGrants ?? stored.map { [AwaitedGrant($0)] } ?? []
+        let awaited: [AwaitedGrant] = monitoring.health(of: controller)?.awaitedGrants ?? []
         guard let grant = awaited.first(where: { $0.application == application }) else { return [] }
         return found(
             .lastGrant,

@@ -51,12 +51,6 @@ extension GateEvaluator {
         return RestoreAssessment(restores: restores, denials: denials)
     }
 
-    /// Why the journal cannot take these overrides yet.
-    func refusal(of overrides: [GateOverride]) -> String? {
-        overrides.contains { $0.journalKinds == JournalKinds.recoveryPoints }
-            ? context.refusal(ofKinds: JournalKinds.recoveryPoints) : nil
-    }
-
     /// Hooks choose their backup themselves, so this is the best case.
     private func restoreByHooks(of name: BackupName, _ state: ApplicationState) -> PlannedRestoreView {
         var restore = PlannedRestoreView(name: name, replacesProduction: true)

@@ -59,30 +59,7 @@ extension GateEvaluator {
             missingHook(for: scenario, state).map {
                 Denial(.readiness, "no agent in \(region) has the hook \($0)", code: .hookUnavailable)
             },
-        ].compactMap { $0 } + secretDenials(of: scenario, state)
-    }
-
-    /// One for each agent that may get a hook of the scenario, and would let it print a secret input.
-    func secretDenials(of scenario: Scenario, _ state: ApplicationState, to target: RegionID? = nil) -> [Denial] {
-        guard scenario.inputs?.secrets.isEmpty == false else { return [] }
-        let scope: TemplateScope = state.scope(of: scenario, to: target, inputs: nil)
-        let actions: [Action] = scenario.runbook.map(\.action) + scenario.runbook.compactMap(\.compensation)
-        let older: [HookAgent] = monitoring.hookAgents(for: state.plan.application).filter {
-            monitoring.agents[$0.id]?.hello?.hidesSecrets == false
-        }
-        let needed: [AgentID] = actions.flatMap { action -> [AgentID] in
-            guard action.agentStep == .hook, let hook = action.hook,
-                let region = try? action.with["region"]?.rendered(in: scope).scalarText
-            else { return [] }
-            return older.filter { $0.has(hook, in: RegionID(region)) == true }.map(\.id)
-        }
-        return needed.unique.map {
-            Denial(
-                .readiness,
-                "agent \($0) is too old to hide the secret inputs of \(scenario.id); upgrade it",
-                code: .hookUnavailable
-            )
-        }
+        ].compactMap { $0 }
     }
 
     func findings(inRunbookOf scenario: Scenario, _ state: ApplicationState) -> [Finding] {

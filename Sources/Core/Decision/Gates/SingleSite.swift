@@ -8,8 +8,7 @@ extension GateEvaluator {
         let repairs: [Scenario] = state.plan.scenarios.filter {
             !$0.movesRegion && state.denial(ofRunningInPlace: $0.id) == nil
         }
-        let exposed: [String] = repairs.flatMap { secretDenials(of: $0, state) }.map(\.reason)
-        let runbooks = repairs.flatMap { findings(inRunbookOf: $0, state) }.map(\.message).unique + exposed
+        let runbooks = repairs.flatMap { findings(inRunbookOf: $0, state) }.map(\.message).unique
         let data: [FoundObstacle] = unmeasuredRPO(state.plan) + unusableBackups(state) + skewObstacles(state)
         return silentSite(state) + data + knownFailures(state)
             + runbooks.map {

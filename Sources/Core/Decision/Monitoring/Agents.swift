@@ -228,10 +228,8 @@ extension Monitoring {
             outsideTurns: agents.outsideTurns(of: view)
         )
         emitNow(.send(.ack(ack), to: agent))
-        let hasChanged = result.older?.assignmentVersion != report.assignmentVersion
-        let isCut = hasChanged && view.mayHaveMoreChecks(than: report)
         let isOld = report.assignmentVersion != assignmentVersion
-        if isCut || isOld && !mayGetChecksOfOthers(view, at: now.instant) { assignChecks(to: view) }
+        if isOld, !mayGetChecksOfOthers(view, at: now.instant) { assignChecks(to: view) }
         return (report.host.fencesFoundOpen.isEmpty ? [] : [.fencesFoundOpen(agent, before: result.older)])
             + (result.older == nil ? [.firstReport(agent)] : [])
     }
@@ -254,11 +252,6 @@ extension AgentView {
         guard !awaitsHello, var older = hello, older.symptoms != newer.symptoms else { return false }
         older.symptoms = newer.symptoms
         return older == newer
-    }
-
-    /// Whether an older controller may have assigned only as many checks as it knows.
-    fileprivate func mayHaveMoreChecks(than report: AgentReport) -> Bool {
-        report.checks.count == AgentReport.guaranteedChecks && (hello?.mostChecks ?? 0) > report.checks.count
     }
 
     /// Whether its fence closes within the timeout that the plan requires.
@@ -330,7 +323,6 @@ extension Monitoring {
                         cluster.applications.index(of: $0) == nil
                     },
                 hookDefects: agent.hello?.hookDefects ?? [:],
-                mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
                 databases: application.map { databases(of: $0, on: agent) } ?? []
             )
         }

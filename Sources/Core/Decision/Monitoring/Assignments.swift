@@ -98,11 +98,10 @@ extension Monitoring {
             if part.isOnlyForOwners, agent.hello?.hooks.contains(hook) != true { return false }
             return !isForOthers(hook, of: part.check.application, than: agent)
         }
-        let most = agent.hello?.mostChecks ?? AgentReport.guaranteedChecks
         return CheckAssignment(
             version: assignmentVersion,
             reportEvery: reportEvery,
-            checks: own.prefix(most).map(\.check)
+            checks: own.prefix(AgentReport.mostChecks).map(\.check)
         )
     }
 

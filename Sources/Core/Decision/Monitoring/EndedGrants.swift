@@ -4,7 +4,7 @@ import Domain
 /// (safety contract, 3.2).
 ///
 /// A publication may be stale, because controllers keep granting without the store. That of a voter is not: see
-/// ``ExpiryRetractions``. Older controllers neither publish times nor retract them, so they count as still granting.
+/// ``ExpiryRetractions``. A controller that publishes no time counts as still granting.
 struct EndedGrants: Sendable {
     /// `published` is on the publisher's clock.
     private typealias Expiry = (published: Instant, local: Instant)

@@ -22,9 +22,7 @@ extension Monitoring {
         guard !applications.isEmpty else { return }
         let interval: Duration = reportEvery
         for agent in agents.all(where: { $0.isConnected && $0.report?.leases.isEmpty == false }) {
-            guard let report = agent.report, let hello = agent.hello, hello.acceptsRepeatedAcks,
-                report.process == hello.process
-            else { continue }
+            guard let report = agent.report, report.process == agent.hello?.process else { continue }
             // A grant for an overdue report could expire before its renewal, and a vote might have to wait for it.
             let isRecent: Bool = agent.isHeard(within: interval * 1.25, at: now.instant)
             let guarded: [ApplicationID] = applications.intersection(report.leases.map(\.application)).sorted()

@@ -58,7 +58,7 @@ extension Monitoring {
         )
     }
 
-    /// The health that a controller publishes; `nil` if it is offline, or of an older version.
+    /// The health that a controller publishes; `nil` if it is offline.
     func health(of controller: ControllerID) -> ControllerHealth? {
         (controller == settings.id ? verdicts.published : snapshot.publications[controller])?.health
     }

@@ -21,9 +21,7 @@ extension Monitoring {
         guard isLeader, agent.isEnrolled else { return }
         for lease in report.leases {
             let next = Permit(process: report.process, report: report.number)
-            guard let event = permitEvent(for: agent, lease, next: next),
-                context.refusal(ofKinds: JournalKinds.dayTwo) == nil
-            else { continue }
+            guard let event = permitEvent(for: agent, lease, next: next) else { continue }
             record(.agent(.failOpen(application: lease.application, event)))
         }
     }

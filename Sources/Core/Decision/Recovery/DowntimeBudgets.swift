@@ -23,7 +23,7 @@ extension Recovery {
     /// How long a move from there may stop writes; `nil` if it is not planned, has no budget, or nothing could unfence its source.
     func downtimeBudget(for cause: FailoverCause, from source: RegionID, _ plan: Plan) -> Duration? {
         guard cause.isPlanned, !settings.isStandalone, !isPlanted(.downtimeIsUnlimited),
-            context.refusal(ofKinds: JournalKinds.supervision) == nil, let scenario = plan.movingScenario(for: cause),
+            let scenario = plan.movingScenario(for: cause),
             scenario.promotedDatabases.allSatisfy({ monitoring.isSelfHosted($0, in: source) })
         else { return nil }
         return plan.downtimeBudget(of: scenario)

@@ -15,8 +15,7 @@ extension Recovery {
         reviewTrips()
         let planned = plannedDrills
         for drill in planned where drill.overdueAt <= now.wall { pageAboutOverdue(drill) }
-        // A question about a drill is a record that earlier versions cannot read.
-        if context.olderMember == nil { reviewApprovals(of: planned) }
+        reviewApprovals(of: planned)
         beginDue(among: planned)
     }
 

@@ -20,10 +20,7 @@ extension Recovery {
                 ?? "no agent of \(region) that has the hook \(hook.hook) is connected"
             return end(request.key, .failed(reason: absence))
         }
-        guard !wouldExposeSecrets(request, on: agent) else {
-            return refuse(request, "agent \(agent) is too old to hide secret inputs; upgrade it")
-        }
-        let sent: HookRequest = addingSecrets(to: hook, for: agent)
+        let sent: HookRequest = addingSecrets(to: hook)
         if !settings.isStandalone, let defect = HookValues.defect(inParameters: sent.parameters, secrets: sent.secrets)
         {
             return refuse(request, defect)
@@ -33,7 +30,7 @@ extension Recovery {
     }
 
     private mutating func send(_ hook: HookRequest, to agent: AgentID) {
-        emit(.send(.hookOrder(addingSecrets(to: hook, for: agent)), to: agent))
+        emit(.send(.hookOrder(addingSecrets(to: hook)), to: agent))
     }
 
     /// Only the agent that received the request knows its outcome: the journal names that agent.

@@ -29,7 +29,7 @@ extension Recovery {
                 "proposal \(state.lastProposal) of \(moveRequest.application) is open already"
             )
         }
-        if let refusal = standaloneRefusal(of: moveRequest, state) ?? gates.refusal(of: moveRequest.overrides) {
+        if let refusal = standaloneRefusal(of: moveRequest, state) {
             return answer(request, .refused, refusal)
         }
         if moveRequest.target == state.assignment.region, let unfinished = cluster.unfinishedMove(of: state) {
@@ -52,7 +52,6 @@ extension Recovery {
         for index in denials.indices where denials[index].gate == .targetHealth {
             denials[index].reason += remark(onHealing: best ?? target, state)
         }
-        if let scenario, let best { denials += gates.secretDenials(of: scenario, state, to: best) }
         if denials.isEmpty, let best {
             guard let found = probeCatchUp(of: best, for: intent, owner: .request(request)) else {
                 guard deferredMoves.count < Self.maxDeferredMoves else {

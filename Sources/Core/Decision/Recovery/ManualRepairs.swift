@@ -18,7 +18,6 @@ extension Recovery {
             return answer(request, .usage, message)
         }
         guard accepts(run.inputs, as: scenario.inputs, isDryRun: run.dryRun, for: request) else { return }
-        if let refusal = gates.refusal(of: run.overrides) { return answer(request, .refused, refusal) }
         if run.restoreOnly {
             (scenario.runbook, scenario.restores) = (scenario.runbook.untilRestored, [])
             guard !scenario.runbook.isEmpty else {

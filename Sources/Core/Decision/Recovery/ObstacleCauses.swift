@@ -37,7 +37,7 @@ extension Recovery {
     func explainedReadiness(of state: ApplicationState) -> ReadinessView {
         var view: ReadinessView = readiness(of: state)
         let reasons: [String] = view.obstacles.map(\.reason)
-        view.notes = (view.notes ?? []).filter { !reasons.contains($0) } + gates.unverifiedDrills(state)
+        view.notes = view.notes.filter { !reasons.contains($0) } + gates.unverifiedDrills(state)
         guard view.doubt == nil else { return view }
         let graph: DependencyGraph = alerting.diagnosis.graph(of: state)
         view.obstacles = causes(of: view.obstacles, in: graph, state).map { obstacle, causes in
@@ -49,7 +49,7 @@ extension Recovery {
             graph.rootCauses.map { cause in
                 let repair: [String] = cause.remedy.map { $0.isRepair ? [$0.text] : [] } ?? []
                 return ([cause.problem ?? cause.name] + cause.evidence.prefix(2) + repair).joined(separator: "; ")
-            } + (view.notes ?? [])
+            } + view.notes
         return view
     }
 

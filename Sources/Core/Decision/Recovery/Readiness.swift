@@ -63,10 +63,7 @@ extension Recovery {
             $0.facts.contains(.storeFillingUp) ? "\($0.headline): holdfast incidents show \($0.id)" : nil
         }
         let capacity: [String] = [store].compactMap(\.self) + monitoring.loadWarnings(for: state.plan)
-        let older = context.olderMember.map {
-            "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
-        }
-        return [older].compactMap { $0 } + delays(of: state) + steeringNotes(of: state) + gates.fencingNotes(state)
+        return delays(of: state) + steeringNotes(of: state) + gates.fencingNotes(state)
             + capacity + alerting.configurationProblems(of: state)
             + monitoring.dnsWarnings(of: state) + state.rehearsalNotes + gates.fileWarnings(of: state) + protection
     }

@@ -124,8 +124,7 @@ struct Recovery: Layer {
     }
 
     private mutating func review() {
-        // This writes records that a member which is not upgraded yet could not read.
-        if context.olderMember == nil, !settings.isStandalone { watchObstacles() }
+        if !settings.isStandalone { watchObstacles() }
         wakeExecutions()
         watchHooks()
         forgetUnusedSecrets()

@@ -55,21 +55,14 @@ extension Recovery {
         }
     }
 
-    /// Whether the step is a hook that its agent would let print a secret.
-    func wouldExposeSecrets(_ request: StepRequest, on agent: AgentID) -> Bool {
-        request.action.agentStep == .hook && cluster.executions[request.key.execution]?.state.header.secretInputs != nil
-            && monitoring.agents[agent]?.hello?.hidesSecrets != true
-    }
-
-    /// Secrets are added as a request leaves, since its agent may have been downgraded since the last time.
+    /// Secrets are added only as a request leaves.
     /// Built-in steps get none: a password such as `postgres` would make their outputs look like leaks.
-    func addingSecrets(to hook: HookRequest, for agent: AgentID) -> HookRequest {
+    func addingSecrets(to hook: HookRequest) -> HookRequest {
         guard let execution = cluster.executions[hook.key.execution], execution.state.header.secretInputs != nil,
             execution.runsHookStep(hook.key)
         else { return hook }
         var hook: HookRequest = hook
-        let known: [String: String]? =
-            monitoring.agents[agent]?.hello?.hidesSecrets == true ? secrets(of: execution.state.header) : nil
+        let known: [String: String]? = secrets(of: execution.state.header)
         hook.secrets = known?.values.sorted() ?? []
         let revealed: [String: String]? = known.flatMap {
             execution.hookParameters(of: hook.key, revealing: $0, at: now)

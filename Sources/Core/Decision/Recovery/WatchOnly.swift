@@ -47,7 +47,7 @@ extension Recovery {
             switch command {
             case .move(let request): request.application
             case .runWithOptions(let request): request.application
-            case .run(_, let application, _, _), .drill(_, let application, _), .adoptDNS(let application, _, _, _),
+            case .drill(_, let application, _), .adoptDNS(let application, _, _, _),
                 .fallBackDNS(let application, _, _, _):
                 application
             case .undo(let execution, _, _, _): cluster.executions[execution]?.state.header.application
@@ -66,7 +66,7 @@ extension Recovery {
         view.obstacles.insert(ReadinessView.Obstacle(reason, code: .watchOnly, remedy: .manual(Self.wayToGuard)), at: 0)
         (view.isReady, view.isWatchOnly) = (false, true)
         if monitoring.agents(of: state.plan).contains(where: { $0.lease(of: view.application) != nil }) {
-            view.notes = (view.notes ?? []) + ["its agents have fences, which work as they do without watch_only"]
+            view.notes += ["its agents have fences, which work as they do without watch_only"]
         }
         return view
     }

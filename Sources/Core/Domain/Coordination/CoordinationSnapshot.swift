@@ -90,16 +90,16 @@ package struct Publication: Hashable, Codable, Sendable {
     package var opinions: [VerdictOpinion]
     /// The applications for which no grant of this controller is valid on any clock; `nil` if unknown.
     package var withoutGrant: [ApplicationID]?
-    /// Since when; `nil` if there are no such applications, and from controllers that predate this field.
+    /// Since when; `nil` if there are no such applications.
     package var grantExpiries: GrantExpiries?
     /// The services that this controller may need for a failover and that are failing; `nil` until it has probed them
     /// all.
     package var shortfalls: [Shortfall]?
     /// Pages acknowledged through links at this controller, to be picked up by the leader; `nil` if there are none.
     package var acknowledgements: [LinkAcknowledgement]?
-    /// The journal record kinds that it can read (``JournalKinds``); `nil` from controllers that predate this field.
+    /// The journal record kinds that it can read (``JournalKinds``); `nil` counts as too few.
     package var journalKinds: Int?
-    /// Whether it could take part in a failover; `nil` from controllers that predate this field.
+    /// Whether it could take part in a failover; `nil` if unknown.
     package var health: ControllerHealth?
     /// Distinguishes its data directory on its running host from any copy of it; `nil` if unknown.
     package var instance: String?

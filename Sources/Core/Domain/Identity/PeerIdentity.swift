@@ -10,7 +10,6 @@ package enum PeerIdentity: Hashable, Sendable {
         case .agent(let region, let id): "spiffe://\(cluster)/agent/\(region)/\(id)"
         case .controller(let id): "spiffe://\(cluster)/controller/\(id)"
         case .operator(let name, .act): "spiffe://\(cluster)/operator/\(name)"
-        // A controller that predates roles rejects the longer form, and so never grants more than the role allows.
         case .operator(let name, let role): "spiffe://\(cluster)/operator/\(name)/\(role.rawValue)"
         }
     }

@@ -67,7 +67,7 @@ package struct SystemMap: Hashable, Codable, Sendable {
         package var from: RegionID?
         /// Its health; `unknown` means that it was not checked, or could not be asked.
         package var state: State = .unknown
-        /// Whether it works, and the evidence for that; `nil` from controllers that predate this field.
+        /// Whether it works, and the evidence for that; `nil` in stored maps that predate this field.
         package var claim: Claim?
         /// Its role or condition in a word or two, such as `primary` or `leader`. For display only.
         package var label: String?

@@ -191,93 +191,9 @@ extension JournalEvent: Codable {
     }
 }
 
-/// Versions of the set of journal record kinds, which grows with releases. A reader cannot get past a kind that it does
-/// not know, so such a controller could never lead again.
+/// The version of the set of journal record kinds. A reader cannot get past a kind that it does not know.
 package enum JournalKinds {
-    /// Increment it with every new kind of event or subject, and define the fallback for older readers in
-    /// ``JournalEvent/readable(by:)``.
-    package static let newest = 10
-    /// The first version that has all pages, follow-ups and approvals.
-    package static let people = 3
-    /// The first version that has tokens and idempotency keys.
-    package static let access = 4
-    /// The first version that has agents' fence events.
-    package static let fences = 5
-    /// The first version that understands plans with restores, cold standbys, inputs, or objectives per scenario.
-    package static let restores: Int = 6
-    /// The first version that has fail-open fences, pauses, watch-only plans, replicated files and the removal of plans.
-    package static let dayTwo: Int = 7
-    /// The first version that supervises databases and rolls overdue moves back.
-    package static let supervision: Int = 8
-    /// The first version that has the overrides `suspect-backup` and `skew`.
-    package static let recoveryPoints: Int = 9
-    /// The first version that keeps secret inputs out of the journal.
-    package static let secretInputs: Int = 10
-}
-
-extension JournalEvent {
-    /// The event, downgraded to kinds that the reader knows; `nil` means a reader that does not report its version.
-    package func readable(by kinds: Int?) -> JournalEvent {
-        let kinds = kinds ?? 1
-        guard kinds < JournalKinds.newest else { return self }
-        if case .incident(.opened(let id, let subject, let title, let keys, let map)) = self,
-            !subject.isReadable(by: kinds)
-        {
-            return .incident(.opened(id: id, subject: .quorum, title: title, keys: keys, map: map))
-        }
-        let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
-        if case .agent(.fence) = self, kinds < JournalKinds.fences { return note }
-        if needsFailOpenKinds, kinds < JournalKinds.dayTwo { return note }
-        if case .access = self, kinds < JournalKinds.access { return note }
-        if case .plan(.removed) = self, kinds < JournalKinds.dayTwo { return note }
-        if case .plan(.watched) = self, kinds < JournalKinds.dayTwo { return note }
-        if overrides.contains(where: { $0.journalKinds > kinds }) { return note }
-        guard kinds < 2 else { return self }
-        switch self {
-        case .followUp, .access, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
-        case .question(.asked(let question)):
-            return switch question.subject {
-            case .announcement, .drill: note
-            case .scenario, .step: self
-            }
-        case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .incident, .notification, .dns,
-            .exposure:
-            return self
-        }
-    }
-}
-
-extension JournalEvent {
-    fileprivate var overrides: [GateOverride] {
-        switch self {
-        case .execution(.started(let header)): (header.order ?? header.preparing?.operatorRequest)?.overrides ?? []
-        case .failover(.proposalOpened(let proposal)), .failover(.epochCommitted(let proposal, _, _)):
-            proposal.cause.operatorRequest?.overrides ?? []
-        case _: []
-        }
-    }
-
-    fileprivate var needsFailOpenKinds: Bool {
-        switch self {
-        case .agent(.failOpen): true
-        case .plan(.applied(_, let plan, _, _, _)): plan.fencing == .confirmed
-        case .failover(.held(_, _, let denials)): denials.contains { $0.gate == .fencing }
-        case _: false
-        }
-    }
-}
-
-extension IncidentSubject {
-    fileprivate func isReadable(by kinds: Int) -> Bool {
-        switch self {
-        case .fenceClosings: kinds >= JournalKinds.fences
-        case .certificates, .shortages: kinds >= 3
-        case .configurations: kinds >= JournalKinds.dayTwo
-        case .obstacles, .controller, .store: kinds >= 2
-        case .region, .verdict, .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill,
-            .exposure,
-            .restored, .verdicts, .quorum:
-            true
-        }
-    }
+    /// Increment it with every new kind of event or subject. A controller does not lead while a member that reads fewer
+    /// kinds is online, so no record is written that a running member cannot read.
+    package static let newest: Int = 10
 }

@@ -140,14 +140,6 @@ package enum GateOverride: String, Hashable, Codable, Sendable, CaseIterable {
     case suspectBackup = "suspect-backup"
     /// Sets of backups that are restored together are further apart in time than the scenario's `skew`.
     case skew
-
-    /// The first version of ``JournalKinds`` that can read it.
-    package var journalKinds: Int {
-        switch self {
-        case .targetHealth, .readiness, .unknownLoss, .oldPrimary: 1
-        case .suspectBackup, .skew: JournalKinds.recoveryPoints
-        }
-    }
 }
 
 /// A controller's promise that all its grants for an epoch have expired (safety contract, 3.1 rule 3).
@@ -201,7 +193,7 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
 
     /// The gate that is closed.
     package var gate: Gate
-    /// The reason as a stable code; `nil` from journals and controllers that predate this field.
+    /// The reason as a stable code; `nil` in journal records that predate this field.
     package var code: ReasonCode?
     /// One sentence with the figures.
     package var reason: String

@@ -86,11 +86,11 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case wrongStoppedRegion = "wrong-stopped-region"
     /// No agent outside the active region can run the fencing hook.
     case fencingHookUnavailable = "fencing-hook-unavailable"
-    /// The target's agents are too old to open the fence inside the database.
+    /// The target's agents were too old to open the fence inside the database. Only in stored records.
     case agentOutdated = "agent-outdated"
     /// A step needs something that the agents or controllers lack.
     case runbookWouldFail = "runbook-would-fail"
-    /// No agent with a required hook reports, or one is too old to hide secret inputs.
+    /// No agent with a required hook reports.
     case hookUnavailable = "hook-unavailable"
     /// A hook that builds the cold target would fail, or its last rehearsal failed.
     case coldBuildWouldFail = "cold-build-would-fail"

@@ -20,8 +20,6 @@ package struct AgentHello: Hashable, Sendable {
     package var hookDefects: [HookName: String]
     /// What may undo the effect of hooks, such as a GitOps tool.
     package var hookWarnings: [HookName: String]
-    /// How many checks it can run, for all plans together.
-    package var mostChecks: Int
     /// The databases of its host that its agent.yaml defines.
     package var databases: [DatabaseDescription]
     /// The resource shortages on its host.
@@ -32,10 +30,6 @@ package struct AgentHello: Hashable, Sendable {
     package var configurationDefect: String?
     /// The absolute path of its agent.yaml; `nil` if the agent does not report it.
     package var configurationFile: String?
-    /// Whether it handles a second answer to a report (safety contract, 3.1 rules 1 and 2).
-    package var acceptsRepeatedAcks: Bool
-    /// Whether it honours ``HookRequest/secrets``. No other agent is sent one.
-    package var hidesSecrets: Bool
 
     package init(
         process: ProcessNumber,
@@ -45,13 +39,10 @@ package struct AgentHello: Hashable, Sendable {
         ledger: HookLedgerID? = nil,
         hookDefects: [HookName: String] = [:],
         hookWarnings: [HookName: String] = [:],
-        mostChecks: Int = AgentReport.mostChecks,
         databases: [DatabaseDescription] = [],
         shortages: [Shortage] = [],
         configurationDefect: String? = nil,
-        configurationFile: String? = nil,
-        acceptsRepeatedAcks: Bool = false,
-        hidesSecrets: Bool = false
+        configurationFile: String? = nil
     ) {
         self.process = process
         self.version = version
@@ -60,13 +51,10 @@ package struct AgentHello: Hashable, Sendable {
         self.ledger = ledger
         self.hookDefects = hookDefects
         self.hookWarnings = hookWarnings
-        self.mostChecks = mostChecks
         self.databases = databases
         self.shortages = shortages
         self.configurationDefect = configurationDefect
         self.configurationFile = configurationFile
-        self.acceptsRepeatedAcks = acceptsRepeatedAcks
-        self.hidesSecrets = hidesSecrets
     }
 
     /// The longest interval between an agent's attempts to reconnect to a controller.
@@ -156,8 +144,6 @@ package struct AgentReport: Hashable, Sendable {
 
     /// The number of checks that one report may carry (handbook, 4.1).
     package static let mostChecks = 4096
-    /// The number of checks that agents and controllers of every version support.
-    package static let guaranteedChecks = 64
 }
 
 /// The state of the write lease of one guarded application.

@@ -12,7 +12,7 @@ package struct Briefing: Hashable, Codable, Sendable {
         case served
     }
 
-    /// ``Service`` with its two kinds of `unknown` told apart, the worst first. Older clients could not decode a fourth value.
+    /// ``Service`` with its two kinds of `unknown` told apart, the worst first.
     package enum Condition: Hashable, Sendable, CaseIterable {
         case notServed
         /// Something suggests a problem.
@@ -72,14 +72,13 @@ package struct Briefing: Hashable, Codable, Sendable {
     package struct Choice: Hashable, Codable, Sendable {
         /// What it does, and what that costs.
         package var text: String
-        /// The part of ``text`` that says what it does; `nil` from controllers that predate this field.
-        package var label: String?
+        /// The part of ``text`` that says what it does.
+        package var label: String
         /// The part of ``text`` that says what it costs.
         package var cost: String?
         /// The command that chooses it; `nil` where there is nothing to type, as for waiting.
         package var command: String?
-        /// The writes that it would lose at most, as far as its text has that figure; `nil` from controllers that
-        /// predate this field.
+        /// The writes that it would lose at most, as far as its text has that figure.
         package var loss: Duration?
 
         package init(_ label: String, cost: String? = nil, command: String? = nil, loss: Duration? = nil) {
@@ -106,7 +105,7 @@ package struct Briefing: Hashable, Codable, Sendable {
     }
 
     package var service: Service
-    /// The evidence for ``service``; `nil` from controllers that predate this field.
+    /// The evidence for ``service``.
     package var availability: Claim?
     /// `true` if ``service`` is unknown only because no check shows it; otherwise `nil`.
     package var isUnchecked: Bool?
@@ -121,7 +120,7 @@ package struct Briefing: Hashable, Codable, Sendable {
     package var since: Timestamp?
     /// The lines of ``causes``, and whatever else is wrong.
     package var wrong: [String] = []
-    /// The root causes, the most urgent first; `nil` from controllers that predate this field.
+    /// The root causes, the most urgent first.
     package var causes: [Cause]?
     /// What has been done so far, the oldest first.
     package var did: [Deed] = []

@@ -43,7 +43,7 @@ package struct ExecutionView: Hashable, Codable, Sendable {
     package var took: Duration?
     /// Its steps, in the order of the runbook.
     package var steps: [StepView]
-    /// What it has proven; `nil` while it is open, for a preparation, and from controllers that predate this field.
+    /// What it has proven; `nil` while it is open, and for a preparation.
     package var judgement: Judgement?
 
     package init(

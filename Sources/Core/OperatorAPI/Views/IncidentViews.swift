@@ -77,8 +77,8 @@ package struct FollowUpsView: Hashable, Codable, Sendable {
         package var reviewedAt: Timestamp?
         /// When the next review is due; `nil` where the plan asks for no reviews.
         package var due: Timestamp?
-        /// How the infrastructure has changed since the last review, or since the first plan; `nil` from an older controller.
-        package var changes: [String]?
+        /// How the infrastructure has changed since the last review, or since the first plan.
+        package var changes: [String]
 
         package init(
             application: ApplicationID,
@@ -87,7 +87,7 @@ package struct FollowUpsView: Hashable, Codable, Sendable {
             reviewedBy operatorName: OperatorName?,
             reviewedAt time: Timestamp?,
             due: Timestamp?,
-            changes: [String]? = nil
+            changes: [String] = []
         ) {
             self.application = application
             self.version = version

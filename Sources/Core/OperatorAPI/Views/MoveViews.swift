@@ -64,13 +64,13 @@ package struct MoveView: Hashable, Codable, Sendable {
 package struct ReadinessView: Hashable, Codable, Sendable {
     /// One thing that would block or impair it.
     package struct Obstacle: Hashable, Codable, Sendable {
-        /// The reason as a stable code; `nil` from controllers that predate this field.
+        /// The reason as a stable code.
         package var code: ReasonCode?
         /// What is wrong, for operators.
         package var reason: String
         /// `fix` in one line; `nil` where the reason says what to do.
         package private(set) var remedy: String?
-        /// How to repair or inspect it; `nil` where `remedy` is, and from controllers that predate this field.
+        /// How to repair or inspect it; `nil` where `remedy` is.
         package private(set) var fix: Remedy?
         /// The DNS group that has to be adopted, if that is the obstacle.
         package var unadopted: DNSGroupID?
@@ -98,15 +98,15 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     /// Why readiness cannot be determined yet; `nil` if it can.
     package var doubt: String?
     /// What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned
-    /// move; `nil` from controllers that predate this field.
-    package var notes: [String]?
+    /// move.
+    package var notes: [String]
     /// Since when there has been at least one obstacle; `nil` if there is none, or it has only just been found.
     package var since: Timestamp?
     /// `true` if the plan has no standby, so that this is about recovering in place; otherwise `nil`.
     package var isSingleSite: Bool?
     /// `true` if the plan is watch-only, which is then the first obstacle; otherwise `nil`.
     package var isWatchOnly: Bool?
-    /// The kinds of failure, and what covers each; `nil` from controllers that predate this field.
+    /// The kinds of failure, and what covers each.
     package var coverage: [CoverageView]?
     /// The edit that would cover one more; `nil` if all are covered.
     package var nextEdit: SuggestedEdit?

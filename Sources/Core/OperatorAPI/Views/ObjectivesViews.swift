@@ -64,7 +64,7 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
         package var atLeast: Duration?
         /// The RTO of its scenario, if that differs from the one in ``ObjectivesHistoryView/objectives``.
         package var rto: Duration?
-        /// Whether it met the RTO of the plan version that ran; `nil` from controllers that predate this field.
+        /// Whether it met the RTO of the plan version that ran.
         package var claim: Claim?
 
         package init(
@@ -101,15 +101,15 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
     package var days: [ExposureDay]
     /// Past recoveries, the newest first.
     package var recoveries: [Recovery]
-    /// The last hour as the answering controller has sampled it, the oldest first; `nil` from controllers that predate this field.
-    package var lastHour: [LagInterval]?
+    /// The last hour as the answering controller has sampled it, the oldest first.
+    package var lastHour: [LagInterval]
 
     package init(
         application: ApplicationID,
         objectives: Objectives,
         days: [ExposureDay],
         recoveries: [Recovery],
-        lastHour: [LagInterval]? = nil
+        lastHour: [LagInterval] = []
     ) {
         self.application = application
         self.objectives = objectives

@@ -39,8 +39,8 @@ package struct PlanChangeView: Hashable, Codable, Sendable {
     package var findings: [String]
     /// The notes among them that the plan in force has too; `nil` if there are none.
     package var knownNotes: [String]?
-    /// How many of them would stop a step now; `nil` from controllers that predate this field.
-    package var blockers: Int?
+    /// How many of them would stop a step now.
+    package var blockers: Int
 
     package init(
         application: ApplicationID,
@@ -48,7 +48,7 @@ package struct PlanChangeView: Hashable, Codable, Sendable {
         isApplied: Bool,
         findings: [String],
         knownNotes: [String] = [],
-        blockers: Int? = nil
+        blockers: Int = 0
     ) {
         self.application = application
         self.version = version
@@ -70,7 +70,7 @@ package struct DrillView: Hashable, Codable, Sendable {
         package var outcome: ExecutionOutcome?
         /// From its beginning to its end, or to now.
         package var took: Duration
-        /// Whether it has passed; `nil` while it runs, and from controllers that predate this field.
+        /// Whether it has passed; `nil` while it runs.
         package var verdict: Claim?
         /// The measured recovery time, of the slower move if it has two; `nil` if it was not measured.
         package var rto: Duration?

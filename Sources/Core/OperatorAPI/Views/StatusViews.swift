@@ -29,9 +29,8 @@ package struct StatusView: Hashable, Codable, Sendable {
     package var openExecutions: [ExecutionView]
     /// The questions that wait for an operator.
     package var questions: [QuestionView]
-    /// The channels to which notifications cannot be delivered, each with the reason; `nil` from controllers that
-    /// predate this field.
-    package var channelTrouble: [String]?
+    /// The channels to which notifications cannot be delivered, each with the reason.
+    package var channelTrouble: [String]
 
     package init(
         controller: ControllerID,
@@ -113,8 +112,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var heldBy: [Denial]
     /// The state of each region of its plan.
     package var regions: [RegionView]
-    /// What an operator should do so that the next failover succeeds, each with its command; `nil` from controllers
-    /// that predate this field.
+    /// What an operator should do so that the next failover succeeds, each with its command; `nil` without a cluster.
     package var toDo: [String]?
     /// `nil` before the first move, and while one is not finished.
     package var lastMove: LastMoveView?
@@ -127,15 +125,15 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var fencedBy: Timestamp?
     /// `nil` while all its fences are on leases, and it is not paused.
     package var failOpen: FailOpenView?
-    /// `nil` from controllers that predate this field.
+    /// What has happened, and what to do next.
     package var briefing: Briefing?
     /// What it depends on. Only the most urgent applications have it; request the map of any other separately.
     package var map: SystemMap?
     /// What a watch-only plan would have done lately, the oldest first; `nil` unless the plan is watch-only.
     package var watched: [WatchedDecisionView]?
-    /// The newest backup of each checked set, in each region; `nil` from controllers that predate this field.
+    /// The newest backup of each checked set, in each region.
     package var backups: [NewestBackupView]?
-    /// The drills of its plan; `nil` from controllers that predate this field.
+    /// The drills of its plan.
     package var drills: [DrillView]?
 
     package init(
@@ -217,8 +215,8 @@ package struct RegionView: Hashable, Codable, Sendable {
     package var agentsExpected: Int
     /// How many agents report.
     package var agentsHeard: Int
-    /// How many agents are drained; `nil` from controllers that predate this field.
-    package var agentsDrained: Int?
+    /// How many agents are drained.
+    package var agentsDrained: Int
     /// Lease holders that may write.
     package var guardiansOpen: Int
     /// Lease holders whose fence is closed.
@@ -264,7 +262,7 @@ package struct QuestionView: Hashable, Codable, Sendable {
     package var application: ApplicationID
     /// What the operator is asked.
     package var text: String
-    /// The text without the loss at the time it was asked; `nil` unless it is about a scenario, and from earlier releases.
+    /// The text without the loss at the time it was asked; `nil` unless it is about a scenario.
     package var title: String?
     /// When it was asked.
     package var askedAt: Timestamp

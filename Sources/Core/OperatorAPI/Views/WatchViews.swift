@@ -59,7 +59,7 @@ package struct AgentStateView: Hashable, Codable, Sendable {
     package var hooks: [HookName]
     /// The latest state of each of its checks.
     package var checks: [CheckReport]
-    /// As the census counts it; `nil` from controllers that predate this field, and before a controller has started.
+    /// As the census counts it; `nil` before a controller has started.
     package var state: AgentFilter.State?
 
     package init(
@@ -168,7 +168,7 @@ package struct ControllersView: Hashable, Codable, Sendable {
     package var setVersion: ControllerSetVersion
     /// The members of the set, including those that join or leave.
     package var controllers: [Entry]
-    /// The members of etcd; `nil` without etcd, and from controllers that predate this field.
+    /// The members of etcd; `nil` without etcd.
     package var storeMembers: [StoreMemberEntry]?
 
     package init(

@@ -78,8 +78,6 @@ package struct LintFacts: Sendable {
         package var fencesWithoutPlan: [ApplicationID]
         /// Why hooks would fail if they were run now.
         package var hookDefects: [HookName: String]
-        /// How many checks it can run, for all plans together.
-        package var mostChecks: Int
         /// The application's databases on its host.
         package var databases: [DatabaseDescription]
 
@@ -90,7 +88,6 @@ package struct LintFacts: Sendable {
             fence: FenceDescription?,
             fencesWithoutPlan: [ApplicationID] = [],
             hookDefects: [HookName: String] = [:],
-            mostChecks: Int = AgentReport.mostChecks,
             databases: [DatabaseDescription] = []
         ) {
             self.id = id
@@ -99,7 +96,6 @@ package struct LintFacts: Sendable {
             self.fence = fence
             self.fencesWithoutPlan = fencesWithoutPlan
             self.hookDefects = hookDefects
-            self.mostChecks = mostChecks
             self.databases = databases
         }
     }

@@ -178,18 +178,6 @@ extension Plan {
     package func replacesProductionData(in scenario: Scenario) -> Bool {
         !scenario.movesRegion && (scenario.runbook.switchesData || scenario.restores?.isEmpty == false)
     }
-
-    /// Whether a controller from before ``JournalKinds/restores`` would ignore or misread a part of it.
-    package var needsRestoreKinds: Bool {
-        let steps: [Step] = scenarios.flatMap(\.runbook)
-        let actions: [Action] = steps.map(\.action) + steps.compactMap(\.compensation)
-        if isSingleSite || hasColdStandby || checks.contains(where: \.isLagMetric) { return true }
-        if scenarios.contains(where: { $0.inputs != nil || $0.objectives != nil || $0.restores != nil }) { return true }
-        if steps.contains(where: { $0.action.asksOperator && !$0.outputs.isEmpty }) { return true }
-        return actions.contains {
-            $0.uses.kind == .manual || $0.uses.kind == .wait || $0.backupAction ?? .test != .test
-        }
-    }
 }
 
 extension CheckDefinition {

@@ -198,11 +198,11 @@ package struct Replica: Hashable, Sendable {
         guard let lineage = state.lineage else { throw PortError(.damaged, "\(stateFile) is damaged") }
         let tree: ReplicaTree = try await tree(of: state)
         let hasFiles: Bool = try await tree.hasFiles(excluding: definition.exclude ?? [])
-        var omissions: Omissions?
-        if let patterns = request.exclude {
-            let external: [String] = definition.external?.map(\.path) ?? []
-            omissions = try await tree.omissions(excluding: patterns, allowingLinksTo: replicated + external)
-        }
+        let external: [String] = definition.external?.map(\.path) ?? []
+        let omissions: Omissions? = try await tree.omissions(
+            excluding: request.exclude,
+            allowingLinksTo: replicated + external
+        )
         let offer = SourceOffer(
             lineage: lineage,
             epoch: state.epoch,

@@ -27,8 +27,8 @@ struct PassRequest: Sendable, Codable {
     var directory: DirectoryName
     /// For a final pass: the epoch in which the requester takes over.
     var takesOverIn: Epoch?
-    /// The requester's patterns, which decide what is copied. Older agents send none, and read no omissions.
-    var exclude: [String]?
+    /// The requester's patterns, which decide what is copied.
+    var exclude: [String]
 }
 
 /// What a source says about its copy before it sends any file.

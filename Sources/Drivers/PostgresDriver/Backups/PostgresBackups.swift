@@ -14,13 +14,10 @@ package struct PostgresBackups: BackupDriver {
         let inventory: Mutex<BackupInventory?> = Mutex(nil)
         /// The major version of `restore.programs`.
         let programs: Mutex<Int?> = Mutex(nil)
-        let isOpaque: Mutex<Bool> = Mutex(false)
     }
 
     package let name: BackupName
-    private let configured: any BackupSource
-    /// The same files as if `restore` were missing: earlier releases required `restore.scratch` to verify checksums.
-    private let opaque: StoredBackups?
+    let source: any BackupSource
     let definition: RestoreDefinition?
     /// The database that a switch replaces.
     let replaced: ConfiguredDatabase?
@@ -40,29 +37,22 @@ package struct PostgresBackups: BackupDriver {
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
         take = definition.take
         if let repository = definition.restic {
-            (configured, opaque) = (TakenDumps(name: name, restic: Restic(repository)), nil)
+            source = TakenDumps(name: name, restic: Restic(repository))
             return
         }
         if let repository = definition.pgbackrest {
             let user: String = definition.restore?.owner ?? "postgres"
-            configured = PgBackRestRepository(definition: repository, user: user, number: repository.repository)
-            opaque = nil
+            source = PgBackRestRepository(definition: repository, user: user, number: repository.repository)
             return
         }
-        configured = StoredBackups(definition, named: name, over: web)
-        var plain: BackupDefinition = definition
-        plain.restore = nil
-        let isBare: Bool =
-            definition.restore.map { $0.scratch != nil && $0.database == nil && $0.replaces == nil } ?? false
-        opaque =
-            isBare && plain.member == nil && plain.decrypt == nil ? StoredBackups(plain, named: name, over: web) : nil
+        source = StoredBackups(definition, named: name, over: web)
     }
 
     package var taker: (any BackupTaker)? {
-        if let take, let repository = configured as? PgBackRestRepository {
+        if let take, let repository = source as? PgBackRestRepository {
             return PgBackRestTaker(take, of: self, into: repository)
         }
-        guard let take, let dumps = configured as? TakenDumps else { return nil }
+        guard let take, let dumps = source as? TakenDumps else { return nil }
         return ResticTaker(take, named: name, of: DumpSource(backups: self), into: dumps.restic)
     }
 
@@ -92,7 +82,7 @@ package struct PostgresBackups: BackupDriver {
             listing.notes += await access.forecast(for: dump).map { "backups \(name): \($0)" }
         }
         // The standby region's check, which gates a failover, must not depend on the region that is failing.
-        if request.isForCheck, let repository = configured as? PgBackRestRepository, let primary = await live,
+        if request.isForCheck, let repository = source as? PgBackRestRepository, let primary = await live,
             primary.witness == .runningPrimary
         {
             let check = PgBackRestCopyCheck(name: name, own: inventory, primary: primary, maxLoss: request.maxLoss)
@@ -138,7 +128,7 @@ package struct PostgresBackups: BackupDriver {
 
     /// Whether restores start from dumps, by the listing alone; `nil` if it is empty, mixed or unavailable.
     func hasDumps(within limit: Duration) async -> Bool? {
-        guard let stored else { return configured is TakenDumps }
+        guard let stored else { return source is TakenDumps }
         let listed: [Backup] = (try? await stored.store.scan(at: clock.wall, within: limit))?.backups ?? []
         let complete: [Backup] = listed.filter { $0.condition == .unread }
         guard let newest = complete.max() else { return nil }
@@ -151,16 +141,8 @@ package struct PostgresBackups: BackupDriver {
     }
 
     private func scan(within limit: Duration) async throws(PortError) -> BackupInventory {
-        let deadline: Instant = clock.instant + limit
         do throws(BackupFault) {
-            let inventory: BackupInventory = try await configured.scan(within: limit)
-            var files: BackupInventory?
-            if !inventory.backups.contains(where: \.mayBeOfPostgres), clock.instant < deadline {
-                files = try await opaque?.scan(within: deadline - clock.instant)
-            }
-            let isOpaque: Bool = files?.backups.contains(where: \.hasSums) == true
-            memory.isOpaque.withLock { $0 = isOpaque }
-            return isOpaque ? files ?? inventory : inventory
+            return try await source.scan(within: limit)
         } catch {
             throw PortError(error.isOurs ? .unavailable : .damaged, error.message)
         }
@@ -184,10 +166,8 @@ package struct PostgresBackups: BackupDriver {
         return facts
     }
 
-    /// Whether the agent only verifies the checksums of what it has last listed.
-    var isOpaque: Bool { definition == nil || memory.isOpaque.withLock { $0 } }
-
-    var source: any BackupSource { (isOpaque ? opaque : nil) ?? configured }
+    /// Whether the agent only verifies the checksums.
+    var isOpaque: Bool { definition == nil }
 
     /// The data directory of production, or the name of a hosted database.
     var serverPlace: String { replaced?.definition.server?.data.path ?? replaced?.name.rawValue ?? "" }
@@ -196,7 +176,7 @@ package struct PostgresBackups: BackupDriver {
 
     /// The least disk space that its restore needs. Fetched files are there twice.
     func space(for backup: Backup) -> Int64 {
-        stored?.store.isLocal == false || configured is TakenDumps ? backup.bytes * 2 : backup.bytes
+        stored?.store.isLocal == false || source is TakenDumps ? backup.bytes * 2 : backup.bytes
     }
 
     /// The disk of production may be what has failed.
@@ -234,13 +214,6 @@ package struct PostgresBackups: BackupDriver {
 }
 
 extension Backup {
-    fileprivate var mayBeOfPostgres: Bool {
-        switch condition {
-        case .damaged, .unreadable: true
-        case .intact, .unread, .unfinished, .unrecognized: dump != nil || log != nil
-        }
-    }
-
     /// Why programs of that major version cannot restore it. Only a dump can be loaded into a newer one.
     func mismatch(with programs: Int, of backups: BackupName, replacing server: DatabaseName?) -> String? {
         guard let version, dump == nil ? version != programs : version > programs else { return nil }

@@ -45,7 +45,7 @@ struct StandaloneReadiness: Sendable {
         let warnings: [Finding] = session.lintWarnings.filter { $0.code != .lossNotMeasured || !isUnmeasured }
         let scheduleWarnings: [String] = await scheduleWarning().map { [$0] } ?? []
         view.notes =
-            scheduleWarnings + (view.notes ?? []) + ownership.dnsWarnings
+            scheduleWarnings + view.notes + ownership.dnsWarnings
             + warnings.map { $0.path == .root ? $0.message : "\($0.path): \($0.message)" }
         return view
     }

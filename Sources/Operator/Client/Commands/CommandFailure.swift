@@ -64,7 +64,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
 
     package static let otherVersion = CommandFailure(
         .failed,
-        "the controller gave an unexpected answer: use the holdfast command of its version"
+        "the controller gave an unexpected answer: upgrade the older of the two (see operate/upgrading.md)"
     )
 
     /// The user interrupted the command.

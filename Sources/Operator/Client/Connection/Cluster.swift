@@ -218,7 +218,7 @@ package final class Cluster: Sendable {
         } catch {
             throw PortError(
                 .outcomeUnknown,
-                "\(link.address) gave an answer that this version cannot read (\(error)): use the holdfast command of its version"
+                "\(link.address) gave an answer that this version cannot read (\(error)): upgrade the older of the two (see operate/upgrading.md)"
             )
         }
     }

@@ -69,7 +69,7 @@ struct ApplicationPage {
 
     /// A choice that continues the plan takes one click. Any other goes through a confirmation page and needs a reason.
     private func choice(_ choice: Briefing.Choice, in briefing: Briefing) -> HTML {
-        let label = choice.label ?? choice.text
+        let label = choice.label
         let beginsWithName = application.regions.contains { label.hasPrefix("\($0.region) ") }
         let description: HTML = """
             <p><b>\(text: beginsWithName ? label : label.asSentence)</b>\
@@ -193,7 +193,7 @@ struct ApplicationPage {
     private func wrong(_ briefing: Briefing) -> HTML {
         let lines =
             briefing.otherProblems
-            + (status.channelTrouble ?? []).map { "the last notification was not delivered on \($0)" }
+            + status.channelTrouble.map { "the last notification was not delivered on \($0)" }
         let causes: [HTML] = (briefing.causes ?? []).map {
             MapPage.explanation(of: $0, details: map?.place(of: $0.node), view)
         }

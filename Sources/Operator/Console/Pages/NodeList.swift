@@ -56,9 +56,9 @@ extension RenderContext {
     /// The maps in the status: those of the most urgent applications.
     var maps: [SystemMap] { polled.status?.applications.compactMap(\.map) ?? [] }
 
-    /// The map of any application; `nil` from controllers that predate maps.
-    func map(of application: ApplicationID, from cluster: Cluster) async throws(CommandFailure) -> SystemMap? {
+    /// The map of any application.
+    func map(of application: ApplicationID, from cluster: Cluster) async throws(CommandFailure) -> SystemMap {
         if let known = maps.first(where: { $0.application == application }) { return known }
-        return maps.isEmpty ? nil : try await cluster.ask(.map(application))
+        return try await cluster.ask(.map(application))
     }
 }

@@ -69,7 +69,7 @@ struct ConsoleAction: Sendable {
     /// `nil` if the command has no dry run.
     var dryRunLine: String? {
         switch command {
-        case .move, .run, .runWithOptions, .undo: "\(line) --dry-run"
+        case .move, .runWithOptions, .undo: "\(line) --dry-run"
         case _: nil
         }
     }
@@ -100,7 +100,6 @@ struct ConsoleAction: Sendable {
         case .undrain(let agent, _, _): "Take \(agent) back into use"
         case .reviewPlan(let application, _): "Record your review of the plan of \(application)"
         case .finishAction(let action, _): "Record that \(action) is done"
-        case .run(let scenario, _, _, _): "Run \(scenario)"
         case .runWithOptions(let run): run.restoreOnly ? "Restore a copy" : "Run \(run.scenario)"
         case .undo(let execution, _, _, _): "Undo the restore of \(execution)"
         case .acknowledge: "Acknowledge"

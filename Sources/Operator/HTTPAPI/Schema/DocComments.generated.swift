@@ -35,7 +35,7 @@ extension DocComments {
         AgentStateView.leases Its write lease for each application that it guards.
         AgentStateView.hooks The hooks that it can run.
         AgentStateView.checks The latest state of each of its checks.
-        AgentStateView.state As the census counts it; absent from controllers that predate this field, and before a controller has started.
+        AgentStateView.state As the census counts it; absent before a controller has started.
         Announcement What is announced to customers on one channel during an outage, and when it is over.
         Announcement.text The text for the outage.
         Announcement.over The text for when service is restored.
@@ -49,17 +49,17 @@ extension DocComments {
         ApplicationView.coolDownUntil Until when no automatic failover starts, after the last one.
         ApplicationView.heldBy Why a triggered failover is blocked.
         ApplicationView.regions The state of each region of its plan.
-        ApplicationView.toDo What an operator should do so that the next failover succeeds, each with its command; absent from controllers that predate this field.
+        ApplicationView.toDo What an operator should do so that the next failover succeeds, each with its command; absent without a cluster.
         ApplicationView.lastMove Absent before the first move, and while one is not finished.
         ApplicationView.onCall Who is on call and how to reach them; absent where the plan does not specify it.
         ApplicationView.acknowledgementsUnknown Why it is not known who has acknowledged pages, one line for each channel that does not report it; absent where all do.
         ApplicationView.fencedBy When the open move proceeds even if the old region stays silent; absent where that takes no longer than usual.
         ApplicationView.failOpen Absent while all its fences are on leases, and it is not paused.
-        ApplicationView.briefing Absent from controllers that predate this field.
+        ApplicationView.briefing What has happened, and what to do next.
         ApplicationView.map What it depends on. Only the most urgent applications have it; request the map of any other separately.
         ApplicationView.watched What a watch-only plan would have done lately, the oldest first; absent unless the plan is watch-only.
-        ApplicationView.backups The newest backup of each checked set, in each region; absent from controllers that predate this field.
-        ApplicationView.drills The drills of its plan; absent from controllers that predate this field.
+        ApplicationView.backups The newest backup of each checked set, in each region.
+        ApplicationView.drills The drills of its plan.
         Attribution The operator who requested it, the reason, and the risks they accept.
         Attribution.drill The drill that the move is part of; otherwise absent. Nobody accepts risks for a drill.
         Attribution.acceptedLoss The largest data loss that is accepted.
@@ -92,14 +92,14 @@ extension DocComments {
         BackupSetView.Test.backup The backup that was restored; absent if the step did not record it.
         BackupSetView.Test.at When it was restored.
         Briefing All that a paged operator needs to know about an application: what is wrong and since when, what Holdfast did and why, what it is waiting for, what each option costs, and which command to run. `holdfast status`, pages and their links all show the same briefing.
-        Briefing.availability The evidence for `service`; absent from controllers that predate this field.
+        Briefing.availability The evidence for `service`.
         Briefing.isUnchecked `true` if `service` is unknown only because no check shows it; otherwise absent.
         Briefing.unchecked What no check observes, one line each; absent if there is nothing, and during an outage.
         Briefing.missingCheck The check that the plan lacks; absent if it lacks none, and during an outage.
         Briefing.headline The situation in one line. Its first words say whether customers can use the application.
         Briefing.since Since when it may have been unavailable to customers.
         Briefing.wrong The lines of `causes`, and whatever else is wrong.
-        Briefing.causes The root causes, the most urgent first; absent from controllers that predate this field.
+        Briefing.causes The root causes, the most urgent first.
         Briefing.did What has been done so far, the oldest first.
         Briefing.waitsFor What has to happen before the situation changes.
         Briefing.choices The operator's options; empty if there is nothing to decide.
@@ -109,10 +109,10 @@ extension DocComments {
         Briefing.Cause.consequences The other faults that it explains.
         Briefing.Choice One option of a decision.
         Briefing.Choice.text What it does, and what that costs.
-        Briefing.Choice.label The part of `text` that says what it does; absent from controllers that predate this field.
+        Briefing.Choice.label The part of `text` that says what it does.
         Briefing.Choice.cost The part of `text` that says what it costs.
         Briefing.Choice.command The command that chooses it; absent where there is nothing to type, as for waiting.
-        Briefing.Choice.loss The writes that it would lose at most, as far as its text has that figure; absent from controllers that predate this field.
+        Briefing.Choice.loss The writes that it would lose at most, as far as its text has that figure.
         Briefing.Deed An action that was taken.
         Briefing.Deed.at When it was done.
         Briefing.Deed.text What was done.
@@ -215,7 +215,7 @@ extension DocComments {
         ControllersView.leaderSince When the leader was elected.
         ControllersView.position The last record of the journal.
         ControllersView.controllers The members of the set, including those that join or leave.
-        ControllersView.storeMembers The members of etcd; absent without etcd, and from controllers that predate this field.
+        ControllersView.storeMembers The members of etcd; absent without etcd.
         ControllersView.Entry One controller of the set.
         ControllersView.Entry.isThere It publishes what it sees, so it runs and reaches the store.
         ControllersView.Entry.votes The applications for whose open proposals its vote is valid.
@@ -265,7 +265,7 @@ extension DocComments {
         DayRange Days from the first to the last, in UTC, such as `2026-12-20..2027-01-02`.
         Denial A gate's denial of a failover, with its figures.
         Denial.gate The gate that is closed.
-        Denial.code The reason as a stable code; absent from journals and controllers that predate this field.
+        Denial.code The reason as a stable code; absent in journal records that predate this field.
         Denial.reason One sentence with the figures.
         Denial.override The override that passes the gate, if there is one: `overrides` in a request, `--override` in a command.
         Denial.acceptLoss The accepted loss that passes the gate, if any does: `acceptedLoss` in a request, `--accept-loss` in a command.
@@ -327,7 +327,7 @@ extension DocComments {
         DrillView.Run.beganAt When it began.
         DrillView.Run.outcome How it ended; absent while it runs.
         DrillView.Run.took From its beginning to its end, or to now.
-        DrillView.Run.verdict Whether it has passed; absent while it runs, and from controllers that predate this field.
+        DrillView.Run.verdict Whether it has passed; absent while it runs.
         DrillView.Run.rto The measured recovery time, of the slower move if it has two; absent if it was not measured.
         DrillView.Run.rpo The measured data loss; absent if it was not measured.
         Epoch Number of the assignment "region R is active for this application"; the fencing token for external systems.
@@ -384,7 +384,7 @@ extension DocComments {
         ExecutionView.endedAt When it ended; absent while it is open.
         ExecutionView.took From the start to the end, or to now.
         ExecutionView.steps Its steps, in the order of the runbook.
-        ExecutionView.judgement What it has proven; absent while it is open, for a preparation, and from controllers that predate this field.
+        ExecutionView.judgement What it has proven; absent while it is open, and for a preparation.
         ExecutionView.State The state of the whole execution.
         ExecutionView.State/running Steps run, or wait for the next attempt.
         ExecutionView.State/waitingForPerson Nothing happens until an operator decides: see `waitingFor`.
@@ -492,7 +492,7 @@ extension DocComments {
         FollowUpsView.Review.reviewedBy Who reviewed it last.
         FollowUpsView.Review.reviewedAt When it was reviewed last.
         FollowUpsView.Review.due When the next review is due; absent where the plan asks for no reviews.
-        FollowUpsView.Review.changes How the infrastructure has changed since the last review, or since the first plan; absent from an older controller.
+        FollowUpsView.Review.changes How the infrastructure has changed since the last review, or since the first plan.
         FreezeEvent A freeze of all automation, for one application or for all, and its end.
         FreezeEvent/frozen A freeze began.
         FreezeEvent/frozen.until When it expires; absent if only an operator ends it.
@@ -669,14 +669,14 @@ extension DocComments {
         ObjectivesHistoryView How one application has met its objectives.
         ObjectivesHistoryView.days The exposure of each day, the newest first.
         ObjectivesHistoryView.recoveries Past recoveries, the newest first.
-        ObjectivesHistoryView.lastHour The last hour as the answering controller has sampled it, the oldest first; absent from controllers that predate this field.
+        ObjectivesHistoryView.lastHour The last hour as the answering controller has sampled it, the oldest first.
         ObjectivesHistoryView.Recovery A move that has ended, or a region that was repaired in place (`source` is `target`), and the time since the fault or request that started it.
         ObjectivesHistoryView.Recovery.drill The drill that it was part of; otherwise absent.
         ObjectivesHistoryView.Recovery.began When the problem in its source was first seen or, without one, when the move was requested.
         ObjectivesHistoryView.Recovery.took Its recovery time; in place, at least until the region was healthy.
         ObjectivesHistoryView.Recovery.atLeast The lower bound of that time, if the start of the outage was not observed; otherwise absent.
         ObjectivesHistoryView.Recovery.rto The RTO of its scenario, if that differs from the one in `objectives`.
-        ObjectivesHistoryView.Recovery.claim Whether it met the RTO of the plan version that ran; absent from controllers that predate this field.
+        ObjectivesHistoryView.Recovery.claim Whether it met the RTO of the plan version that ran.
         ObjectivesView The possible data loss of one application's active region, compared with the objectives of its plan.
         ObjectivesView.isLossMeasured Whether anything measures what would be lost.
         ObjectivesView.targets The regions that it could move to, each with its data loss.
@@ -720,7 +720,7 @@ extension DocComments {
         PlanChangeView.isApplied Whether the plan was applied; `false` for a dry run.
         PlanChangeView.findings The linter's findings, one line each.
         PlanChangeView.knownNotes The notes among them that the plan in force has too; absent if there are none.
-        PlanChangeView.blockers How many of them would stop a step now; absent from controllers that predate this field.
+        PlanChangeView.blockers How many of them would stop a step now.
         PlanEvent Records about a plan.
         PlanEvent/applied A plan was applied.
         PlanEvent/applied.source The text of the plan file.
@@ -796,7 +796,7 @@ extension DocComments {
         QuestionID Identifies a question to operators.
         QuestionView A question that waits for an operator, and the command that answers it.
         QuestionView.text What the operator is asked.
-        QuestionView.title The text without the loss at the time it was asked; absent unless it is about a scenario, and from earlier releases.
+        QuestionView.title The text without the loss at the time it was asked; absent unless it is about a scenario.
         QuestionView.askedAt When it was asked.
         QuestionView.checklist What an approval confirms; absent except for a manual step.
         QuestionView.inputs The values that an approval must supply; absent for none.
@@ -805,17 +805,17 @@ extension DocComments {
         ReadinessView.isReady Whether there is neither an obstacle nor a doubt.
         ReadinessView.obstacles What would block or impair the failover.
         ReadinessView.doubt Why readiness cannot be determined yet; absent if it can.
-        ReadinessView.notes What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned move; absent from controllers that predate this field.
+        ReadinessView.notes What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned move.
         ReadinessView.since Since when there has been at least one obstacle; absent if there is none, or it has only just been found.
         ReadinessView.isSingleSite `true` if the plan has no standby, so that this is about recovering in place; otherwise absent.
         ReadinessView.isWatchOnly `true` if the plan is watch-only, which is then the first obstacle; otherwise absent.
-        ReadinessView.coverage The kinds of failure, and what covers each; absent from controllers that predate this field.
+        ReadinessView.coverage The kinds of failure, and what covers each.
         ReadinessView.nextEdit The edit that would cover one more; absent if all are covered.
         ReadinessView.Obstacle One thing that would block or impair it.
-        ReadinessView.Obstacle.code The reason as a stable code; absent from controllers that predate this field.
+        ReadinessView.Obstacle.code The reason as a stable code.
         ReadinessView.Obstacle.reason What is wrong, for operators.
         ReadinessView.Obstacle.remedy `fix` in one line; absent where the reason says what to do.
-        ReadinessView.Obstacle.fix How to repair or inspect it; absent where `remedy` is, and from controllers that predate this field.
+        ReadinessView.Obstacle.fix How to repair or inspect it; absent where `remedy` is.
         ReadinessView.Obstacle.unadopted The DNS group that has to be adopted, if that is the obstacle.
         ReasonCode A stable code for the reason of a denial or an obstacle. Codes are added over time, and never renamed or removed.
         ReasonCode/restored Holdfast was restored from a backup, and no operator has declared the active region yet.
@@ -861,9 +861,9 @@ extension DocComments {
         ReasonCode/fence-unconfirmed The active region's fences fail open, and nothing can confirm that they are closed.
         ReasonCode/wrong-stopped-region The region stated to be stopped is not the active one.
         ReasonCode/fencing-hook-unavailable No agent outside the active region can run the fencing hook.
-        ReasonCode/agent-outdated The target's agents are too old to open the fence inside the database.
+        ReasonCode/agent-outdated The target's agents were too old to open the fence inside the database. Only in stored records.
         ReasonCode/runbook-would-fail A step needs something that the agents or controllers lack.
-        ReasonCode/hook-unavailable No agent with a required hook reports, or one is too old to hide secret inputs.
+        ReasonCode/hook-unavailable No agent with a required hook reports.
         ReasonCode/cold-build-would-fail A hook that builds the cold target would fail, or its last rehearsal failed.
         ReasonCode/cold-build-unproven No rehearsal of the cold target has passed, or the last one missed the RTO.
         ReasonCode/drill-failed The last run of a drill failed, or missed an objective.
@@ -918,7 +918,7 @@ extension DocComments {
         RegionView.suspectedIn The time until the suspected verdict takes effect.
         RegionView.agentsExpected How many agents should report.
         RegionView.agentsHeard How many agents report.
-        RegionView.agentsDrained How many agents are drained; absent from controllers that predate this field.
+        RegionView.agentsDrained How many agents are drained.
         RegionView.guardiansOpen Lease holders that may write.
         RegionView.guardiansFenced Lease holders whose fence is closed.
         RegionView.failingChecks Its own checks that are down, whether they count for its verdict or not.
@@ -999,7 +999,7 @@ extension DocComments {
         StatusView.openIncidents The unresolved incidents, without their timelines.
         StatusView.openExecutions The executions that have not ended.
         StatusView.questions The questions that wait for an operator.
-        StatusView.channelTrouble The channels to which notifications cannot be delivered, each with the reason; absent from controllers that predate this field.
+        StatusView.channelTrouble The channels to which notifications cannot be delivered, each with the reason.
         Step One step of a runbook.
         Step.needs The steps that it waits for.
         Step.condition Runs only if this holds; otherwise it is passed over, and the steps that need it run.
@@ -1093,7 +1093,7 @@ extension DocComments {
         SystemMap.Node.region Where it is; for DNS, a replication link or a network path, where it leads. Absent if unknown, or if it is in no region.
         SystemMap.Node.from Where a replication link or a network path starts.
         SystemMap.Node.state Its health; `unknown` means that it was not checked, or could not be asked.
-        SystemMap.Node.claim Whether it works, and the evidence for that; absent from controllers that predate this field.
+        SystemMap.Node.claim Whether it works, and the evidence for that; absent in stored maps that predate this field.
         SystemMap.Node.label Its role or condition in a word or two, such as `primary` or `leader`. For display only.
         SystemMap.Node.lag The writes that the far end of a replication link lacks.
         SystemMap.Node.problem What is wrong, as a clause that names the node; absent if nothing is known to be.

@@ -54,7 +54,7 @@ struct ExecutionTrail: Sendable {
         }
     }
 
-    /// For a view without a judgement: that of an open execution, or from a controller of an earlier release.
+    /// For a view without a judgement, such as that of an open execution.
     func judgement(of header: ExecutionHeader, under plan: Plan) -> Judgement {
         let basis = JudgementBasis(header, plan: plan, outage: outage, requestedAt: move?.at)
         return (replayed ?? Execution(header)).state.judgement(on: basis)

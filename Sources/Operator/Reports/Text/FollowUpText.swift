@@ -32,7 +32,7 @@ package enum FollowUpText {
                 StyledText("\(review.version)"),
                 StyledText(lastReview(review, times)),
                 review.due.map { due($0, times) } ?? StyledText("–", .faint),
-                StyledText((review.changes ?? []).joined(separator: "; "))
+                StyledText(review.changes.joined(separator: "; "))
             )
         }
         return table

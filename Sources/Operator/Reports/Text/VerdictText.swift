@@ -40,7 +40,7 @@ extension RegionView {
     /// How many of the expected agents are reporting.
     package var agentCount: StyledText {
         let ink: Ink = agentsHeard >= agentsExpected ? .plain : agentsHeard == 0 ? .bad : .warning
-        let drained = agentsDrained.map { $0 > 0 ? ", \($0) drained" : "" } ?? ""
+        let drained = agentsDrained > 0 ? ", \(agentsDrained) drained" : ""
         return StyledText("\(agentsHeard)/\(agentsExpected)", ink) + StyledText(drained, .warning)
     }
 

@@ -174,7 +174,7 @@ private struct Survey {
         obstacles +=
             adoptions + others
             + (ready.doubt.map { [.init($0, code: .readinessUnknown, remedy: .inspect("holdfast ready"))] } ?? [])
-        notes += ready.notes ?? []
+        notes += ready.notes
     }
 
     private static func isValid(_ file: String) -> Bool {

@@ -13,8 +13,6 @@ struct PKIEnableRenewalCommand: RunnableCommand {
             Agents and controllers then renew their own certificates halfway through their lifetime. The issuer, which \
             signs these renewals, cannot add new identities or renew an operator's certificate. holdfast init enables \
             renewal for new clusters.
-
-            Upgrade every agent, controller and holdfast command first: earlier releases refuse renewed certificates.
             """
     )
 
@@ -25,16 +23,10 @@ struct PKIEnableRenewalCommand: RunnableCommand {
         let directory: PKIDirectory = pki.directory
         try directory.enableRenewal()
         let message: String = """
-            the issuer is ready: once every agent, controller and holdfast command runs this release, copy \
-            \(directory.issuerFile).crt and \(directory.issuerFile).key to /etc/holdfast on each controller, the key \
-            readable only by the user holdfast
+            the issuer is ready: copy \(directory.issuerFile).crt and \(directory.issuerFile).key to /etc/holdfast on \
+            each controller, the key readable only by the user holdfast
             """
         try output.confirm(OperatorAnswer(.done, message), in: environment)
-        guard try directory.change({ _, authority in !authority.allowsIntermediates }) else { return }
-        environment.warn(
-            "an earlier release created this CA, and its agents refuse a controller's renewed certificate, which closes "
-                + "their fences. Nothing checks their release: upgrade and restart all of them before you copy the issuer"
-        )
     }
 }
 

@@ -5,29 +5,25 @@ import Domain
 package struct RegionActivity: Hashable, Sendable {
     package let alarm: CloudWatchAlarm
     private let application: ApplicationID
-    private let cluster: String?
+    private let cluster: String
     private let origin: String
 
     /// - Parameters:
     ///   - application: whose it is.
-    ///   - cluster: whose agents count; `nil` for the metric that all clusters in an account share.
+    ///   - cluster: whose agents count.
     ///   - region: as AWS names it.
     ///   - endpoint: another URL of CloudWatch; `nil` for AWS itself.
-    package init(of application: ApplicationID, cluster: String?, in region: String, endpoint: String? = nil) {
+    package init(of application: ApplicationID, cluster: String, in region: String, endpoint: String? = nil) {
         self.application = application
         self.cluster = cluster
-        let suffix: String = cluster.map { "-\($0)" } ?? ""
-        alarm = CloudWatchAlarm("holdfast-\(application)-not-active\(suffix)", in: region, endpoint: endpoint)
+        alarm = CloudWatchAlarm("holdfast-\(application)-not-active-\(cluster)", in: region, endpoint: endpoint)
         origin = endpoint ?? CloudWatchAlarm.origin(in: region)
     }
 
-    /// Also publishes the shared metric, which records follow that an earlier release has adopted.
+    /// One data point of the metric.
     package func publishing(_ isActive: Bool) -> AWSRequest {
-        let data: [(String, String)] = [cluster, nil].unique.enumerated().flatMap { index, cluster in
-            let datum: [(String, String)] = metric(of: cluster) + [("Value", isActive ? "1" : "0")]
-            return datum.map { ("MetricData.member.\(index + 1).\($0)", $1) }
-        }
-        return request("PutMetricData", data)
+        let datum: [(String, String)] = metric + [("Value", isActive ? "1" : "0")]
+        return request("PutMetricData", datum.map { ("MetricData.member.1.\($0)", $1) })
     }
 
     /// Creates or repairs the alarm. One agent that reports active is enough. Route 53 supports no period shorter than
@@ -38,7 +34,7 @@ package struct RegionActivity: Hashable, Sendable {
             ("ComparisonOperator", "LessThanThreshold"), ("Threshold", "1"), ("TreatMissingData", "missing"),
             ("AlarmDescription", "Route 53 follows this alarm. It is always on in the standby region."),
         ]
-        return request("PutMetricAlarm", settings + metric(of: cluster))
+        return request("PutMetricAlarm", settings + metric)
     }
 
     /// Parses an error response.
@@ -46,13 +42,12 @@ package struct RegionActivity: Hashable, Sendable {
         AWSFailure(xml: response, status: status, needing: "the rights that holdfast plan iam prints")
     }
 
-    private func metric(of cluster: String?) -> [(String, String)] {
-        let shared: [(String, String)] = [
-            ("MetricName", "Active"), ("Dimensions.member.1.Name", "Application"),
-            ("Dimensions.member.1.Value", application.rawValue),
+    private var metric: [(String, String)] {
+        [
+            ("MetricName", "Active"),
+            ("Dimensions.member.1.Name", "Application"), ("Dimensions.member.1.Value", application.rawValue),
+            ("Dimensions.member.2.Name", "Cluster"), ("Dimensions.member.2.Value", cluster),
         ]
-        guard let cluster else { return shared }
-        return shared + [("Dimensions.member.2.Name", "Cluster"), ("Dimensions.member.2.Value", cluster)]
     }
 
     private func request(_ action: String, _ parameters: [(String, String)]) -> AWSRequest {

@@ -46,8 +46,7 @@ actor EmbeddedAgent {
             version: ProgramVersion.text,
             hooks: hooks.hooks,
             fences: [],
-            ledger: hooks.ledger,
-            hidesSecrets: true
+            ledger: hooks.ledger
         )
         hello.hookDefects = capabilities.defectsOfCommands
         link.send(.hello(hello), to: nil)

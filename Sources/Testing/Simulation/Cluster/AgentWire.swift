@@ -1,5 +1,4 @@
 import Domain
-import Foundation
 import OperatorAPI
 import Ports
 
@@ -268,16 +267,16 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
         guard process.isAlive else { return answered(nil) }
         lastRequest += 1
         let id = OperatorRequest.ID(connection: 0, number: lastRequest)
-        guard let body = try? JSONEncoder().encode(command) else { return answered(nil) }
+        guard let body = try? OperatorJSON.body(of: OperatorCall(command)) else { return answered(nil) }
         waiting[id] = answered
         input.yield([
-            .requested(OperatorRequest(id: id, from: name, may: .act, body: [UInt8](body), at: host.clock.now.instant))
+            .requested(OperatorRequest(id: id, from: name, may: .act, body: body, at: host.clock.now.instant))
         ])
     }
 
     func answer(_ request: OperatorRequest.ID, with body: [UInt8]) {
         guard process.isAlive, let answered = waiting.removeValue(forKey: request) else { return }
-        answered(try? JSONDecoder().decode(OperatorAnswer.self, from: Data(body)))
+        answered(try? OperatorJSON.answer(from: body))
     }
 
     // MARK: Teardown

@@ -142,8 +142,7 @@ final class AgentHost: @unchecked Sendable {
             version: "simulated",
             hooks: hooks,
             fences: devices.map(\.description),
-            ledger: disk.ledger,
-            acceptsRepeatedAcks: true
+            ledger: disk.ledger
         )
         world.infrastructure?.describe(self, in: &hello)
         return hello

@@ -125,7 +125,7 @@ struct OnCallOperator {
         return switch (word(0), word(1)) {
         case ("status", _): .status
         case ("ready", _): .ready
-        case ("agents", ""): .agents
+        case ("agents", ""): .someAgents(AgentFilter())
         case ("controllers", ""): .controllers
         case ("objectives", _): .objectives
         case ("recovery-points", let application): .recoveryPoints(ApplicationID(application))

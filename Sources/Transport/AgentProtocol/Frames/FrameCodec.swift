@@ -3,21 +3,23 @@ import SwiftProtobuf
 
 /// Converts frames to lines and back: the proto3 JSON mapping of `holdfast.v1.Frame`. Each connection has one memory for both ways.
 package struct FrameCodec: Sendable {
-    package init() {}
+    private let maxLineLength: Int
+
+    /// - Parameter maxLineLength: the limit of the frames that it sends and that grow with the applications.
+    package init(maxLineLength: Int = ProtocolLimits.maxLineLength) { self.maxLineLength = maxLineLength }
 
     /// The frame as a line, with the line feed that ends it.
     ///
-    /// Human-readable texts are cut to the protocol's limit, and a report to the checks that the other side accepts. A
-    /// message that is still too long is shortened where that loses nothing important: a report must get through.
+    /// Human-readable texts are cut to the protocol's limit. A message that is still too long is shortened where that
+    /// loses nothing important: a report must get through.
     ///
     /// - Throws: `lineTooLong`, or `malformed` for a value that JSON cannot express.
     package func encode(_ frame: ProtocolFrame, _ memory: inout ReportMemory) throws(Refusal) -> [UInt8] {
         if let line = memory.knownLine(of: frame) { return line }
-        let frame = memory.fitted(frame)
         // No report may refer to one that was not sent.
         var afterSending: ReportMemory = memory
         let line = try bytes(of: afterSending.shortened(WireFrame(frame), of: frame))
-        guard line.count > memory.maxLineLength(of: frame) else {
+        guard line.count > limit(of: frame) else {
             memory = afterSending
             memory.learn(line + [Self.lineFeed], of: frame)
             return line + [Self.lineFeed]
@@ -31,10 +33,22 @@ package struct FrameCodec: Sendable {
         guard line.count <= ProtocolLimits.maxLineLength else { throw FrameFault.lineTooLong }
         if let report = memory.repetition?.read(line) { return .agent(.report(report)) }
         let frame = try parse(line)
+        let read: ProtocolFrame
         do {
-            return try memory.completed(try frame.read(), from: frame, line)
+            read = try memory.completed(try frame.read(), from: frame, line)
         } catch {
             throw FrameFault(error.refusal, endsConnection: false)
+        }
+        if case .agent(.hello) = read, let step = PeerProgram.agent.refusal(of: frame.hello.release) {
+            throw FrameFault(Refusal(.unavailable, "the agent is refused: \(step)"), endsConnection: true)
+        }
+        return read
+    }
+
+    private func limit(of frame: ProtocolFrame) -> Int {
+        switch frame {
+        case .agent(.hello), .agent(.report), .controller(.ack), .controller(.assignment): maxLineLength
+        case .agent, .controller, .chunk, .renewal: ProtocolLimits.maxShortLineLength
         }
     }
 
@@ -73,7 +87,8 @@ package struct FrameCodec: Sendable {
 /// Why a line is invalid, and whether the connection can go on after it (handbook, 4.1).
 package struct FrameFault: Error, Hashable, Sendable {
     package let refusal: Refusal
-    /// True for a line that is too long or not JSON: the beginning and meaning of the next line are then unknown.
+    /// True for a line that is too long or not JSON, and for the hello of an agent that is too old: the meaning of the
+    /// next line is then unknown.
     package let endsConnection: Bool
 
     package init(_ refusal: Refusal, endsConnection: Bool) {

@@ -2,12 +2,10 @@ import Domain
 
 /// The limits of everything that is received over the agent protocol (Protos/holdfast/v1).
 package enum ProtocolLimits {
-    /// Bytes of a line, without its end, that every version reads (handbook, 4.1).
-    package static let guaranteedLine = line(forChecks: AgentReport.guaranteedChecks)
-    /// Bytes of a line, without its end, that this version reads.
-    package static let maxLineLength = line(forChecks: AgentReport.mostChecks)
-    /// What a side reads that takes so many checks in one message.
-    static func line(forChecks number: Int) -> Int { 1024 * number }
+    /// Bytes of a line without its end, for frames that do not grow with the applications (handbook, 4.1).
+    package static let maxShortLineLength: Int = 65_536
+    /// Bytes of any line without its end: 1 KiB for each check of a report.
+    package static let maxLineLength: Int = 1024 * AgentReport.mostChecks
     /// Bytes of human-readable text: one terminal line, with some margin.
     package static let maxTextLength = 512
     /// Bytes of one piece of a hook's output.

@@ -29,7 +29,8 @@ nonisolated struct WireHello: Sendable {
   /// Number of this process of the agent, at least 1. Every start of the agent takes a higher one; it is kept on disk.
   var process: UInt64 = 0
 
-  /// Version of the agent's software, for people.
+  /// Version of the agent's software. If it begins with three numbers, as in "0.2.0 (1a2b3c)", they name the release of
+  /// Holdfast whose protocol the agent speaks.
   var version: String = String()
 
   /// The hooks that the agent's own file defines; at most 256.
@@ -51,7 +52,7 @@ nonisolated struct WireHello: Sendable {
   /// Why hooks would fail if they were ordered now, by their names, as the agent has found out by looking; at most 256.
   var hookDefects: Dictionary<String,String> = [:]
 
-  /// How many checks the agent runs at the most. It reads lines of 1,024 bytes for each of them. Left out means 64.
+  /// How many checks the agent can run: at least 4,096, or it is refused.
   var mostChecks: UInt32 = 0
 
   /// The databases that the agent's file defines on its host, and what they were like at its last look; at most 256.
@@ -83,13 +84,13 @@ nonisolated struct WireHello: Sendable {
   /// What may undo the effect of hooks, such as a GitOps tool, by their names; at most 256.
   var hookWarnings: Dictionary<String,String> = [:]
 
-  /// It handles a second answer to a report, and renews fenced_since after a late grant. Other agents get one answer per report.
+  /// It handles a second answer to a report, and renews fenced_since after a late grant. Other agents are refused.
   var acceptsRepeatedAcks: Bool = false
 
   /// The problems that it observes now, the worst first. Controllers keep 16, and skip invalid ones without a refusal.
   var symptoms: [WireSymptom] = []
 
-  /// It honours `secrets` and `lacks_secrets` in a HookOrder. Other agents are sent no secret input.
+  /// It honours `secrets` and `lacks_secrets` in a HookOrder. Other agents are refused.
   var hidesSecrets: Bool = false
 
   var unknownFields = SwiftProtobuf.UnknownStorage()

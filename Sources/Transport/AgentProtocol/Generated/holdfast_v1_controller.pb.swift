@@ -47,8 +47,7 @@ nonisolated struct WireAck: Sendable {
   /// The controller keeps the checks of this connection's last report without `same_as`: later ones may refer to it.
   var kept: Bool = false
 
-  /// How many checks the controller takes in one report. It reads lines of 1,024 bytes for each of them. Left out means
-  /// that nothing has changed; until it is said, 64.
+  /// How many checks the controller takes in one report. It is 4,096, and is sent with `kept`.
   var mostChecks: UInt32 = 0
 
   /// Run the checks of other regions only every so many times: other agents of your region look in between. Left out means

@@ -19,8 +19,8 @@
 ///     spiffe://CLUSTER/controller/ID        watches, votes and acts
 ///     spiffe://CLUSTER/operator/NAME        a person with the command line
 ///
-/// Lines. Each side sends one JSON object a line: UTF-8, at most 65,536 bytes before the "\n" that ends it, or more
-/// where the other side has said `most_checks`: hello, report, ack and assignment may then be longer. The object is the
+/// Lines. Each side sends one JSON object a line: UTF-8, at most 65,536 bytes before the "\n" that ends it. Only
+/// hello, report, ack and assignment may be longer, up to 4 MiB. The object is the
 /// proto3 JSON mapping of Frame (https://protobuf.dev/programming-guides/json): names in lowerCamelCase, 64-bit numbers
 /// as strings, durations as "1.5s", enums by name, fields with their default value left out. Both spellings of a name,
 /// and numbers where strings are usual, are read too. A line break inside of the object is not allowed.
@@ -28,11 +28,13 @@
 /// Versions. Fields and enum values that a side does not know are ignored, so versions can mix. A frame of an unknown
 /// kind is answered by `error` with CODE_UNKNOWN_FRAME, and so is a frame whose values cannot be accepted, with
 /// CODE_MALFORMED and the name of the field; the connection goes on. A line that is too long, or not this JSON at all,
-/// is answered by `error`, and then the connection is closed. An `error` is never answered.
+/// is answered by `error`, and then the connection is closed. An `error` is never answered. The `hello` of an agent
+/// that is too old is answered by `error` with the upgrade step, and the connection is closed.
 ///
 /// An agent connects to EVERY controller and does with each of them:
 ///
-///     agent:       {"hello":{"process":"7","version":"1.0.0","hooks":["deploy"]}}
+///     agent:       {"hello":{"process":"7","version":"0.2.0","hooks":["deploy"],
+///                            "mostChecks":4096,"acceptsRepeatedAcks":true,"hidesSecrets":true}}
 ///     controller:  {"assignment":{"version":"3","reportEvery":"1s","checks":[…]}}
 ///     agent:       {"report":{"process":"7","number":"1","assignmentVersion":"3","checks":[…]}}
 ///     controller:  {"ack":{"process":"7","number":"1","reportEvery":"1s"}}

@@ -11,14 +11,19 @@ extension WireHello: WireReadable {
         if let name = hello.ledger { ledger = name.rawValue }
         hookDefects = Dictionary(uniqueKeysWithValues: hello.hookDefects.map { ($0.rawValue, $1.oneLine()) })
         hookWarnings = Dictionary(uniqueKeysWithValues: hello.hookWarnings.map { ($0.rawValue, $1.oneLine()) })
-        mostChecks = UInt32(clamping: hello.mostChecks)
         databases = hello.databases.map(WireDatabaseDescription.init)
         shortages = hello.shortages.map(WireShortage.init)
         symptoms = hello.symptoms.prefix(Symptom.maxCount).map { WireSymptom($0) }
         if let place = hello.configurationDefect { configurationDefect = place.oneLine() }
         if let file = hello.configurationFile, file.oneLine() == file { configurationFile = file }
-        acceptsRepeatedAcks = hello.acceptsRepeatedAcks
-        hidesSecrets = hello.hidesSecrets
+        (mostChecks, acceptsRepeatedAcks, hidesSecrets) = (UInt32(AgentReport.mostChecks), true, true)
+    }
+
+    /// The release whose protocol the agent speaks. Builds from before 0.1.0 also call themselves so, but lack one of
+    /// its capabilities. An agent that is not Holdfast's need not have a number.
+    var release: Release? {
+        guard hidesSecrets, acceptsRepeatedAcks, mostChecks >= AgentReport.mostChecks else { return nil }
+        return Release(version) ?? PeerProgram.agent.oldestRelease
     }
 
     func read() throws(FieldFault) -> AgentHello {
@@ -36,14 +41,11 @@ extension WireHello: WireReadable {
                 uniqueKeysWithValues: try Field.table(hookWarnings, "hookWarnings", atMost: ProtocolLimits.maxNames)
                     .map { (HookName($0), $1.withoutControlCharacters) }
             ),
-            mostChecks: min(max(AgentReport.guaranteedChecks, Int(mostChecks)), AgentReport.mostChecks),
             databases: try Field.list(databases, "databases", atMost: ProtocolLimits.maxNames, key: \.name),
             shortages: try Field.list(shortages, "shortages", atMost: ProtocolLimits.maxNames, key: \.subject),
             configurationDefect: hasConfigurationDefect
                 ? try Field.text(configurationDefect, "configurationDefect") : nil,
-            configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil,
-            acceptsRepeatedAcks: acceptsRepeatedAcks,
-            hidesSecrets: hidesSecrets
+            configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil
         )
         hello.symptoms = Array(symptoms.prefix(ProtocolLimits.maxNames).compactMap(\.symptom).prefix(Symptom.maxCount))
         return hello

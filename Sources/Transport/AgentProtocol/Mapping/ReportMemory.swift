@@ -1,7 +1,6 @@
 import Domain
 
-/// What each end of one connection remembers of the other: how many checks it accepts, and which it keeps, so that
-/// reports need not repeat them.
+/// What each end of one connection remembers of the other, so that reports need not repeat their checks.
 ///
 /// The controller caches the last full report. Once it has confirmed that in an acknowledgement, the reports after a full
 /// one say `same_as` until something has changed.
@@ -18,13 +17,8 @@ package struct ReportMemory: Sendable {
     private var encoded: EncodedReport.Base?
     /// The last acknowledgement that confirmed caching, and the last that did not.
     private var answers: (confirming: AckPattern?, plain: AckPattern?)
-    /// How many checks the peer accepts in one message, as far as it has advertised.
-    package private(set) var mostChecks: Int
-    /// How many it accepts for certain: an agent advertises it in its first message, a controller only when it
-    /// responds.
-    private var certainChecks = AgentReport.guaranteedChecks
 
-    package init(mostChecks: Int = AgentReport.guaranteedChecks) { self.mostChecks = mostChecks }
+    package init() {}
 
     /// After this many repetitions a full report is sent, so that operators see fresh figures. The count is random,
     /// since thousands of agents that connect together would otherwise send their full reports in the same second
@@ -32,23 +26,6 @@ package struct ReportMemory: Sendable {
     private static let repetitions = 15...30
 
     // MARK: Sending
-
-    /// The frame with no more checks than the peer accepts. Controllers assign only as many as they accept themselves,
-    /// so this affects only older ones in a mixed-version cluster.
-    func fitted(_ frame: ProtocolFrame) -> ProtocolFrame {
-        guard case .agent(.report(var report)) = frame, report.checks.count > mostChecks else { return frame }
-        report.checks.removeSubrange(mostChecks...)
-        return .agent(.report(report))
-    }
-
-    /// What grows with the applications may need more than other frames.
-    func maxLineLength(of frame: ProtocolFrame) -> Int {
-        switch frame {
-        case .agent(.hello), .agent(.report), .controller(.ack), .controller(.assignment):
-            ProtocolLimits.line(forChecks: mostChecks)
-        case .agent, .controller, .chunk, .renewal: ProtocolLimits.guaranteedLine
-        }
-    }
 
     mutating func shortened(_ wire: WireFrame, of frame: ProtocolFrame) -> WireFrame {
         var wire = wire
@@ -109,17 +86,9 @@ package struct ReportMemory: Sendable {
         from wire: WireFrame,
         _ line: [UInt8]
     ) throws(FieldFault) -> ProtocolFrame {
-        if case .controller(.ack) = frame {
-            if wire.ack.kept { peerCachesReports = true }
-            mostChecks = max(mostChecks, Int(wire.ack.mostChecks))
-        }
-        if case .agent(.hello(let hello)) = frame { (mostChecks, certainChecks) = (hello.mostChecks, hello.mostChecks) }
-        if case .controller(.refusal) = frame {
-            // Perhaps an older version has taken the controller's place.
-            if !peerCachesReports { mostChecks = certainChecks }
-            // The refusal may be for a report that refers to another.
-            peerCachesReports = false
-        }
+        if case .controller(.ack) = frame, wire.ack.kept { peerCachesReports = true }
+        // The refusal may be for a report that refers to another.
+        if case .controller(.refusal) = frame { peerCachesReports = false }
         guard case .agent(.report(var report)) = frame else { return frame }
         if wire.report.hasSameAs {
             report.checks = try checks(of: wire.report)

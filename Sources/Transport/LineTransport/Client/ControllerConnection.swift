@@ -190,7 +190,7 @@ extension ControllerConnection {
             push(.disconnected(controller, reason: reason))
             self.controller = nil
         }
-        connector.ended(self, reason, mostChecks: isProven ? frames.mostChecks : nil)
+        connector.ended(self, reason)
         context.fireChannelInactive()
     }
 

@@ -26,8 +26,6 @@ final class ControllerConnector: ReadResuming {
     private struct State {
         var backoff: Backoff
         var phase = Phase.idle
-        /// How many checks the controller took in a report of the last connection.
-        var mostChecks = AgentReport.guaranteedChecks
 
         var connection: ControllerConnection? {
             if case .open(let connection) = phase { connection } else { nil }
@@ -131,7 +129,7 @@ extension ControllerConnector {
             role: .client(expecting: nil),
             handshakeTimeout: TimeAmount(parts.configuration.handshakeTimeout)
         )
-        let frames = FrameHandler(mostChecks: state.value.mostChecks)
+        let frames = FrameHandler()
         let connection = ControllerConnection(
             connector: self,
             parts: parts,
@@ -160,11 +158,8 @@ extension ControllerConnector {
     /// forever.
     func replaced() { state.value.backoff.exhaust() }
 
-    /// The number is that of the checks which the controller takes in a report; `nil` if it never answered one.
-    func ended(_ connection: ControllerConnection, _ reason: String, mostChecks: Int?) {
+    func ended(_ connection: ControllerConnection, _ reason: String) {
         guard state.value.connection === connection else { return }
-        // Another version may have taken its place, which reads shorter lines only.
-        state.value.mostChecks = mostChecks ?? AgentReport.guaranteedChecks
         outbox.withLock { $0.close() }
         retry(reason)
     }

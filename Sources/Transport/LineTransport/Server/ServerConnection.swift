@@ -344,7 +344,7 @@ extension ServerConnection {
     func write(_ message: ControllerMessage) {
         guard case .agent = phase else { return }
         // Each waiting report with an old version asks for the assignment again, but the connection is reliable.
-        if case .assignment(let assignment) = message, assignment.checks.count > AgentReport.guaranteedChecks {
+        if case .assignment(let assignment) = message, assignment.checks.count > Self.maxRepeatedChecks {
             let identity: (UInt64, Int) = (assignment.version, assignment.checks.count)
             guard Swift.exchange(&lastAssignment, with: identity) != identity else { return }
         }
@@ -352,6 +352,9 @@ extension ServerConnection {
         // A large batch must not accumulate unchecked.
         if context?.channel.isWritable == false { flush() }
     }
+
+    /// A larger assignment is sent only once.
+    private static let maxRepeatedChecks: Int = 64
 
     /// Sends written data, and disconnects a peer that does not read.
     func flush() {

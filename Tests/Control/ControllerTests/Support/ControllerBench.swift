@@ -99,11 +99,11 @@ struct ControllerBench {
     func ask(_ command: OperatorCommand, may role: OperatorRole = .act, token: String? = nil, key: String? = nil)
         async throws -> OperatorAnswer
     {
-        let id = gateway.ask(
-            try OperatorJSON.body(of: OperatorCall(command, token: token, key: key)),
-            may: role,
-            at: time.now.instant
-        )
+        try await ask(body: try OperatorJSON.body(of: OperatorCall(command, token: token, key: key)), may: role)
+    }
+
+    func ask(body: [UInt8], may role: OperatorRole = .act) async throws -> OperatorAnswer {
+        let id = gateway.ask(body, may: role, at: time.now.instant)
         try await wait(until: { gateway.answer(to: id) != nil }, "no answer comes")
         return try JSONDecoder().decode(OperatorAnswer.self, from: Data(gateway.answer(to: id) ?? []))
     }

@@ -59,16 +59,6 @@ import Testing
         #expect(cluster.ask(adoption, key: Self.key)?.outcome == .done && cluster.journal.count == records)
     }
 
-    /// It is not asked to read what it can read already.
-    @Test func aMemberThatKnowsNoKeysHoldsUpOnlyRequestsWithOne() {
-        var bench = LeaderBench()
-        bench.join("c3", reading: JournalKinds.people, lacking: [])
-        #expect(bench.ask(Self.promise)?.outcome == .done)
-        #expect(
-            bench.ask(.addToken("ci", digest: "d", may: .look, lasts: .seconds(60), reason: ""))?.outcome == .refused
-        )
-    }
-
     @Test func onlyALeaderCallsATokenUnknownAndOneThatIsCutOffTakesNone() {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.addToken("ci", digest: "d", may: .look, lasts: .seconds(3600), reason: ""))

@@ -7,7 +7,7 @@ import Testing
 @Suite struct ProtectionTests {
     private func notes(of cluster: Cluster) throws -> [String] {
         cluster.run(for: .seconds(10))
-        return try cluster.readiness().notes ?? []
+        return try cluster.readiness().notes
     }
 
     @Test func aCheckNoteIsShownOnceAndBlocksNothing() throws {

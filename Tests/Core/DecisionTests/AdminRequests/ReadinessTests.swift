@@ -80,24 +80,17 @@ import Testing
         #expect(bench.pages.last?.severity == .resolved && bench.pages.count == 3)
     }
 
-    /// After a record that it cannot read, an older controller could not lead when this leader dies.
-    @Test func nothingIsWrittenThatAnOlderControllerCannotRead() {
-        let promise = OperatorCommand.promise(
-            text: "renew the key",
-            owner: "jane",
-            due: Timestamp(milliseconds: 9_000_000),
-            incident: nil,
-            application: "app"
-        )
+    @Test(arguments: [nil, JournalKinds.newest - 1])
+    func memberThatReadsFewerKindsIsNamedWithItsUpgradeStep(kinds: Int?) throws {
+        func namesIt(_ bench: inout LeaderBench) throws -> Bool {
+            let views = try #require(bench.ask(.ready).flatMap(OperatorQuestion<[ReadinessView]>.ready.view))
+            return views.flatMap(\.obstacles).contains { $0.reason.contains("c3: its holdfast-controller is older") }
+        }
         var bench = LeaderBench()
-        bench.join("c2", reading: JournalKinds.newest, lacking: [Self.key])
-        let reported = bench.pages.count
-        bench.join("c3", reading: nil, lacking: [Self.key])
-        #expect(reported == 1 && bench.pages.count == 1, "it would open an incident of a new kind")
-        let refused = bench.ask(promise)
-        #expect(refused?.outcome == .refused && refused?.message.contains("c3 is of an older version") == true)
-        bench.join("c3", reading: JournalKinds.newest, lacking: [Self.key])
-        #expect(bench.pages.count == 2 && bench.ask(promise)?.outcome == .done)
+        bench.join("c3", reading: kinds, lacking: [])
+        #expect(try namesIt(&bench))
+        bench.join("c3", reading: JournalKinds.newest, lacking: [])
+        #expect(try !namesIt(&bench))
     }
 
     /// The channel fails at the leader, so the other controllers are the fallback.

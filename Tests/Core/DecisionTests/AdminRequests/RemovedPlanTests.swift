@@ -25,12 +25,6 @@ import Testing
         #expect(cluster.ask(.removePlan("other", reason: ""))?.outcome == .usage)
     }
 
-    @Test func itIsRefusedWhileAControllerIsOlder() {
-        var bench = LeaderBench()
-        bench.join("c3", reading: JournalKinds.restores, lacking: [])
-        #expect(bench.ask(removal)?.message.contains("c3 is of an older version") == true)
-    }
-
     @Test func onlyItsHistoryRemains() throws {
         let cluster = Cluster.healthy(.example(mode: .approval))
         var other = Plan.example(mode: .approval)
@@ -48,7 +42,9 @@ import Testing
         #expect(status.applications.map(\.application) == ["blog"] && status.questions.map(\.application) == ["blog"])
         #expect(cluster.controller.cluster.openIncidents.map(\.members) == [["blog"]] && cluster.store.freezes.isEmpty)
         #expect(!cluster.journal.dropFirst(removedAt).contains { $0.event.application == "app" })
-        let agents = try #require(cluster.ask(.agents).flatMap(OperatorQuestion<[AgentStateView]>.agents.view))
+        let agents = try #require(
+            cluster.ask(.someAgents(AgentFilter())).flatMap(OperatorQuestion<[AgentStateView]>.agents.view)
+        )
         #expect(Set(agents.flatMap(\.checks).map(\.application)) == ["blog"])
         #expect(cluster.ask(.planHistory("app"))?.body != nil)
         #expect(cluster.ask(.removePlan("blog", reason: ""))?.outcome == .done)

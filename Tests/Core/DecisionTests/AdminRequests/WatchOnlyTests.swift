@@ -112,7 +112,7 @@ import Testing
         let cluster = Self.unfenced()
         var move = MoveRequest(kind: .failover, application: "app", target: nil, reason: "")
         let commands: [OperatorCommand] = [
-            .move(move), .run("restart", application: "app", reason: "", dryRun: false),
+            .move(move), RunRequest("restart", application: "app", reason: "", dryRun: false).command,
             .drill("often", application: "app", reason: ""),
             .adoptDNS(application: "app", group: "public", override: nil, reason: ""),
         ]

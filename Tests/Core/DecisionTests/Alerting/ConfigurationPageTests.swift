@@ -11,7 +11,7 @@ import Testing
         cluster.introduce("b1") { $0.configurationDefect = "/etc/holdfast/agent.yaml:7" }
         cluster.run(for: .seconds(1))
         let ready = try #require(cluster.ask(.ready).flatMap(OperatorQuestion<[ReadinessView]>.ready.view)?.first)
-        #expect(ready.isReady && ready.notes?.contains { $0.contains("agent.yaml:7") } == true)
+        #expect(ready.isReady && ready.notes.contains { $0.contains("agent.yaml:7") })
         cluster.kill(agent: "b1")
         cluster.restartController()
         cluster.run(for: .seconds(2))

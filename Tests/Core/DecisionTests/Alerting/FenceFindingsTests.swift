@@ -36,21 +36,12 @@ import Testing
         #expect(cluster.run(atMost: .seconds(60)) { cluster.activeRegion == "b" } != nil)
     }
 
-    @Test func anOlderAgentThatWouldNotOpenTheTablesIsAnObstacle() throws {
-        let cluster = Cluster.healthy()
-        cluster.run(for: .seconds(15))
-        cluster.introduce("a1") { $0.tableFences = 1 }
-        #expect(try cluster.readiness().obstacles.map { $0.reason.hasPrefix("no agent in b would open") } == [true])
-        cluster.introduce("b1") { $0.tableFences = 0 }
-        #expect(try cluster.readiness().isReady)
-    }
-
     @Test func readyNotesAWeakenedFenceOnceForAllHosts() throws {
         let cluster = Cluster.healthy()
         cluster.run(for: .seconds(15))
         for agent in ["a1", "b1"] as [AgentID] { cluster.introduce(agent) { $0.fenceWarning = "no tc filter" } }
         let readiness = try cluster.readiness()
-        #expect(readiness.isReady && readiness.notes?.contains("agent a1 and 1 more: no tc filter") == true)
+        #expect(readiness.isReady && readiness.notes.contains("agent a1 and 1 more: no tc filter"))
     }
 
     @Test func aGapInTheTargetHoldsNoFailover() {

@@ -131,7 +131,7 @@ import Testing
         #expect(Self.titles(cluster, .page, message).count == 1, "once")
         guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
         #expect(
-            views.first?.notes?.contains("\(message) runs out; the disk of /srv: less than 5 % is left: make room")
+            views.first?.notes.contains("\(message) runs out; the disk of /srv: less than 5 % is left: make room")
                 == true,
             "\(views)"
         )

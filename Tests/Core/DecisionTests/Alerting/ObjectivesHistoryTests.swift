@@ -53,7 +53,7 @@ import Testing
         cluster.run(for: .seconds(10))
         cluster.gauges["b"] = 1
         cluster.run(for: .seconds(45))
-        let lags = try #require(try history(cluster).lastHour).compactMap(\.worst)
+        let lags = try history(cluster).lastHour.compactMap(\.worst)
         #expect(lags.contains { $0 >= .seconds(600) } && lags.last.map { $0 < .seconds(30) } == true)
     }
 

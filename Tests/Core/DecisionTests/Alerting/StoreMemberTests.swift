@@ -76,7 +76,7 @@ struct StoreMemberTests {
         let cluster = Cluster.ofThree()
         cluster.probe { $0.members[2].state = .unreachable }
         #expect(try cluster.readiness().isReady)
-        #expect(try cluster.readiness().notes?.contains { $0.hasPrefix("etcd member c3 in a does not answer") } == true)
+        #expect(try cluster.readiness().notes.contains { $0.hasPrefix("etcd member c3 in a does not answer") })
         cluster.run(for: .seconds(31))
         #expect(cluster.pages.map(\.title) == ["etcd member c3 in a does not answer"])
         cluster.probe { $0.members[2].state = .alarm }

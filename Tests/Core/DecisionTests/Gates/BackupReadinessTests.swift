@@ -34,7 +34,9 @@ import Testing
         let obstacles = try ready(cluster).obstacles
         #expect(obstacles.map(\.code) == [.rpoUnmeasured])
         #expect(obstacles.first?.remedy?.contains("{uses: backup, with: {backup: nightly}}") == true)
-        #expect(cluster.ask(.run("test", application: "app", reason: "x", dryRun: true))?.outcome == .done)
+        #expect(
+            cluster.ask(RunRequest("test", application: "app", reason: "x", dryRun: true).command)?.outcome == .done
+        )
     }
 
     @Test(arguments: [(900, false, false), (900, true, true), (0, false, true)])
@@ -62,7 +64,7 @@ import Testing
         cluster.checkNotes["a"] = ["on the same disk"]
         cluster.run(for: .seconds(5))
         let view = try ready(cluster)
-        #expect(view.isReady && view.notes?.contains("on the same disk") == true)
+        #expect(view.isReady && view.notes.contains("on the same disk"))
     }
 
     @Test(
@@ -81,6 +83,6 @@ import Testing
         cluster.run(for: .seconds(5))
         let view = try ready(cluster)
         #expect(view.obstacles.contains { $0.code == .drillFailed } != passes)
-        #expect(view.notes?.contains("the drill weekly has never passed") != passes)
+        #expect(view.notes.contains("the drill weekly has never passed") != passes)
     }
 }

@@ -74,8 +74,8 @@ import Testing
     @Test func obstacleOnlyToAPlannedMoveIsANote() throws {
         let plan = Plan.example().switchingOver(by: "postgres.rejoin")
         let view = try Self.readiness(Cluster.healthy(plan))
-        #expect(view.isReady && view.notes?.count == 1)
-        #expect(view.notes?.first?.hasPrefix("switchover: no agent in a has the database main") == true, "\(view)")
+        #expect(view.isReady && view.notes.count == 1)
+        #expect(view.notes.first?.hasPrefix("switchover: no agent in a has the database main") == true, "\(view)")
     }
 
     // MARK: Everyday events
@@ -175,7 +175,7 @@ import Testing
         cluster.revive("a")
         cluster.run(for: .seconds(60))
         let later = try Self.readiness(cluster)
-        #expect(later.isReady && later.notes?.contains { $0.contains("the end of the cool-down") } == true, "\(later)")
+        #expect(later.isReady && later.notes.contains { $0.contains("the end of the cool-down") }, "\(later)")
     }
 
     @Test func aFreezeIsReportedAndWorkUnderItCausesNoPage() throws {

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Runbook
 import Testing
 
@@ -35,7 +36,7 @@ import Testing
         var machine = Self.follower(of: cluster)
         _ = machine.handle(.followed(cluster.journal), at: cluster.moment)
         for id in ["b1", "b2"] as [AgentID] { _ = machine.handle(.agentConnected(id, "b"), at: cluster.moment) }
-        let outcome = machine.handle(.asked(1, by: "ada", .agents), at: cluster.moment)
+        let outcome = machine.handle(.asked(1, by: "ada", .someAgents(AgentFilter())), at: cluster.moment)
         guard case .answer(_, let answer)? = outcome.immediate.first, case .agents(let agents)? = answer.body else {
             Issue.record("no answer: \(outcome.immediate)")
             return

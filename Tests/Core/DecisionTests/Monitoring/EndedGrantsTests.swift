@@ -120,7 +120,7 @@ struct EndedGrantsTests {
         #expect(cluster.epoch == 2)
     }
 
-    @Test func anOlderControllerCountsAsStillGranting() throws {
+    @Test func controllerWithoutPublishedTimesCountsAsStillGranting() throws {
         var bench = LeaderBench()
         bench.answer(for: .seconds(2), leader: "c1")
         bench.show(try #require(bench.published), of: "c1")

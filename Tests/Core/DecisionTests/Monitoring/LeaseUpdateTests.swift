@@ -49,18 +49,6 @@ struct LeaseUpdateTests {
         #expect(answers["a1"]?.assignment.epoch == 2)
     }
 
-    @Test func anOlderAgentGetsNoSecondAnswer() throws {
-        var controller = cluster.controller
-        var hello = try #require(cluster.agents["b1"]).hello
-        hello.acceptsRepeatedAcks = false
-        _ = controller.handle(
-            .agentMessageReceived("b1", "b", .hello(hello)),
-            at: Moment(instant: cluster.now, wall: cluster.wall)
-        )
-        let answers = answers(of: controller, to: moved)
-        #expect(answers["b1"] == nil && answers["b2"] != nil)
-    }
-
     @Test func anOverdueReportGetsNoSecondGrant() throws {
         let answer = try #require(answers(of: cluster.controller, to: moved, after: .seconds(2))["b1"])
         #expect(answer.assignment.epoch == 2 && answer.grant == nil)

@@ -14,11 +14,11 @@ struct OverloadTests {
             return views.first
         }
         let busy = try #require(readiness(under: .high))
-        #expect(busy.notes?.contains { $0.contains("is busy") } == true)
+        #expect(busy.notes.contains { $0.contains("is busy") })
         #expect(!busy.obstacles.contains { $0.code == .controllerFaulty })
         #expect(readiness(under: .overloaded)?.obstacles.contains { $0.code == .controllerFaulty } == true)
         #expect(cluster.pages.contains { $0.details.joined().contains("it is overloaded") })
-        #expect(readiness(under: .normal)?.notes?.contains { $0.contains("is busy") } == false)
+        #expect(readiness(under: .normal)?.notes.contains { $0.contains("is busy") } == false)
     }
 
     @Test(arguments: ["app", "another"] as [ApplicationID])
@@ -35,7 +35,7 @@ struct OverloadTests {
         let warning = "agent a1 is overloaded"
         func readyWarns() -> Bool? {
             guard case .readiness(let views)? = bench.ask(.ready)?.body else { return nil }
-            return views.first?.notes?.contains { $0.contains(warning) }
+            return views.first?.notes.contains { $0.contains(warning) }
         }
         let answer = bench.offer(.example())
         #expect(answer?.message.contains(warning) == (guarded == "app"))

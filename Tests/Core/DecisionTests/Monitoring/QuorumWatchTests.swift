@@ -90,7 +90,10 @@ struct QuorumWatchTests {
         #expect(view.undecided?.lastLeaderHeardAt.map { $0 < view.at } == true)
         #expect(view.controllers.allSatisfy { !$0.isLeader })
         #expect(bench.ask(.controllers)?.outcome == .noQuorumOrLeader)
-        #expect(bench.ask(.agents)?.outcome == .done, "what has nothing to do with leading is told as ever")
+        #expect(
+            bench.ask(.someAgents(AgentFilter()))?.outcome == .done,
+            "what has nothing to do with leading is told as ever"
+        )
     }
 
     @Test func theStatusNamesASilenceBeforeAnythingFollowsFromIt() throws {

@@ -204,7 +204,9 @@ import Testing
 
     @Test func rehearsalCannotBeRunInTheActiveRegion() {
         let cluster: Cluster = Self.cluster(Self.plan(rehearsed: true))
-        let answer: OperatorAnswer? = cluster.ask(.run("rehearse", application: "app", reason: "test", dryRun: false))
+        let answer: OperatorAnswer? = cluster.ask(
+            RunRequest("rehearse", application: "app", reason: "test", dryRun: false).command
+        )
         #expect(answer?.outcome == .refused && answer?.message.contains("is a rehearsal") == true)
     }
 }

@@ -46,7 +46,7 @@ import Testing
         #expect(adopted.outcome == .done && adopted.message.hasSuffix(Self.edit), "\(adopted.message)")
         let view = try Self.readiness(cluster)
         #expect(view.isReady, "a failover that leaves some customers behind is better than none")
-        #expect(view.notes?.contains { $0.contains("AAAA 2001:db8:a::1") && $0.hasSuffix(Self.edit) } == true)
+        #expect(view.notes.contains { $0.contains("AAAA 2001:db8:a::1") && $0.hasSuffix(Self.edit) })
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(20)) { cluster.activeRegion == "b" } != nil)
     }
@@ -55,7 +55,7 @@ import Testing
         let cluster = Self.cluster(beside: [Self.address])
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(20)) { cluster.activeRegion == "b" } != nil)
-        let note = try #require(try Self.readiness(cluster).notes?.first { $0.contains("AAAA") })
+        let note = try #require(try Self.readiness(cluster).notes.first { $0.contains("AAAA") })
         #expect(note.hasSuffix("values: {a: [ADDRESS-IN-a], b: [ADDRESS-IN-b]}}"))
     }
 
@@ -70,11 +70,11 @@ import Testing
         cluster.apply(Self.plan([Self.record, address]))
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.map(\.severity) == [.page, .resolved])
-        #expect(try Self.readiness(cluster).notes?.contains { $0.contains("AAAA") } != true)
+        #expect(try Self.readiness(cluster).notes.contains { $0.contains("AAAA") } != true)
     }
 
     @Test func aServiceRecordCannotBeInAPlan() throws {
-        let note = try #require(try Self.readiness(Self.cluster(beside: [Self.service])).notes?.last)
+        let note = try #require(try Self.readiness(Self.cluster(beside: [Self.service])).notes.last)
         #expect(note.contains("HTTPS 192.0.2.1") && !note.contains("records:"))
         #expect(note.hasSuffix("delete their host and hints from DNS, and clients ask for the addresses"))
     }

@@ -23,7 +23,7 @@ import Testing
 
     @Test func aStaleServerPagesOnlyOnceItHasLasted() {
         let cluster = Self.cluster(finding: DNSFindings(obstacles: ["ns2 is stale"]))
-        #expect(cluster.pages.isEmpty && Self.readiness(cluster)?.notes?.contains("DNS public: ns2 is stale") == true)
+        #expect(cluster.pages.isEmpty && Self.readiness(cluster)?.notes.contains("DNS public: ns2 is stale") == true)
         cluster.run(for: .seconds(60))
         #expect(Self.readiness(cluster)?.obstacles.map(\.reason) == ["controller c1: DNS public: ns2 is stale"])
         cluster.dnsKey = .ahead(.zero, findings: DNSFindings())
@@ -42,6 +42,6 @@ import Testing
         let cluster = Self.cluster(finding: DNSFindings(warnings: ["ns2 is silent"]))
         cluster.run(for: .seconds(60))
         let view = try #require(Self.readiness(cluster))
-        #expect(cluster.pages.isEmpty && view.isReady && view.notes?.contains("DNS public: ns2 is silent") == true)
+        #expect(cluster.pages.isEmpty && view.isReady && view.notes.contains("DNS public: ns2 is silent"))
     }
 }

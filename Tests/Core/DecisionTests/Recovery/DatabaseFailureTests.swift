@@ -19,7 +19,7 @@ import Testing
     }
 
     private func notes(of cluster: Cluster) throws -> [String] {
-        (try cluster.readiness().notes ?? []).filter { $0.hasPrefix("not covered") }
+        try cluster.readiness().notes.filter { $0.hasPrefix("not covered") }
     }
 
     @Test func lostPrimaryFailsOverWithoutWaitingForTheRestartGrace() {

@@ -52,7 +52,7 @@ import Testing
         #expect(Self.output(cluster) == ["deploy 1: two", "deploy 1: three"], "it is in the journal")
     }
 
-    @Test func ofAnOlderAgentTheJournalHasTheLinesThatCameWhileTheHookRan() throws {
+    @Test func withoutPrintedLinesTheJournalHasTheLinesThatCameWhileTheHookRan() throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
         cluster.kill("a")

@@ -16,7 +16,11 @@ import Testing
     private static func submit(_ scenario: ScenarioID = "mend", of cluster: Cluster, dryRun: Bool = false) throws
         -> OperatorAnswer
     {
-        try #require(cluster.ask(.run(scenario, application: "app", reason: "customers report errors", dryRun: dryRun)))
+        try #require(
+            cluster.ask(
+                RunRequest(scenario, application: "app", reason: "customers report errors", dryRun: dryRun).command
+            )
+        )
     }
 
     private static func runs(_ cluster: Cluster) -> [ExecutionHeader.Kind] {

@@ -18,17 +18,12 @@ import Testing
         return plan
     }
 
-    private static func cluster(checksOfAnAgent: Int = AgentReport.mostChecks, mayDegrade: Bool = false) -> Cluster {
+    private static func cluster(mayDegrade: Bool = false) -> Cluster {
         let cluster = Cluster()
         cluster.serving = ["a", "b"]
         for region in ["a", "b", "c"] as [RegionID] {
             for number in 1...2 {
-                cluster.addAgent(
-                    AgentID("\(region)\(number)"),
-                    in: region,
-                    guarding: nil,
-                    mostChecks: checksOfAnAgent
-                )
+                cluster.addAgent(AgentID("\(region)\(number)"), in: region, guarding: nil)
             }
         }
         for index in names.indices {
@@ -174,33 +169,11 @@ import Testing
         )
     }
 
-    /// Older agents run few checks, for all plans together.
-    @Test func aPlanThatAgentsHaveNoCapacityForIsReportedBeforeItIsNeeded() throws {
-        let cluster = Self.cluster(checksOfAnAgent: AgentReport.guaranteedChecks)
-        var reported: Set<ApplicationID> = []
-        for letter in "abcdefghijklmnop" {
-            var plan = Self.plan(0)
-            plan.application = ApplicationID("more-\(letter)")
-            let findings = Lint.findings(in: plan, facts: cluster.controller.lintFacts(for: plan.application))
-            if findings.contains(where: { $0.code == .tooManyChecks }) { reported.insert(plan.application) }
-            cluster.apply(plan)
-        }
-        cluster.run(for: .seconds(15))
-        let unwatched = try #require(Self.unwatched(cluster))
-        #expect(!unwatched.isEmpty && reported.isSuperset(of: unwatched) && reported.count < 16, "\(reported)")
-
-        // Now the agents are upgraded, and what the assignment of this plan's version leaves out is added.
-        for agent in cluster.agents.values { agent.mostChecks = AgentReport.mostChecks }
-        cluster.restartController()
-        cluster.run(for: .seconds(15))
-        #expect(Self.unwatched(cluster) == [])
-    }
-
-    private static func unwatched(_ cluster: Cluster) -> [ApplicationID]? {
-        guard case .explanation(let view)? = cluster.ask(.explain(region: "a"))?.body else { return nil }
-        return view.judgements.filter { $0.evidence.contains { $0.contains("runs no vantage check") } }.map(
-            \.application
-        )
+    @Test(arguments: [0, 1]) func planThatExceedsTheAgentsCapacityIsReportedBeforehand(excess: Int) {
+        let plan = Self.plan(0)
+        var facts = LintFacts()
+        facts.checksOfOthers["a"] = AgentReport.mostChecks - plan.checksRun(in: "a") + excess
+        #expect(Lint.findings(in: plan, facts: facts).count { $0.code == .tooManyChecks } == excess)
     }
 
     @Test func aFailoverThatWaitsForItsTurnIsExplainedButNotPaged() throws {

@@ -22,7 +22,7 @@ import Testing
         )
         let cluster = Cluster.healthy(plan)
         cluster.unready = ["a"]
-        _ = cluster.ask(.run("job", application: "app", reason: "test", dryRun: false))
+        _ = cluster.ask(RunRequest("job", application: "app", reason: "test", dryRun: false).command)
         cluster.run(for: .seconds(5))
         return cluster
     }

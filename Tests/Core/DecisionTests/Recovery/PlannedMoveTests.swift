@@ -83,7 +83,7 @@ import Testing
         #expect(try answer { write(replicating: true) }.outcome == .refused)
         #expect(proposals == 0)
         #expect(try cluster.readiness().obstacles.contains { $0.code == .serverMisconfigured } == (region == "b"))
-        let notes = try cluster.readiness().notes ?? []
+        let notes = try cluster.readiness().notes
         #expect(
             notes.filter { $0.contains("is refused until") }.map { $0.hasSuffix("in \(region) is repaired") } == [true]
         )

@@ -142,7 +142,7 @@ import Testing
         let cluster = Self.cluster(Self.asking())
         func faults() throws -> [String] {
             guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
-            return views.flatMap { $0.notes ?? [] }.filter { $0.hasPrefix("app in b ") }
+            return views.flatMap { $0.notes }.filter { $0.hasPrefix("app in b ") }
         }
         #expect(try faults().isEmpty)
         cluster.unready = ["b"]

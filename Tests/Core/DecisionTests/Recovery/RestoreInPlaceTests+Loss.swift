@@ -54,7 +54,9 @@ extension RestoreInPlaceTests {
         }
         try Self.run(cluster)
         cluster.run(for: .seconds(20))
-        let answer = try #require(cluster.ask(.run("back", application: "app", reason: "x", dryRun: false)))
+        let answer = try #require(
+            cluster.ask(RunRequest("back", application: "app", reason: "x", dryRun: false).command)
+        )
         #expect(Self.denials(answer).map(\.code) == [code])
     }
 

@@ -61,8 +61,6 @@ extension RestoreInPlaceTests {
         let cluster = Self.suspicious()
         try Self.run(cluster) { $0.overrides = [.suspectBackup] }
         #expect(cluster.pinned("base") == "tried")
-        let start = try #require(cluster.journal.first { $0.event.execution != nil }).event
-        #expect(start.readable(by: JournalKinds.supervision) != start)
     }
 
     @Test func theAgentChoosesAmongSuspectBackupsWithWAL() throws {
@@ -90,7 +88,9 @@ extension RestoreInPlaceTests {
             Scenario(id: "test", when: Trigger(verdicts: []), mode: .approval, movesRegion: false, runbook: runbook)
         )
         let cluster = Self.cluster(plan)
-        #expect(cluster.ask(.run("test", application: "app", reason: "x", dryRun: false))?.outcome == .done)
+        #expect(
+            cluster.ask(RunRequest("test", application: "app", reason: "x", dryRun: false).command)?.outcome == .done
+        )
         #expect(cluster.pinned("precedes_switch") == flag)
     }
 
@@ -144,7 +144,7 @@ extension RestoreInPlaceTests {
         let denial = try #require(Self.denials(try Self.run(cluster)).first)
         let time = try #require(cluster.backups.own["files"]).map(\.time.description)[0]
         #expect(denial.override == .skew && denial.reason.contains("--input to=\(time) "))
-        #expect(try cluster.readiness().notes?.contains { $0.contains("scenarios.restore.skew") } == true)
+        #expect(try cluster.readiness().notes.contains { $0.contains("scenarios.restore.skew") })
         #expect(try Self.run(cluster) { ($0.overrides, $0.dryRun) = ([.skew], true) }.outcome == .done)
         #expect(try Self.run(cluster, to: time).message.contains("from first"))
         #expect(try Self.run(Self.skewed(.seconds(86_400))).outcome == .done)

@@ -80,7 +80,9 @@ import Testing
         #expect(try Self.switchOver(cluster) == .succeeded)
         let hooks = cluster.deeds.filter { $0.hasPrefix("run hook") }
         #expect(hooks == ["run hook postgres.promote.main on b1 epoch 2", "run hook deploy on b1 epoch 2"])
-        guard case .agents(let agents)? = cluster.ask(.agents)?.body else { throw CancellationError() }
+        guard case .agents(let agents)? = cluster.ask(.someAgents(AgentFilter()))?.body else {
+            throw CancellationError()
+        }
         let checks = agents.filter { $0.region == "b" }.flatMap { agent in
             agent.checks.filter { $0.check == "db" }.map { "\($0.application) on \(agent.agent)" }
         }

@@ -27,7 +27,7 @@ import Testing
     }
 
     private func job(_ inputs: [String: String], dryRun: Bool = false) -> OperatorCommand {
-        var command = OperatorCommand.run("job", application: "app", reason: "test", dryRun: dryRun)
+        var command = RunRequest("job", application: "app", reason: "test", dryRun: dryRun).command
         command.inputs = inputs
         return command
     }
@@ -74,29 +74,9 @@ import Testing
         expectOnlyHooksGetIt(on: "a1", in: cluster)
     }
 
-    @Test func anOlderAgentDeniesTheRunBeforeItBegins() {
-        let cluster = Cluster.healthy(plan)
-        cluster.introduce("b1") { $0.hidesSecrets = false }
-        cluster.run(for: .seconds(1))
-        #expect(cluster.ask(job([:], dryRun: true))?.outcome == .done)
-        cluster.introduce("a1") { $0.hidesSecrets = false }
-        cluster.run(for: .seconds(1))
-        let move = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "", inputs: given)
-        for command in [job(given), .move(move)] { #expect(cluster.ask(command)?.message.contains("too old") == true) }
-    }
-
-    @Test func anAgentThatIsDowngradedMeanwhileGetsNoSecret() {
-        let cluster = Cluster.healthy(plan)
-        _ = cluster.ask(job(given))
-        cluster.introduce("a1") { $0.hidesSecrets = false }
-        cluster.run(for: .seconds(5))
-        let later = cluster.agents["a1"]?.requests.dropFirst() ?? []
-        #expect(!"\(later)".contains("hunter2") && later.allSatisfy { $0.purpose == .inspect })
-    }
-
     @Test func thePlanIsRefusedWhileAControllerIsOlder() {
         var bench = LeaderBench()
-        bench.join("c3", reading: JournalKinds.recoveryPoints, lacking: [])
-        #expect(bench.offer(plan)?.message.contains("c3 is of an older version") == true)
+        bench.join("c3", reading: JournalKinds.newest - 1, lacking: [])
+        #expect(bench.offer(plan)?.message.contains("c3: its holdfast-controller is older") == true)
     }
 }

@@ -31,7 +31,7 @@ import Testing
         #expect(cluster.happened { if case .dns(.repaired) = $0 { true } else { false } })
         cluster.dns = .steered(.intact(warnings: ["b is silent"]))
         cluster.run(for: .seconds(10))
-        #expect(try Self.readiness(cluster).notes?.contains("DNS public is steered: b is silent") == true)
+        #expect(try Self.readiness(cluster).notes.contains("DNS public is steered: b is silent"))
         #expect(cluster.pages.isEmpty)
     }
 
@@ -54,7 +54,7 @@ import Testing
         #expect(cluster.pages.count == count, "later drift checks do not page again")
         let view = try Self.readiness(cluster)
         #expect(!view.obstacles.contains { $0.code == .dnsIncident })
-        #expect(view.notes?.contains { $0.contains("holdfast dns adopt app public") } == true)
+        #expect(view.notes.contains { $0.contains("holdfast dns adopt app public") })
         cluster.dns = .steered(.intact(warnings: []))
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.last?.severity == .resolved)

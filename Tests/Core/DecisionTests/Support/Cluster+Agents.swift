@@ -8,12 +8,10 @@ extension Cluster {
         _ id: AgentID,
         in region: RegionID,
         guarding application: ApplicationID? = "app",
-        hooks: [HookName] = ["deploy"],
-        mostChecks: Int = AgentReport.mostChecks
+        hooks: [HookName] = ["deploy"]
     ) {
         let agent = SimulatedAgent(id: id, region: region, guarding: application)
         agent.hooks = hooks
-        agent.mostChecks = mostChecks
         agents[id] = agent
         start(agent)
     }

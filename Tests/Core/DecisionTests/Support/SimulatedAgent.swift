@@ -19,7 +19,6 @@ final class SimulatedAgent {
     var mayWrite = false
     /// What it says that it can do.
     var hooks: [HookName] = ["deploy"]
-    var mostChecks = AgentReport.mostChecks
     /// Why hooks would fail, and the databases of its host.
     var hookDefects: [HookName: String] = [:]
     var databases: [DatabaseDescription] = []
@@ -27,7 +26,6 @@ final class SimulatedAgent {
     var shortages: [Shortage] = []
     var symptoms: [Symptom] = []
     var configurationDefect: String?
-    var hidesSecrets = true
     private(set) var requests: [HookRequest] = []
     var fenceKind = "test"
     /// What it has found out about its fence.
@@ -78,12 +76,9 @@ final class SimulatedAgent {
             fences: fences,
             ledger: ledger,
             hookDefects: hookDefects,
-            mostChecks: mostChecks,
             databases: databases,
             shortages: shortages,
-            configurationDefect: configurationDefect,
-            acceptsRepeatedAcks: true,
-            hidesSecrets: hidesSecrets
+            configurationDefect: configurationDefect
         )
         hello.symptoms = symptoms
         return hello

@@ -21,11 +21,11 @@ struct SteeredZone {
         func sleep(until instant: Instant) async throws { try await Task.sleep(for: instant - now.instant) }
     }
 
-    /// What an agent publishes. One without a cluster is of an earlier release.
+    /// What an agent publishes.
     struct Report {
         var region: RegionID
         var isActive: Bool
-        var cluster: String? = "prod"
+        var cluster: String = "prod"
     }
 
     static let addresses: [RegionID: [String]] = ["us-east-1": ["192.0.2.1"], "us-west-2": ["198.51.100.7"]]
@@ -45,7 +45,7 @@ struct SteeredZone {
     }
 
     /// That of a controller which has just started.
-    func steering(_ values: [RegionID: [String]] = addresses, cluster: String? = "prod") throws -> any DNSSteering {
+    func steering(_ values: [RegionID: [String]] = addresses, cluster: String = "prod") throws -> any DNSSteering {
         var group = group
         group.records = [DNSRecordPlan(name: "www.example.com", type: .a, ttl: .seconds(5), values: values)]
         let factory = DNSGroupProviderFactory(time: clock, cluster: cluster)
@@ -73,7 +73,7 @@ struct SteeredZone {
         try await report(reports) { (try? await steering.adopt(under: token, override: nil)) != nil }
     }
 
-    func alarm(in region: RegionID, of cluster: String? = "prod") async throws -> CloudWatchAlarm.State {
+    func alarm(in region: RegionID, of cluster: String = "prod") async throws -> CloudWatchAlarm.State {
         let activity = activity(in: region, of: cluster)
         return try activity.alarm.state(in: try await ask(activity.alarm.reading, activity)).state
     }
@@ -86,7 +86,7 @@ struct SteeredZone {
         }
     }
 
-    private func activity(in region: RegionID, of cluster: String?) -> RegionActivity {
+    private func activity(in region: RegionID, of cluster: String) -> RegionActivity {
         RegionActivity(of: application, cluster: cluster, in: region.rawValue, endpoint: zone.aws.endpoint)
     }
 

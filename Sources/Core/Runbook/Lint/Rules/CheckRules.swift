@@ -72,16 +72,15 @@ struct CheckRule: LintRule {
 
     /// An agent runs the checks of all plans. Beyond the limit, regions are not monitored, and nothing moves by itself.
     private func numberWithOthers(_ context: LintContext) -> [Finding] {
-        let crowded = context.plan.regions.firstNonNil { region -> (region: RegionID, number: Int, most: Int)? in
+        let most: Int = AgentReport.mostChecks
+        let crowded = context.plan.regions.firstNonNil { region -> (region: RegionID, number: Int)? in
             let number = context.plan.checksRun(in: region.id) + context.facts.checksOfOthers[region.id, default: 0]
-            let most = context.facts.mostChecks(in: region.id)
-            return number > most ? (region.id, number, most) : nil
+            return number > most ? (region.id, number) : nil
         }
-        guard let (region, number, most) = crowded else { return [] }
-        let remedy = most < AgentReport.mostChecks ? "upgrade the agents there" : "remove some checks"
+        guard let (region, number) = crowded else { return [] }
         let message =
             "with those of other plans, an agent in \(region) has \(number) checks, but runs \(most): the applications "
-            + "whose names come last are not watched from there, and do not fail over automatically; \(remedy)"
+            + "whose names come last are not watched from there, and do not fail over automatically; remove some checks"
         return [Finding(.warning, .tooManyChecks, at: LintContext.checks, message)]
     }
 
@@ -91,13 +90,6 @@ struct CheckRule: LintRule {
 extension LintContext {
     /// A check by which other regions judge an application that answers only where it is active, so that every move has to start it.
     var checkOfActiveApplication: CheckDefinition? { vantageChecks.first { $0.isOnlyForActive == true } }
-}
-
-extension LintFacts {
-    /// Agents of an older version run fewer.
-    fileprivate func mostChecks(in region: RegionID) -> Int {
-        agents?.lazy.filter { $0.region == region }.map(\.mostChecks).min() ?? AgentReport.mostChecks
-    }
 }
 
 extension Plan {

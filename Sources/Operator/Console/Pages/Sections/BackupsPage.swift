@@ -14,7 +14,7 @@ struct BackupsPage {
         let all: [BackupSetView] = try await cluster.ask(.recoveryPoints(application))
         sets = all.filter { !$0.isHealthy } + all.filter(\.isHealthy)
         if let application {
-            maps = try await view.map(of: application, from: cluster).map { [$0] } ?? []
+            maps = [try await view.map(of: application, from: cluster)]
         } else {
             maps = view.maps
         }

@@ -41,7 +41,7 @@ struct ControllersPage {
         if let store = members.storeMembers {
             parts.append("\(store.count(where: \.isHealthy)) of \(store.count) etcd members healthy")
         }
-        if view.polled.status?.channelTrouble?.isEmpty == false { parts.append("notifications failing") }
+        if view.polled.status?.channelTrouble.isEmpty == false { parts.append("notifications failing") }
         return parts.joined(separator: ", ")
     }
 

@@ -15,7 +15,7 @@ struct DNSPage {
         applications = try (view.polled.status?.applications ?? []).only(application)
         (maps, self.view) = (view.maps, view)
         guard applications.count == 1, let id = applications.first?.application else { return }
-        maps = try await view.map(of: id, from: cluster).map { [$0] } ?? []
+        maps = [try await view.map(of: id, from: cluster)]
         plan = try await cluster.ask(.plan(of: id)).plan
     }
 

@@ -121,7 +121,7 @@ struct DrillsPage {
         return entries
     }
 
-    /// Older controllers send no verdict, and finished steps alone are not a pass.
+    /// Without a verdict, finished steps are not a pass.
     private static func result(_ verdict: Claim?, _ outcome: ExecutionOutcome?) -> (mark: Mark, word: String) {
         if let verdict { return (verdict.status.mark, verdict.verdictText.plain) }
         guard let outcome else { return (.go, "not finished") }

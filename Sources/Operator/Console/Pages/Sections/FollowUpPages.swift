@@ -13,7 +13,7 @@ extension Page {
                 view.link(one.application, to: view.places.place(of: .plans, one.application)), "\(text: one.version)",
                 "\(text: FollowUpText.lastReview(one, view.times))",
                 one.due.map { HTML(FollowUpText.due($0, view.times)) } ?? "none is asked for",
-                .list(one.changes ?? []),
+                .list(one.changes),
             ]
         }
         let due = reviews.count { $0.due ?? never <= view.times.now }

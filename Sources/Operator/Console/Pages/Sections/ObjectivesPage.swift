@@ -33,7 +33,7 @@ struct ObjectivesPage {
     var page: Page {
         let file = view.places.place(of: .objectives, history.application) + "/days.csv"
         let main: HTML = """
-            <div class="pair">\(maybe: history.lastHour.map(lag))<section><h2>Data that a failover would have lost</h2>\(exposure)</section>\
+            <div class="pair">\(lag(history.lastHour))<section><h2>Data that a failover would have lost</h2>\(exposure)</section>\
             <section><h2>Time to recover</h2>\(recoveries)</section></div>\
             <div class="acts"><a class="button" href="\(text: file)">Save the days as CSV</a></div>
             """
@@ -90,10 +90,7 @@ struct ObjectivesPage {
 
     private var recoveries: HTML {
         guard !history.recoveries.isEmpty else { return "<p>There was no recovery yet.</p>" }
-        let late = history.recoveries.count { one in
-            if let claim = one.claim { return claim.status == .refuted }
-            return (one.rto ?? history.objectives.rto).map { one.took > $0 } ?? false
-        }
+        let late: Int = history.recoveries.count { $0.claim?.status == .refuted }
         let unchecked: Int = history.recoveries.count { $0.claim?.status == .notChecked }
         let points = history.recoveries.reversed().map { Curve.Point(at: $0.began, value: $0.took, claim: $0.claim) }
         let rows = history.recoveries.map { one -> [HTML] in

@@ -48,7 +48,7 @@ struct ReadinessPage {
             let fix: HTML? = obstacle.fix.map { HTML($0) } ?? obstacle.remedy.map { "\(text: $0)" }
             return "<p><b>\(text: obstacle.reason)</b>\(maybe: fix.map { "<br>\($0)" })</p>"
         }
-        let notes = ([one.doubt].compactMap(\.self) + (one.notes ?? [])).map { note -> HTML in
+        let notes = ([one.doubt].compactMap(\.self) + one.notes).map { note -> HTML in
             #"<p class="soft">\#(text: note)</p>"#
         }
         // Hundreds of tables would make the page too large to refresh.
