@@ -29,11 +29,11 @@ announce() { :; }
 
 # Installs these groups of packages, and builds the programs unless --binaries names them; $build_options goes to swift.
 # Questions, mistakes and what needs no programs come first: without --binaries main.py does what it can, and ends with 5 if
-# programs are all that is missing.
+# programs are all that is missing. HOLDFAST_PREBUILT tells it whether they would have to be built.
 prepare() {
     local code=0 announced=
     command -v python3 >/dev/null || { announce "$@"; announced=yes; "$root/deploy/dev/install" "$@"; }
-    python3 -B "$main" ${arguments[@]+"${arguments[@]}"} || code=$?
+    HOLDFAST_PREBUILT=$binaries python3 -B "$main" ${arguments[@]+"${arguments[@]}"} || code=$?
     [ "$code" -eq 5 ] || exit "$code"
     [ -n "$announced" ] || announce "$@"
     if [ -n "$binaries" ]; then

@@ -24,6 +24,8 @@ from testbed.support.programs import Failure, Program, run
 
 #: What `holdfast controllers` and `holdfast status` say until the next controller may be restarted.
 NOT_YET: re.Pattern[str] = re.compile("  offline  |restart no other controller yet")
+#: In seconds, and longer than the lease that `holdfast init` sets.
+SLOW_START: int = 8
 
 
 def the_previous_release_guards_the_shop_with_three_controllers(cluster: UpgradeCluster) -> None:
@@ -97,15 +99,27 @@ def try_old_cli(cluster: UpgradeCluster, upgraded: Machine) -> None:
         cluster.clis = [NEW_CLI]
 
 
-def upgrade_agents(cluster: UpgradeCluster, heading: str) -> None:
-    for site in cluster.witness, cluster.west, cluster.east:
-        for host in reversed(site.hosts):
-            install, agents = cluster.commands(heading, host)
-            cluster.desk.do(install)
-            wait_for_agent(cluster, agents, host)
-        if site is cluster.west:
-            # A new agent may find the triggers outdated, until the next step.
-            expect_clis_to_work(cluster, must_be_ready=False)
+def upgrade_other_agents(cluster: UpgradeCluster, heading: str) -> None:
+    for host in *reversed(cluster.witness.hosts), *reversed(cluster.west.hosts):
+        install, agents = cluster.commands(heading, host)
+        cluster.desk.do(install)
+        wait_for_agent(cluster, agents, host)
+    # A new agent may find the triggers outdated, until their step.
+    expect_clis_to_work(cluster, must_be_ready=False)
+
+
+def upgrade_active_agents(cluster: UpgradeCluster, heading: str) -> None:
+    pause, _, _, resume = cluster.commands(heading)
+    cluster.desk.do(pause)
+    # As on a busy host, the primary's new agent starts only after a lease would have expired.
+    delay: str = "/run/systemd/system/holdfast-agent.service.d"
+    cluster.home.do(f"mkdir -p {delay} && printf '[Service]\\nExecStartPre=/bin/sleep {SLOW_START}\\n' >{delay}/slow.conf")
+    for host in reversed(cluster.east.hosts):
+        _, install, agents, _ = cluster.commands(heading, host)
+        cluster.desk.do(install)
+        wait_for_agent(cluster, agents, host)
+    cluster.home.do(f"rm -r {delay} && systemctl daemon-reload")
+    cluster.desk.do(resume)
 
 
 def wait_for_agent(cluster: UpgradeCluster, agents: str, host: Machine) -> None:
@@ -130,7 +144,8 @@ STEPS: dict[str, Callable[[UpgradeCluster, str], None]] = {
     "Upgrade the CLI": upgrade_cli,
     "Check the configuration": check_configuration,
     "Upgrade the controllers": upgrade_controllers,
-    "Upgrade the agents": upgrade_agents,
+    "Upgrade the other regions' agents": upgrade_other_agents,
+    "Upgrade the active region's agents": upgrade_active_agents,
     "Update the fence inside PostgreSQL": update_triggers,
     "Verify the upgrade": verify,
 }

@@ -37,11 +37,6 @@ def directory_of_packages(text: str) -> Path:
     return Path(text).resolve()
 
 
-def launcher_has_binaries() -> bool:
-    """deploy/dev/launch.sh withholds --binaries from its first call, and makes a debug build if it has none."""
-    return b"--binaries" in Path(f"/proc/{os.getppid()}/cmdline").read_bytes().split(b"\0")
-
-
 def passes(old: Path, new: Path, name: str) -> bool:
     print(f"== {name}: from {releases.version(old)} to {releases.version(new)}", flush=True)
     shutil.rmtree(LOGS / name, ignore_errors=True)
@@ -70,7 +65,7 @@ def main() -> int:
     parser.add_argument("scenario", nargs="?", choices=list(SCENARIOS))
     options: argparse.Namespace = parser.parse_args()
     if not options.binaries:
-        if launcher_has_binaries():
+        if os.environ.get("HOLDFAST_PREBUILT"):
             return NEEDS_PROGRAMS
         if not options.new:
             parser.error("a debug build cannot be packaged: run deploy/package, and pass --to .build/packages; "
