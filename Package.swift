@@ -25,7 +25,7 @@ let optimized: [SwiftSetting] =
 
 // Modules without heavy computation are optimised for size.
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
-// These mostly wait for operators, programs or the network. Optimising a module takes six times as long as compiling it.
+// These only wait for operators, programs or the network, and an optimised build takes six times as long.
 let unoptimized: [SwiftSetting] = [
     .unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))
 ]
@@ -109,7 +109,7 @@ let platform: [Target] = [
         ["Cryptography", "DNS", "Domain", "Host", "Ports", "TLS", nio, nioHTTP1, nioPosix],
         small
     ),
-    library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], unoptimized),
+    library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], small),
     // Without pkg-config: libnftnl.pc names libmnl, which only static linking needs, and SwiftPM warns if that is missing.
     .systemLibrary(name: "CNFTables", path: "Sources/Platform/CNFTables", providers: [.apt(["libnftnl-dev"])]),
     // The kernel's packet filter, over netlink.
@@ -181,7 +181,7 @@ let drivers: [Target] = [
     library(
         "Drivers/Kubernetes",
         ["Cryptography", "Domain", "HTTP", "Host", "Logs", "Ports", "TLS", "YAML"],
-        unoptimized
+        small
     ),
     // The scripts of drivers and hooks, which the compiler embeds.
     library("Drivers/CDriverScripts", [], exclude: ["Files"]),
@@ -189,7 +189,7 @@ let drivers: [Target] = [
     library(
         "Drivers/Driver",
         ["AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "HTTP", "Host", "Kubernetes", "Ports"],
-        unoptimized
+        small
     ),
     // Self-hosted PostgreSQL: checks, steps, base backups and archived WAL.
     library(
@@ -198,7 +198,7 @@ let drivers: [Target] = [
             "AWS", "AgentFile", "AgentState", "CDriverScripts", "CLinux", "ConfigurationFile", "Cryptography", "Domain",
             "Driver", "HTTP", "Host", "Logs", "Ports", "PostgreSQL",
         ],
-        unoptimized
+        small
     ),
     library(
         "Drivers/RDSDriver",
@@ -223,7 +223,7 @@ let drivers: [Target] = [
             "AgentFile", "AgentState", "CDriverScripts", "CLinux", "Domain", "Driver", "HTTP", "Host", "Ports", "TLS",
             nio, nioPosix,
         ],
-        unoptimized
+        small
     ),
     // Dumps of MariaDB and MySQL.
     library(
@@ -281,7 +281,7 @@ let node: [Target] = [
             "AgentFile", "CDriverScripts", "ConfigurationFile", "Cryptography", "Domain", "Driver", "DriverFactory",
             "FileDriver", "HTTP", "Host", "ParameterDriver", "Ports", "ServiceDriver", logging,
         ],
-        unoptimized
+        small
     ),
     library(
         "Node/Checks",
@@ -331,7 +331,7 @@ let control: [Target] = [
         ["Cryptography", "DNS", "Domain", "HTTP", "Host", "Ports", "ProviderSettings", logging],
         unoptimized
     ),
-    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"], unoptimized),
+    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings", "TimeZones"], small),
     // Serves metrics, and the links in pages.
     library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio], small),
 ]
