@@ -72,14 +72,12 @@ extension Controller {
     ///   votes of this process no longer count then; the next process registers again. `.damaged` when the journal cannot be
     ///   trusted.
     func campaign() async throws {
-        var triedAt: Instant = .boot
+        var triedAt: Instant = defersToOlderMember ? ports.time.now.instant : .boot
         while let process {
             if let damage { throw damage }
             if let led = term {
                 try await renew(led, process)
-            } else if machine?.defersToOlderMember == true {
-                handle(.storeAnswered(ago: ports.store.silence))
-            } else if defersToLeader, ports.time.now.instant < triedAt + .seconds(10) {
+            } else if defersToLeader || defersToOlderMember, ports.time.now.instant < triedAt + .seconds(10) {
                 handle(.storeAnswered(ago: ports.store.silence))
             } else if !isRefolding, !isStopping, isMember {
                 triedAt = ports.time.now.instant
@@ -91,6 +89,10 @@ extension Controller {
     }
 
     private var isMember: Bool { machine?.snapshot.controllerSet.includes(settings.id) ?? false }
+
+    /// An older member could not read what this controller would write as leader. This one still campaigns now and
+    /// then, in case that member cannot lead.
+    private var defersToOlderMember: Bool { machine?.hasOlderMemberOnline ?? false }
 
     /// A busy controller sees heartbeats late, and would lead no better. So it rarely campaigns against a leader
     /// that still has its session.

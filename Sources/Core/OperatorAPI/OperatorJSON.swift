@@ -20,9 +20,7 @@ package enum OperatorJSON {
     /// What the journal keeps of a command with an idempotency key. It must not change between releases, or a request
     /// that is repeated across an upgrade would count as another one.
     package static func fingerprint(of command: OperatorCommand) throws -> String {
-        let body: [UInt8] =
-            try RunRequest(command).flatMap(PlainRun.init).map { try sorted(["run": $0]) } ?? sorted(command)
-        return String(String(decoding: body, as: UTF8.self).fingerprint, radix: 16)
+        String(String(decoding: try sorted(command), as: UTF8.self).fingerprint, radix: 16)
     }
 
     private static func sorted(_ value: some Encodable) throws -> [UInt8] {
@@ -55,22 +53,4 @@ private struct Envelope: Codable {
 /// The part of an envelope that every release can read.
 private struct Sender: Decodable {
     let release: String?
-}
-
-/// The stored form of a run without options.
-private struct PlainRun: Encodable {
-    let scenario: ScenarioID
-    let application: ApplicationID
-    let reason: String
-    let dryRun: Bool
-
-    private enum CodingKeys: String, CodingKey {
-        case scenario = "_0"
-        case application, reason, dryRun
-    }
-
-    init?(_ run: RunRequest) {
-        (scenario, application, reason, dryRun) = (run.scenario, run.application, run.reason, run.dryRun)
-        guard run == RunRequest(scenario, application: application, reason: reason, dryRun: dryRun) else { return nil }
-    }
 }

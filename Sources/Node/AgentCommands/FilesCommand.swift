@@ -77,7 +77,7 @@ struct FilesPromoteCommand: AsyncParsableCommand {
         context.print("\(replica.definition.path) is the source in epoch \(epoch)")
     }
 
-    /// The source refuses until its jobs have stopped.
+    /// The source refuses until its jobs have stopped, which may take its `jobs_stop_timeout`.
     private func promote(
         _ replica: Replica,
         in epoch: Epoch,

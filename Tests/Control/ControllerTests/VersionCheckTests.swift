@@ -22,27 +22,20 @@ struct VersionCheckTests {
         }
     }
 
-    @Test func controllerDoesNotLeadWhileAnOlderMemberIsOnline() async throws {
+    @Test func olderMemberGetsTenSecondsToLeadFirst() async throws {
         let bench = ControllerBench(members: ["c1", "c2", "c3"])
-        let older = try await bench.memory.register("c2", at: ControllerPlace(region: "b", address: "c2:7420")).process
+        let older = try await bench.memory.register("c2", at: ControllerPlace(region: "b")).process
         let publication = Publication(number: 1, opinions: [], journalKinds: JournalKinds.newest - 1)
         try await bench.memory.publish(publication, by: older)
+        let start = bench.time.now.instant
         try await bench.run {
-            let end = bench.time.now.instant + .seconds(3)
-            try await bench.wait(until: { bench.time.now.instant >= end }, "time does not pass")
-            #expect(await bench.controller.term == nil)
-            try await bench.memory.publish(Publication(number: 2, opinions: []), by: older)
-            try await bench.waitUntilItLeads()
+            try await bench.wait(until: { await bench.controller.term != nil }, "no one leads")
+            #expect(bench.time.now.instant - start >= .seconds(10))
         }
     }
 
-    /// Journals of 0.1.0 have the fingerprints of these texts.
-    @Test func fingerprintsOfIdempotencyKeysKeepTheirStoredForm() throws {
-        var run = RunRequest("job", application: "shop", reason: "r", dryRun: false)
-        let plain = #"{"run":{"_0":"job","application":"shop","dryRun":false,"reason":"r"}}"#
-        #expect(try OperatorJSON.fingerprint(of: run.command) == String(plain.fingerprint, radix: 16))
-        run.restoreOnly = true
-        #expect(try OperatorJSON.fingerprint(of: run.command) != String(plain.fingerprint, radix: 16))
+    /// Journals have the fingerprint of this text, without the envelope.
+    @Test func fingerprintOfAnIdempotencyKeyKeepsItsStoredForm() throws {
         let thaw = #"{"unfreeze":{"reason":"r"}}"#
         #expect(
             try OperatorJSON.fingerprint(of: .unfreeze(application: nil, reason: "r"))

@@ -166,8 +166,8 @@ extension ControllerMachine {
     package var settings: ControllerSettings { layers.settings }
     package var snapshot: CoordinationSnapshot { layers.snapshot }
     package var cluster: ClusterState { layers.cluster }
-    /// Whether a member that is online could not read what this controller would write as leader.
-    package var defersToOlderMember: Bool { layers.context.outdatedMembers.contains(where: layers.context.isOnline) }
+    /// Whether a member that is online reads fewer kinds of records.
+    package var hasOlderMemberOnline: Bool { layers.context.outdatedMembers.contains(where: layers.context.isOnline) }
     package var term: Term? { layers.context.term }
     package var isLeader: Bool { layers.isLeader }
     package var isHandedOver: Bool { layers.monitoring.isHandedOver }

@@ -41,15 +41,15 @@ package enum PeerProgram: String, Sendable {
         }
     }
 
-    /// Why the peer is refused, with the upgrade step; `nil` if it is recent enough.
-    /// - Parameter release: `nil` for a build that is too old to state it.
+    /// Why a peer of that release is refused, with the upgrade step; `nil` if it is recent enough. A peer that states no
+    /// release is too old.
     package func refusal(of release: Release?) -> String? {
         release.map { $0 >= oldestRelease } == true ? nil : upgradeStep
     }
 
     /// What the operator of a peer that is too old has to do.
     package var upgradeStep: String {
-        "its \(rawValue) is older than release \(oldestRelease), which controllers of \(Release.current) need: "
+        "its \(rawValue) is too old for controllers of release \(Release.current): "
             + "install \(rawValue) \(Release.current) there (see operate/upgrading.md)"
     }
 }

@@ -193,7 +193,7 @@ extension JournalEvent: Codable {
 
 /// The version of the set of journal record kinds. A reader cannot get past a kind that it does not know.
 package enum JournalKinds {
-    /// Increment it with every new kind of event or subject. A controller does not lead while a member that reads fewer
-    /// kinds is online, so no record is written that a running member cannot read.
+    /// Increment it with every new kind of event or subject. A controller leaves the leadership to members that read
+    /// fewer kinds (handbook, 4.5).
     package static let newest: Int = 10
 }

@@ -52,7 +52,7 @@ struct ApplicationPage {
 
     private func decision(_ briefing: Briefing) -> HTML {
         guard let waitsFor = briefing.waitsFor else { return "" }
-        // The choices show the current loss. The text of a question may have an older figure, and earlier releases gave it no title.
+        // The choices show the current loss. The text of a question may have an older figure, and a stored one may have no title.
         let hasLoss = briefing.choices.contains { $0.loss != nil }
         let heading = questions.first { isBriefed($0) }.map { $0.title ?? (hasLoss ? "Approve the move?" : $0.text) }
         let mark = briefing.need == .patience ? Mark.go : Mark.ask

@@ -329,7 +329,7 @@ nonisolated struct WireReport: Sendable {
   /// Number of the report within the process, at least 1, growing.
   var number: UInt64 = 0
 
-  /// One for each check assigned; at most 64, or as many as the controller's `ack` says.
+  /// One for each check assigned; at most 4,096.
   var checks: [WireCheckReport] = []
 
   /// One for each application that the agent guards; at most 256.

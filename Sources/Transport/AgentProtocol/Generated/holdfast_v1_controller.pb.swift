@@ -312,7 +312,7 @@ nonisolated struct WireAssignment: Sendable {
   /// Clears the value of `reportEvery`. Subsequent reads from it will return its default value.
   mutating func clearReportEvery() {self._reportEvery = nil}
 
-  /// At most 64, or as many as the agent's `hello` says.
+  /// At most 4,096.
   var checks: [WireAssignedCheck] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()

@@ -19,8 +19,8 @@ extension WireHello: WireReadable {
         (mostChecks, acceptsRepeatedAcks, hidesSecrets) = (UInt32(AgentReport.mostChecks), true, true)
     }
 
-    /// The release whose protocol the agent speaks. Builds from before 0.1.0 also call themselves so, but lack one of
-    /// its capabilities. An agent that is not Holdfast's need not have a number.
+    /// The release whose protocol the agent speaks. Builds from before 0.1.0 also call themselves so, and only a
+    /// missing capability shows that they cannot speak it. An agent that is not Holdfast's need not have a number.
     var release: Release? {
         guard hidesSecrets, acceptsRepeatedAcks, mostChecks >= AgentReport.mostChecks else { return nil }
         return Release(version) ?? PeerProgram.agent.oldestRelease

@@ -84,7 +84,7 @@ import Testing
     func memberThatReadsFewerKindsIsNamedWithItsUpgradeStep(kinds: Int?) throws {
         func namesIt(_ bench: inout LeaderBench) throws -> Bool {
             let views = try #require(bench.ask(.ready).flatMap(OperatorQuestion<[ReadinessView]>.ready.view))
-            return views.flatMap(\.obstacles).contains { $0.reason.contains("c3: its holdfast-controller is older") }
+            return views.flatMap(\.obstacles).contains { $0.reason.contains("c3: its holdfast-controller is too old") }
         }
         var bench = LeaderBench()
         bench.join("c3", reading: kinds, lacking: [])
