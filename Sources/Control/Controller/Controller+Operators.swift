@@ -252,13 +252,12 @@ extension Controller: LinkHandler {
 }
 
 extension OperatorCall {
-    fileprivate func idempotencyKey(of name: OperatorName, in cluster: ClusterState?) throws -> IdempotencyKey? {
+    func idempotencyKey(of name: OperatorName, in cluster: ClusterState?) throws -> IdempotencyKey? {
         guard let key, let cluster, !command.isQuestion else { return nil }
-        return IdempotencyKey(
-            by: name,
-            text: key,
-            order: try OperatorJSON.fingerprint(of: cluster.withoutSecrets(command))
-        )
+        let safe: OperatorCommand = cluster.withoutSecrets(command)
+        let own = IdempotencyKey(by: name, text: key, order: try OperatorJSON.fingerprint(of: safe))
+        guard let stored = cluster.access.completedCommand(like: own)?.key else { return own }
+        return try stored.order == OperatorJSON.storedFingerprint(of: safe) ? stored : own
     }
 }
 

@@ -20,7 +20,16 @@ package enum OperatorJSON {
     /// What the journal keeps of a command with an idempotency key. It must not change between releases, or a request
     /// that is repeated across an upgrade would count as another one.
     package static func fingerprint(of command: OperatorCommand) throws -> String {
-        String(String(decoding: try sorted(command), as: UTF8.self).fingerprint, radix: 16)
+        try fingerprint(ofValue: command)
+    }
+
+    /// The other fingerprint that journals of format 5 and earlier may have for a run without options; otherwise `nil`.
+    package static func storedFingerprint(of command: OperatorCommand) throws -> String? {
+        try RunRequest(command).flatMap(PlainRun.init).map { try fingerprint(ofValue: ["run": $0]) }
+    }
+
+    private static func fingerprint(ofValue value: some Encodable) throws -> String {
+        String(String(decoding: try sorted(value), as: UTF8.self).fingerprint, radix: 16)
     }
 
     private static func sorted(_ value: some Encodable) throws -> [UInt8] {
@@ -53,4 +62,21 @@ private struct Envelope: Codable {
 /// The part of an envelope that every release can read.
 private struct Sender: Decodable {
     let release: String?
+}
+
+private struct PlainRun: Encodable {
+    let scenario: ScenarioID
+    let application: ApplicationID
+    let reason: String
+    let dryRun: Bool
+
+    private enum CodingKeys: String, CodingKey {
+        case scenario = "_0"
+        case application, reason, dryRun
+    }
+
+    init?(_ run: RunRequest) {
+        (scenario, application, reason, dryRun) = (run.scenario, run.application, run.reason, run.dryRun)
+        guard run == RunRequest(scenario, application: application, reason: reason, dryRun: dryRun) else { return nil }
+    }
 }

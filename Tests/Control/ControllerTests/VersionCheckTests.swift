@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import Controller
+@testable import Decision
 
 /// What a controller does about commands and members of other releases.
 struct VersionCheckTests {
@@ -32,6 +33,17 @@ struct VersionCheckTests {
             try await bench.wait(until: { await bench.controller.term != nil }, "no one leads")
             #expect(bench.time.now.instant - start >= .seconds(10))
         }
+    }
+
+    @Test func runThatAnEarlierReleaseRecordedIsRecognisedWhenRepeated() throws {
+        let plain = #"{"run":{"_0":"job","application":"shop","dryRun":false,"reason":"r"}}"#
+        let stored = IdempotencyKey(by: "ada", text: "k", order: String(plain.fingerprint, radix: 16))
+        var cluster = ClusterState()
+        cluster.apply(.access(.orderTaken(key: stored, answer: "")), at: Timestamp(milliseconds: 0))
+        var run = RunRequest("job", application: "shop", reason: "r", dryRun: false)
+        #expect(try OperatorCall(run.command, key: "k").idempotencyKey(of: "ada", in: cluster) == stored)
+        run.restoreOnly = true
+        #expect(try OperatorCall(run.command, key: "k").idempotencyKey(of: "ada", in: cluster) != stored)
     }
 
     /// Journals have the fingerprint of this text, without the envelope.

@@ -10,7 +10,7 @@ package struct Access: Sendable {
 
     var allTokens: [TokenView] { tokens.values.sorted { $0.name < $1.name } }
 
-    func completedCommand(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
+    package func completedCommand(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
         completedCommands.last { $0.key.text == key.text && $0.key.by == key.by }
     }
 
