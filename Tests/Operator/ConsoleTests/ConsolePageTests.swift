@@ -21,6 +21,7 @@ struct ConsolePageTests {
     }
 
     @Test func allPagesShareOneQueryPerSecond() async throws {
+        pending.status.withLock { $0?.applications[0].map = .sample() }
         let controller = pending.controller()
         let visit = try await Visit(controller)
         for _ in 1...5 {
