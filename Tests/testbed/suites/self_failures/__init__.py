@@ -1,0 +1,1 @@
+"""Faults of Holdfast's own parts, while the application and its database are healthy."""
