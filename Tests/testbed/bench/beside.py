@@ -3,6 +3,7 @@
 import argparse
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from testbed.bench import outage
 from testbed.bench.by_holdfast import INSTANTS
@@ -11,8 +12,11 @@ from testbed.bench.postgres import SYSTEMS, times_of
 from testbed.bench.runs import apart_with_retries, spread
 from testbed.bench.server_faults import FAULTS
 from testbed.bench.times import TIMES, named
+from testbed.hosts.host import PROGRAMS
 
 OWN, *OTHERS = SYSTEMS
+#: Holdfast with the programs of --baseline.
+BASELINE: str = "baseline"
 
 
 def add_command(commands):
@@ -20,6 +24,7 @@ def add_command(commands):
     one.add_argument("--runs", type=int, default=20)
     one.add_argument("--times", choices=[*TIMES, "both"], help="default: both, or init with --fault")
     one.add_argument("--against", type=others, default=OTHERS, metavar=",".join(OTHERS))
+    one.add_argument("--baseline", type=programs, metavar="DIRECTORY", help="other programs of Holdfast, measured in turn")
     one.add_argument("--at-once", type=int, default=1, metavar="N", help="so many measurements at a time")
     one.add_argument("--fault", choices=[*FAULTS, "all"], help="only the primary fails, while its host keeps running")
     one.add_argument("--limit", type=between(1, 3600), metavar="SECONDS",
@@ -30,10 +35,18 @@ def add_command(commands):
 def validate(parser: argparse.ArgumentParser, chosen: argparse.Namespace) -> None:
     if chosen.limit and not chosen.fault:
         parser.error("--limit needs --fault")
+    if chosen.baseline and chosen.fault:
+        parser.error("--baseline does not work with --fault")
     # OTHERS itself is the default; a list that was typed is another object.
     has_other_peer = chosen.against is not OTHERS and set(chosen.against) - set(outage.SYSTEMS)
     if chosen.fault and (chosen.times not in (None, "init") or chosen.at_once != 1 or has_other_peer):
         parser.error("--fault supports only --times init, --at-once 1, and --against patroni or none")
+
+
+def programs(text: str) -> str:
+    if missing := [name for name in PROGRAMS if not Path(text, name).is_file()]:
+        raise argparse.ArgumentTypeError(f"{text} lacks {', '.join(missing)}")
+    return str(Path(text).resolve())
 
 
 def others(text):
@@ -47,8 +60,9 @@ def measure(chosen):
     if chosen.fault:
         return outage.measure(chosen)
     names = named(chosen.times or "both")
+    systems = [OWN, *([BASELINE] if chosen.baseline else []), *chosen.against]
     # In turn, so that the moods of the machine strike all alike.
-    turns = [(system, times) for _ in range(chosen.runs) for times in names for system in (OWN, *chosen.against)]
+    turns = [(system, times) for _ in range(chosen.runs) for times in names for system in systems]
     runs = []
     with ThreadPoolExecutor(chosen.at_once) as pool:
         try:
@@ -59,12 +73,13 @@ def measure(chosen):
             pool.shutdown(wait=False, cancel_futures=True)
             raise
     return {"times": {one: {system: summary([facts for turn, facts in zip(turns, runs) if turn == (system, one)])
-                            for system in (OWN, *chosen.against)} for one in names}}, tell
+                            for system in systems} for one in names}}, tell
 
 
 def run(chosen, system, times):
     """What one run has found."""
-    facts = apart_with_retries(chosen, f"{times} {system}", "postgres.py", "--system", system, "--times", times)
+    source, kind = (argparse.Namespace(binaries=chosen.baseline), OWN) if system == BASELINE else (chosen, system)
+    facts = apart_with_retries(source, f"{times} {system}", "postgres.py", "--system", kind, "--times", times)
     words = facts.get("failure") or f"first write after {facts['write']:.2f} s, {facts['lost']} of {facts['taken']} orders lost"
     print(f"{times} {system}: {words}", file=sys.stderr, flush=True)
     return facts
@@ -84,11 +99,14 @@ def tell(facts):
             done = sum("failure" not in one for one in found["runs"])
             print(f"  {system:<34}{done:>3}/{len(found['runs'])}" + figures(found["seconds"].get("write"))
                   + f"   {found['lost']} of {found['taken']}")
+        if BASELINE in systems and all("write" in systems[one]["seconds"] for one in (OWN, BASELINE)):
+            new, old = (systems[one]["seconds"]["write"]["median"] for one in (OWN, BASELINE))
+            print(f"  {OWN}'s median differs from the baseline's by {new / old - 1:+.1%}")
         print(f"  {OWN}, since the loss:")
         for name, spread_of_one in systems[OWN]["seconds"].items():
             if name in INSTANTS:
                 print(f"    {INSTANTS[name]:<38}{figures(spread_of_one)}")
-        for system in systems:
+        for system in (one for one in systems if one != BASELINE):
             own = times_of(system, times)
             print(f"  {system}: {SYSTEMS[system].SETTINGS[own]}\n    waits {SYSTEMS[system].WAITS[own]}")
     print("\nThe old side dies as a whole here, so two servers could not take writes at once in any case:\n"

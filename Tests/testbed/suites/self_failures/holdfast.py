@@ -35,10 +35,19 @@ class Holdfast(System):
 
     def is_ready(self) -> bool:
         """An open page would keep the next fault from sending its own."""
+        if self.cluster.pager.unresolved:
+            self.resolve_fence_closings()
         if self.cluster.pager.unresolved or self.cluster.desk.type("holdfast ready", is_noted=False).code != DONE:
             return False
         services: list[Service] = [self.agent(self.home), self.agent(self.away), *map(self.controller, self.members), *self.etcd()]
         return all(one.host.state(one.unit) == "active" for one in services)
+
+    def resolve_fence_closings(self) -> None:
+        """These incidents stay open in case the fence closes again."""
+        answer = self.cluster.desk.type("holdfast status --output json", is_noted=False)
+        for incident in answer.view["openIncidents"] if answer.code == DONE else []:
+            if "keeps closing" in incident["title"] or "was closed for a while" in incident["title"]:
+                self.cluster.desk.type(f"holdfast incidents resolve {incident['id']} --reason repaired")
 
     def has_moved(self) -> bool:
         answer = self.cluster.desk.type("holdfast status --output json", is_noted=False)

@@ -56,6 +56,7 @@ def main() -> int:
         failed += bool(problems)
         lines: list[str] = [f"{'FAILED' if problems else 'ok':<8}{result.seconds:5.0f} s  {result.case}"]
         lines += [] if result.failure else [describe(result)]
+        lines += [] if problems or result.is_reusable or result.has_moved else ["the cluster was not ready again, and is replaced"]
         lines += [*problems, f"its logs: {LOGS / result.case}"] if problems else []
         print("\n    ".join(lines), flush=True)
     print(f"cases: {len(names) - failed} passed, {failed} failed")

@@ -1,5 +1,6 @@
 """One case on a ready system: inject the faults, watch without intervening, repair them, and judge the history of writes."""
 
+import math
 import re
 import time
 from collections.abc import Callable
@@ -20,18 +21,20 @@ PATIENCE: int = 90
 FAILOVER: int = 15
 #: In seconds: how long repaired parts get to become a second writer, before the system counts as recovered.
 SETTLING: int = 5
+#: In seconds: a longer pause is reported although no write was refused.
+STALL: int = 1
 
 
 @dataclass
 class Result:
     case: str
     seconds: float = 0
-    #: The longest time for which a client had no write acknowledged in either region, in seconds. None if none was refused.
+    #: The longest time for which a client had no write acknowledged in either region, in seconds. None if writes went on.
     gap: float | None = None
     #: Whether writes went on or resumed before the repair. If not, `gap` ends at the repair.
     has_resumed: bool = False
     has_moved: bool = False
-    #: How many writes the old primary acknowledged after the new one's first.
+    #: How many writes the old primary acknowledged between the new one's first and the repair.
     split_writes: int = 0
     #: Of the first page.
     page_seconds: float | None = None
@@ -50,8 +53,8 @@ def within(seconds: float, question: Callable[[], object]) -> bool:
 
 
 def cause_of(page: Message) -> str:
-    """A briefing mentions agents and controllers whatever has failed, so only its title and its cause count."""
-    return "\n".join([page.title, *(re.findall(r"(?m)^\s*cause\b.*(?:\n {4,}.*)*", page.text) or page.details)])
+    """A briefing mentions agents and controllers whatever has failed, so only its title, cause and problem count."""
+    return "\n".join([page.title, *(line for line in page.details if line.startswith(("cause:", "problem:")))])
 
 
 class Trial:
@@ -61,12 +64,14 @@ class Trial:
         self.cause: str | None = case.cause if expects_pages else None
         self.result = Result(case.name)
         self.began: float = time.monotonic()
+        self.repaired: float = math.inf
 
     def run(self) -> Result:
         try:
             with ExitStack() as repairs:
                 self.inject(repairs)
                 self.observe()
+                self.repaired = time.monotonic()
                 self.system.cluster.diary.note(f"repairing: {self.case.name}")
             self.recover()
         except Failure as failure:
@@ -107,12 +112,13 @@ class Trial:
         self.measure_gap()
 
     def measure_gap(self) -> None:
-        if self.refused:
-            ended: float = time.monotonic()
-            taken: list[Write] = [one for one in self.system.attempts(since=self.began) if one.is_taken]
-            instants = ([self.began, *sorted(one.answered for one in taken if one.name.startswith(prefix)), ended]
-                        for prefix in CLIENTS.values())
-            self.result.gap = round(max(later - earlier for each in instants for earlier, later in pairwise(each)), 1)
+        ended: float = time.monotonic()
+        taken: list[Write] = [one for one in self.system.attempts(since=self.began) if one.is_taken]
+        instants = ([self.began, *sorted(one.answered for one in taken if one.name.startswith(prefix)), ended]
+                    for prefix in CLIENTS.values())
+        gap: float = max(later - earlier for each in instants for earlier, later in pairwise(each))
+        if self.refused or gap > STALL:
+            self.result.gap = round(gap, 1)
 
     @property
     def refused(self) -> list[Write]:
@@ -135,9 +141,9 @@ class Trial:
         system, result = self.system, self.result
         if new := [one.answered for one in system.attempts(system.away) if one.is_taken]:
             first: float = min(new)
-            late: list[str] = [one.name for one in system.attempts(system.home) if one.is_taken and one.answered > first]
-            result.has_moved, result.split_writes = True, len(late)
-            self.require(not late, f"TWO WRITERS: the old primary acknowledged {len(late)} writes after the new one's first: {late[:3]}")
+            late: list[Write] = [one for one in system.attempts(system.home) if one.is_taken and one.answered > first]
+            result.has_moved, result.split_writes = True, sum(one.answered < self.repaired for one in late)
+            self.require(not late, f"TWO WRITERS: the old primary acknowledged {len(late)} writes after the new one's first: {late[:2]}")
         if self.case.outcome in (Outcome.UNDISTURBED, Outcome.IN_PLACE):
             self.require(not result.has_moved, "the application was moved")
         if self.case.outcome is Outcome.UNDISTURBED and (refused := self.refused):
