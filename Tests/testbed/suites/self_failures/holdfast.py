@@ -12,7 +12,7 @@ from testbed.support.answer import DONE
 
 CONTROLLER_PORT: int = 7420
 #: On which the standby's agents give their promises.
-PROMISE_PORT: int = 7423
+PROMISE_PORT: int = 7428
 ETCD_PORTS: tuple[int, ...] = (7424, 7425)
 #: In seconds after the end of a lease: a fence has closed by then.
 FENCING: int = 8
