@@ -159,7 +159,7 @@ let transport: [Target] = [
     library("Transport/AgentProtocol", ["Domain", protobuf]),
     library(
         "Transport/LineTransport",
-        ["AgentProtocol", "Cryptography", "DNS", "Domain", "Ports", "TLS", logging, nio, nioPosix]
+        ["AgentProtocol", "Cryptography", "DNS", "Domain", "HTTP", "Ports", "TLS", logging, nio, nioPosix]
     ),
     // Reloads and renews the certificates of agents, controllers and etcd.
     library(

@@ -32,7 +32,8 @@ class PartsTests(unittest.TestCase):
     def test_the_suites_accept_every_listed_and_pinned_case(self):
         for command in (part.commands(everything=True)[0] for part in PARTS if part.rotation):
             _, suite, *words = command.replace(' --binaries "$binaries"', "").split()
-            done = subprocess.run([sys.executable, "-Bm", f"testbed.suites.{suite}.main", *words], capture_output=True, text=True, check=False)
+            module = f"testbed.suites.{suite.replace('-', '_')}.main"
+            done = subprocess.run([sys.executable, "-Bm", module, *words], capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, NEEDS_PROGRAMS, done.stderr)
 
     def test_the_suites_report_failures_in_the_form_that_pins(self):

@@ -68,7 +68,7 @@ tests:
         eval_time: 9m
         exp_alerts:
           - exp_labels: {severity: page, application: shop}
-            exp_annotations: {summary: "The loss of one more controller fences shop: holdfast controllers"}
+            exp_annotations: {summary: "The loss of one more controller leaves shop without failover: holdfast controllers"}
 
   - name: One closing that all controllers count is no alarm, nor is a restart; two within 15 minutes are
     interval: 1m

@@ -29,7 +29,7 @@ groups:
           and on () count(up{job="holdfast-controller"}) > 1
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "The loss of one more controller fences {{ $labels.application }}: holdfast controllers"}
+        annotations: {summary: "The loss of one more controller leaves {{ $labels.application }} without failover: holdfast controllers"}
 
       # Not increase(), which extrapolates, and takes the count of a controller that has restarted and is catching up for new closings.
       - alert: HoldfastFenceClosesRepeatedly

@@ -6,6 +6,7 @@ extension AgentMachine {
         case started
         case connected(ControllerID)
         case received(ControllerID, ControllerMessage)
+        case guarantorAnswered(PromiseOutcome)
         case checkEnded(CheckKey, Observation)
         case leaseHolderEvent(ApplicationID, LeaseHolder.Event)
         case hookPrinted(HookOutput)
@@ -31,6 +32,8 @@ extension AgentMachine {
     /// extending do not wait for the disk.
     package enum Effect: Sendable {
         case run(CheckKey, AssignedCheck)
+        /// Send the request to its guarantor; answered by ``Event/guarantorAnswered(_:)``.
+        case ask(PromiseOutcome)
         /// To one controller, or to all.
         case send(AgentMessage, to: ControllerID?)
         /// Persist before any later effect.

@@ -6,6 +6,7 @@ package struct AgentMachine: Sendable {
     package private(set) var leaseHolders: SortedDictionary<ApplicationID, LeaseHolder> = [:]
     /// The highest epoch and term seen for each application: a request with a lower one is refused (rule S3).
     private var seen: [ApplicationID: HighestSeen]
+    private var guarantees: Guarantees
     /// When each closed fence is to be closed again.
     private var watches: SortedDictionary<ApplicationID, FenceWatch> = [:]
     private var checks: SortedDictionary<CheckKey, RunningCheck> = [:]
@@ -26,6 +27,7 @@ package struct AgentMachine: Sendable {
 
     package init(_ settings: AgentSettings) {
         self.settings = settings
+        guarantees = Guarantees(of: AgentProcess(agent: settings.id, process: settings.savedState.process))
         seen = Dictionary(
             settings.savedState.seen.map { ($0.application, $0) },
             uniquingKeysWith: { $0.epoch > $1.epoch ? $0 : $1 }
@@ -60,6 +62,7 @@ package struct AgentMachine: Sendable {
         case .started: return start(at: now)
         case .connected: return report(at: now)
         case .received(let controller, let message): return handle(message, from: controller, at: now)
+        case .guarantorAnswered(let outcome): return note(outcome, at: now)
         case .checkEnded(let key, let observation): return note(observation, of: key, at: now)
         case .leaseHolderEvent(let application, let event): return inform(leaseHolderOf: application, event, at: now)
         case .hookPrinted(let output): return [.send(.hookOutput(output), to: hookOwners[output.key]?.controller)]
@@ -92,6 +95,11 @@ package struct AgentMachine: Sendable {
     }
 
     private mutating func start(_ application: ApplicationID, at now: Instant) -> [Effect] {
+        // Only a lease that is still valid passes its guarantors on: an older one may name a set that was replaced.
+        if let lease = settings.savedState.inherited.first(where: { $0.application == application }), lease.end > now {
+            guarantees.change(application) { $0.inherit(lease) }
+            passOnPromises(for: application)
+        }
         let holderEffects = leaseHolders[application]?.start(at: now) ?? []
         return carryOut(holderEffects, of: application)
     }
@@ -99,6 +107,7 @@ package struct AgentMachine: Sendable {
     private mutating func tick(at now: Instant) -> [Effect] {
         var effects: [Effect] = []
         for application in leaseHolders.keys { effects += inform(leaseHolderOf: application, .woken, at: now) }
+        effects += guarantees.requests(grantsEnd: { leaseHolders[$0]?.grantedUntil(at: now) }, at: now).map { .ask($0) }
         effects += closeAgainWhatIsDue(at: now)
         for key in dueChecks(at: now) { effects += run(key, at: now) }
         if let reportDue, reportDue <= now { effects += report(at: now) }
@@ -135,6 +144,7 @@ package struct AgentMachine: Sendable {
             number: nextReport,
             checks: checks.values.compactMap { $0.report(at: now) },
             leases: leases,
+            guarantees: guarantees.all.values.map { $0.report(at: now) },
             host: hostReport,
             assignmentVersion: assignmentVersion
         )
@@ -304,8 +314,13 @@ package struct AgentMachine: Sendable {
             let known = leaseHolders[answer.application]?.highestEpoch
             return answer.assignment.region == settings.region && known.map { $0 < answer.assignment.epoch } ?? false
         }
+        let mustAttest: Bool = obey(ack.guarantees, at: now)
         let effects = ack.leases.flatMap { answer in
             var answer = answer
+            // After a restore, no commit has waited for this agent's promise.
+            if guarantees.all[answer.application]?.hasPromised(before: answer.assignment.epoch, at: now) == true {
+                answer.grant = nil
+            }
             if let order = answer.permit, order.action == .hold, order.permit.process != ack.process,
                 !isPlanted(.anyProcessTakesPermits)
             {
@@ -318,7 +333,7 @@ package struct AgentMachine: Sendable {
                 at: now
             )
         }
-        return hasBegun ? effects + reportBetween(at: now) : effects
+        return hasBegun || mustAttest ? effects + reportBetween(at: now) : effects
     }
 
     /// Why a hook request is stale and must not run or continue (rule S3); `nil` if it may.
@@ -350,6 +365,38 @@ package struct AgentMachine: Sendable {
         else { return [.send(.hookStatus(status), to: owner?.controller)] }
         return inform(leaseHolderOf: request.application, .promoted(request.hook, request.epoch), at: now)
             + [.sendAfterFence(request.application, .hookStatus(status), to: owner?.controller)]
+    }
+
+    // MARK: Promises
+
+    /// Answers a guardian's request for promises.
+    package mutating func answer(_ request: PromiseRequest, of guardian: AgentID, at now: Instant) -> PromiseAnswer {
+        guarantees.answer(request, of: guardian, highestEpoch: { seen[$0]?.epoch ?? 0 }, at: now)
+    }
+
+    /// - Returns: whether it has stopped as a guarantor for a proposal, whose commit waits for that report.
+    private mutating func obey(_ orders: [GuaranteeOrder], at now: Instant) -> Bool {
+        var mustAttest: Bool = false
+        for order in orders {
+            let before: ProposalNumber? = guarantees.all[order.application]?.stoppedFor
+            guarantees.obey(order, at: now)
+            passOnPromises(for: order.application)
+            guard let after = guarantees.all[order.application], after.used == nil else { continue }
+            if after.stoppedFor != nil, after.stoppedFor != before { mustAttest = true }
+        }
+        return mustAttest
+    }
+
+    private mutating func note(_ outcome: PromiseOutcome, at now: Instant) -> [Effect] {
+        guarantees.take(outcome)
+        return outcome.versions.keys.sorted().flatMap {
+            inform(leaseHolderOf: $0, .promised(PromisedLease(guarantees.all[$0])), at: now)
+        }
+    }
+
+    private mutating func passOnPromises(for application: ApplicationID) {
+        let promised = PromisedLease(guarantees.all[application])
+        leaseHolders.change(application) { $0.note(promised) }
     }
 
     // MARK: Lease holders
@@ -427,6 +474,10 @@ package struct AgentMachine: Sendable {
 
     /// The host was paused: meanwhile no lease timer ran and no fence was monitored.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
+        for application in guarantees.all.keys {
+            guarantees.change(application) { $0.forgetPromises(at: now) }
+            passOnPromises(for: application)
+        }
         let fencing = leaseHolders.keys.flatMap { inform(leaseHolderOf: $0, .hostPaused, at: now) }
         for application in watches.keys { watches[application]?.bringForward(to: now) }
         return fencing + closeAgainWhatIsDue(at: now)

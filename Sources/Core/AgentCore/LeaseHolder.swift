@@ -2,8 +2,8 @@ import Domain
 
 /// One application's write lease on one host: decides when writes are possible (safety contract, 3.1 rules 1 and 2).
 ///
-/// It holds the lease while a majority of the controllers has live grants for one epoch, and fences as soon as it does not,
-/// unless it has a permit (3.9).
+/// It holds the lease while it has live grants for one epoch from a majority of the controllers, or promises from all
+/// guarantors (3.18). It fences as soon as it has neither, unless it has a permit (3.9).
 package struct LeaseHolder: Sendable {
     /// Whether writes are possible.
     package enum FenceState: Hashable, Sendable {
@@ -26,6 +26,8 @@ package struct LeaseHolder: Sendable {
         case reportSent
         /// A controller answered a report of this process.
         case answered(controller: ControllerID, report: ReportNumber, LeaseAnswer)
+        /// The guarantors, or their promises, have changed.
+        case promised(PromisedLease)
         /// The fence has closed: writes are impossible.
         case fenceClosed
         /// The fence was believed closed, was found open, and has been closed again.
@@ -75,6 +77,7 @@ package struct LeaseHolder: Sendable {
     /// How often the closed fence was found open.
     package private(set) var timesFoundOpen = 0
     private var grants = HeldGrants()
+    private var promises = PromisedLease(nil)
     private var requestedUntil: Instant?
     /// The deadline that the fence has confirmed. One that was only requested may not have reached the kernel.
     private var confirmedUntil = Instant.boot
@@ -110,9 +113,12 @@ package struct LeaseHolder: Sendable {
         } else if let awaited = inherited.awaitedPromotions {
             promotions.take(awaited, in: inherited.epoch)
         } else {
-            confirmedUntil = inherited.controllerSet.end(of: inherited.deadlines) ?? .boot
+            confirmedUntil = inherited.end
         }
     }
+
+    /// Takes the promises without a review, which the next event makes.
+    mutating func note(_ promised: PromisedLease) { promises = promised }
 
     /// The first effects after the start.
     package mutating func start(at now: Instant) -> [Effect] {
@@ -134,6 +140,9 @@ package struct LeaseHolder: Sendable {
             return []
         case .answered(let controller, let report, let answer):
             return handle(answer, from: controller, report: report, at: now)
+        case .promised(let promised):
+            promises = promised
+            return review(at: now)
         case .fenceClosed:
             return noteClosed() + release(at: now)
         case .fenceFoundOpen:
@@ -377,16 +386,24 @@ extension LeaseHolder {
         )
     }
 
-    /// When the lease that a majority of the controllers has granted for the highest epoch expires; `nil` without one.
-    package func leaseEnd(at now: Instant) -> Instant? { grants.leaseEnd(in: highestEpoch, at: now) }
+    /// When the lease for the highest epoch expires; `nil` without one.
+    package func leaseEnd(at now: Instant) -> Instant? {
+        let granted: Instant? = grants.leaseEnd(in: highestEpoch, at: now)
+        return promises.end(in: highestEpoch, at: now).map { max($0, granted ?? $0) } ?? granted
+    }
+
+    /// The same as ``permittedUntil(at:)``, but without promises.
+    func grantedUntil(at now: Instant) -> Instant? {
+        permit.current == nil ? grants.leaseEnd(in: highestEpoch, at: now) : .never
+    }
 
     /// The number of valid grants beyond a majority; negative without a lease.
     package func margin(at now: Instant) -> Int { grants.margin(in: highestEpoch, at: now) }
 
     /// The part of the lease that a successor of this process may continue.
     func inheritableLease(at now: Instant) -> InheritedLease? {
-        guard grants.controllerSet != nil || permit.current != nil else { return nil }
-        return InheritedLease(
+        guard grants.controllerSet != nil || permit.current != nil || promises.set != nil else { return nil }
+        var lease = InheritedLease(
             application: application,
             epoch: highestEpoch,
             controllerSet: grants.controllerSet,
@@ -395,6 +412,9 @@ extension LeaseHolder {
             permit: permit.current,
             isEmergency: permit.isEmergency
         )
+        lease.guarantors = promises.isFor(highestEpoch) ? promises.set : nil
+        lease.promisedUntil = promises.end(in: highestEpoch, at: now).map { min($0, now + LeaseTerms.maxPromise) }
+        return lease
     }
 
     /// This lease holder's part of a report.
@@ -424,9 +444,9 @@ extension LeaseHolder {
     package func isActive(at now: Instant) -> Bool {
         // Only an activated region gets permits, and no controller may be left to say so.
         if openUntil(at: now) == .never { return true }
-        guard let assignment, assignment.region == region, assignment.epoch == highestEpoch, assignment.isActivated
-        else { return false }
-        return fenceState == .open && openUntil(at: now) != nil
+        let isActivated: Bool =
+            assignment.map { $0.region == region && $0.epoch == highestEpoch && $0.isActivated } ?? false
+        return (isActivated || promises.isFor(highestEpoch)) && fenceState == .open && openUntil(at: now) != nil
     }
 }
 

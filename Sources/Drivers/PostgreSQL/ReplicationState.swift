@@ -20,6 +20,10 @@ package enum ReplicationState: Hashable, Sendable {
         package var isSynchronous: Bool
         package var archive: ArchiveSettings
         package var slots: [Slot]
+        /// The identifier that all copies of one cluster share.
+        package var system: String?
+        /// Its data directory; `nil` if the role may not read that setting.
+        package var directory: String?
     }
 
     /// The WAL that a server retains for a consumer: a standby, or a logical decoding client.
@@ -49,6 +53,8 @@ package enum ReplicationState: Hashable, Sendable {
         package var timeline: Int?
         /// The identifier that all copies of one cluster share.
         package var system: String?
+        /// Its data directory; `nil` if the role may not read that setting.
+        package var directory: String?
         /// `nil` if nothing is received, or the role may not read statistics.
         package var receiver: Receiver?
         /// Whether it is connected to its source.
@@ -168,6 +174,7 @@ package enum ReplicationState: Hashable, Sendable {
             (SELECT greatest(timeline_id, min_recovery_end_timeline) FROM pg_control_checkpoint(), pg_control_recovery())
                 AS reached,
             (SELECT system_identifier FROM pg_control_system()) AS system,
+            CASE WHEN pg_has_role('pg_read_all_settings', 'USAGE') THEN current_setting('data_directory') END AS directory,
             has_function_privilege('pg_promote(boolean, integer)', 'EXECUTE') AS promotes,
             extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) AS replayed_ago,
             nullif(current_setting('primary_slot_name'), '') AS needed_slot, pid, pid IS NOT NULL AS receives, status, sender_host, sender_port, slot_name, received_tli, latest_end_lsn,
@@ -198,6 +205,7 @@ extension ReplicationState.Primary {
         standbys = row.integer("standbys") ?? 0
         transactions = row.number("transactions")
         isSynchronous = row.flag("synchronous")
+        (system, directory) = (row.text("system"), row.text("directory"))
         archive = ArchiveSettings(row)
     }
 }
@@ -215,7 +223,7 @@ extension ReplicationState.Standby {
         hasAsked = row.flag("asked")
         replayed = row.position("replayed")
         replayedAgo = row.duration("replayed_ago")
-        system = row.text("system")
+        (system, directory) = (row.text("system"), row.text("directory"))
         isReceiving = row.flag("receives")
         neededSlot = row.text("needed_slot")
         receiver = row.text("status").map { ReplicationState.Receiver(status: $0, row) }

@@ -1,7 +1,7 @@
 import Domain
 
 /// The earlier timelines of a server's WAL, and where it left each (PostgreSQL 15, 26.3.5).
-package struct TimelineHistory: Hashable, Sendable {
+package struct TimelineHistory: Hashable, Sendable, CustomStringConvertible {
     private let ends: [Int: LogPosition]
 
     /// Parses a history file: each line has a timeline, where it was left, and why.
@@ -12,6 +12,10 @@ package struct TimelineHistory: Hashable, Sendable {
             return LogPosition(String(entry[1])).map { (timeline, $0) }
         }
         ends = Dictionary(pairs) { first, _ in first }
+    }
+
+    package var description: String {
+        ends.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }.joined(separator: ", ")
     }
 
     /// Where the last of them was left; `nil` if there is none.

@@ -100,8 +100,6 @@ package struct LeaseRecord: Sendable, Codable {
             .compactMap { try? read("\(directory)/\($0)") }
     }
 
-    /// When the lease expires: when a majority of the controller set no longer grants it. Long past if there is none.
-    package var end: Instant {
-        lease.flatMap { $0.permit == nil ? $0.controllerSet.end(of: $0.deadlines) : .never } ?? .boot
-    }
+    /// When the lease expires. Long past if there is none.
+    package var end: Instant { lease.map { $0.permit == nil ? $0.end : .never } ?? .boot }
 }

@@ -18,6 +18,7 @@ package actor Agent {
     /// Effects for applications that have no fence here.
     private let unguarded = WorkQueue<AgentMachine.Effect>()
     private let running = WorkQueue<Work>()
+    private let requests = GuarantorRequests()
     private var wallOffset: Duration?
     private var suspendedBefore: Duration?
     /// When each in-progress close began. If one takes longer than it promised, the supervisor's watchdog is no longer
@@ -29,6 +30,7 @@ package actor Agent {
     private enum Work: Sendable {
         case check(AgentMachine.CheckKey, AssignedCheck)
         case hook(HookRequest)
+        case promise(PromiseOutcome)
     }
 
     /// `recollection` is the state persisted before start-up, with the number of this process.
@@ -101,6 +103,11 @@ package actor Agent {
 
     /// Opens a fence without the controllers, on an operator's order.
     package func forceOpen(_ application: ApplicationID) { handle(.forcedOpen(application)) }
+
+    /// Answers a guardian's request for promises.
+    package func answer(_ request: PromiseRequest, of guardian: AgentID) -> PromiseAnswer {
+        machine.answer(request, of: guardian, at: ports.time.now.instant)
+    }
 
     // MARK: Feeding the machine
 
@@ -225,6 +232,7 @@ package actor Agent {
     private func dispatch(_ effect: AgentMachine.Effect) {
         switch effect {
         case .run(let key, let check): running.add(.check(key, check))
+        case .ask(let outcome): running.add(.promise(outcome))
         case .send(let message, let controller): ports.link.send(message, to: controller)
         case .remember(let seen): memoryQueue(of: seen.application).add(effect)
         case .saveLeaseForSuccessor(.some, let application):
@@ -273,6 +281,9 @@ package actor Agent {
             let result = await aside { [checks = ports.checks] in await checks.run(check) }
             // This changes no lease, so the status stays as it is.
             feed(.checkEnded(key, result), at: ports.time.now.instant)
+        case .promise(var outcome):
+            outcome.answer = await requests.answer(to: outcome, by: ports.guarantors, log: logger)
+            handle(.guarantorAnswered(outcome))
         case .hook(let command):
             // Another epoch may have begun while it waited.
             if let refusal = machine.refusal(of: command) {
@@ -335,7 +346,7 @@ package actor Agent {
             if renewal == .afterLapse { handle(.leaseHolderEvent(application, .fenceLapsed)) }
             handle(.leaseHolderEvent(application, .fenceOpened(until: renewal == .failed ? nil : end)))
         case .sendAfterFence(_, let message, let controller): ports.link.send(message, to: controller)
-        case .remember, .carryOut, .run, .send, .stopHook: break
+        case .remember, .carryOut, .run, .ask, .send, .stopHook: break
         }
     }
 
@@ -369,7 +380,7 @@ package actor Agent {
                 renew(application, until: end)
             case .sendAfterFence: guarded[application]?.fence.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
-            case .close, .closeAgain, .release, .run, .send, .stopHook: break
+            case .close, .closeAgain, .release, .run, .ask, .send, .stopHook: break
             }
         }
     }
@@ -438,7 +449,8 @@ package actor Agent {
             case .remember: await writes.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
             case .stopHook(let key): await ports.hooks.stop(key)
-            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .release, .sendAfterFence, .run, .send:
+            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .release, .sendAfterFence, .run, .ask,
+                .send:
                 break
             }
         }

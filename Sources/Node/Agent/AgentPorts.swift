@@ -5,6 +5,8 @@ import Ports
 package struct AgentPorts: Sendable {
     package var time: any TimeSource
     package var link: any ControllerLink
+    /// `nil` for an agent without leases.
+    package var guarantors: (any GuarantorLink)?
     package var checks: any CheckRunner
     package var fences: [any Fence]
     package var hooks: any HookRunner
@@ -19,6 +21,7 @@ package struct AgentPorts: Sendable {
     package init(
         time: any TimeSource,
         link: any ControllerLink,
+        guarantors: (any GuarantorLink)? = nil,
         checks: any CheckRunner,
         fences: [any Fence],
         hooks: any HookRunner,
@@ -30,6 +33,7 @@ package struct AgentPorts: Sendable {
     ) {
         self.time = time
         self.link = link
+        self.guarantors = guarantors
         self.checks = checks
         self.fences = fences
         self.hooks = hooks

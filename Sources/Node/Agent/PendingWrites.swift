@@ -17,7 +17,8 @@ struct PendingWrites: Sendable {
         switch effect {
         case .remember(let newer): seen[newer.application] = newer
         case .saveLeaseForSuccessor(let lease, let application): pendingLeases[application] = .some(lease)
-        case .run, .send, .close, .closeAgain, .open, .extend, .release, .sendAfterFence, .carryOut, .stopHook: return
+        case .run, .ask, .send, .close, .closeAgain, .open, .extend, .release, .sendAfterFence, .carryOut, .stopHook:
+            return
         }
         _ = await areDone()
     }

@@ -22,6 +22,10 @@ package struct AgentKeys: Codable {
     package var tls: CertificateSection?
     /// The address for `/active` and `/lease`.
     package var statusListen: String?
+    /// The address at which guardians of other regions ask for promises.
+    package var guarantorListen: String?
+    /// The address by which they reach that, if it is translated.
+    package var guarantorAdvertise: String?
     /// The systemd unit that supervises this agent. Its settings determine the bound of a command fence.
     package var unit: ConfiguredPath?
     package var hooks: [HookName: HookDefinition]?
@@ -39,6 +43,8 @@ package struct AgentKeys: Codable {
         case jobsStopTimeout = "jobs_stop_timeout"
         case logExcerpts = "log_excerpts"
         case statusListen = "status_listen"
+        case guarantorListen = "guarantor_listen"
+        case guarantorAdvertise = "guarantor_advertise"
     }
 }
 
@@ -96,6 +102,20 @@ extension AgentConfiguration {
 
     package var statusAddress: NetworkAddress {
         get throws(PortError) { try NetworkAddress(own.statusListen ?? "127.0.0.1:7422", of: "status_listen") }
+    }
+
+    /// Where it takes requests for promises, and how others reach that; `nil` for the defaults.
+    package var guarantorAddresses: (listen: NetworkAddress?, advertised: NetworkAddress?) {
+        get throws(PortError) {
+            func read(_ text: String?, _ key: String) throws(PortError) -> NetworkAddress? {
+                guard let text else { return nil }
+                return try NetworkAddress(text, of: key, defaultPort: PromiseServer.defaultPort)
+            }
+            return (
+                try read(own.guarantorListen, "guarantor_listen"),
+                try read(own.guarantorAdvertise, "guarantor_advertise")
+            )
+        }
     }
 
     /// The supervision on which commands that close a fence can rely, given the watchdog interval that this process got

@@ -23,10 +23,13 @@ struct MoveFollower {
         if let preparation = move.preparation { try await finish(preparation, of: move, retry) }
         var tolerance = OutageTolerance(environment)
         var lastPrinted: StyledText?
+        var lastReason: String?
         var committedAt: Instant?
+        let began: Instant = environment.time.now.instant
         while true {
             do throws(CommandFailure) {
-                let stage = MoveStage(of: move, in: try await cluster.answerAndFailure(to: .status).view)
+                let status: StatusView = try await cluster.answerAndFailure(to: .status).view
+                let stage = MoveStage(of: move, in: status)
                 tolerance.reset()
                 if let line = stage.line(isVerbose: isVerbose), line != lastPrinted { report(line, &lastPrinted) }
                 switch stage {
@@ -37,7 +40,14 @@ struct MoveFollower {
                     let now = environment.time.now.instant
                     committedAt = committedAt ?? now
                     if let start = committedAt, now - start > Self.maxStartTime { return nil }
-                case .proposed, .unknown: break
+                case .proposed:
+                    // A wait that is over at once needs no explanation.
+                    guard environment.time.now.instant - began >= Self.explainedAfter, !isSilent,
+                        let wait = status.applications.first(where: { $0.application == move.application })?.wait,
+                        exchange(&lastReason, with: wait.reason) != wait.reason
+                    else { break }
+                    environment.print(StyledText("  waiting for \(wait.text(at: status.at))"))
+                case .unknown: break
                 }
             } catch {
                 try tolerance.tolerate(error, isSilent: isSilent)
@@ -107,6 +117,7 @@ struct MoveFollower {
     }
 
     private static let pause = Duration.milliseconds(250)
+    private static let explainedAfter: Duration = .seconds(2)
     /// The leader starts the runbook together with the commit. If none has appeared after the duration of an election,
     /// none will.
     private static let maxStartTime = Duration.seconds(10)

@@ -220,6 +220,12 @@ enum StatusText {
                 ? "waits until the leases from before the restore have ended"
                 : "waits until \(proposal.source) is fenced\(latest), gives up \(times.relative(proposal.deadline))"
             lines.append(StyledText("  \(move): ", .accent) + StyledText("\(wait) · \(proposal.cause.summary)"))
+            if let wait = view.wait {
+                lines.append(
+                    StyledText("  waiting for: ", .accent)
+                        + StyledText("\(wait.reason), \(times.relative(wait.until)) at the latest")
+                )
+            }
         } else if let end = view.coolDownUntil {
             lines.append(StyledText("  cool-down: no other automatic failover until \(times.both(end))"))
         }

@@ -57,7 +57,15 @@ struct WorkingAgent {
             log: logger
         )
         logger.reportDefects(of: fences)
-        let hello = AgentHello(
+        let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
+        let addresses: (listen: NetworkAddress?, advertised: NetworkAddress?) = try file.guarantorAddresses
+        let promises: PromiseServer = try await PromiseServer(
+            at: addresses.listen,
+            cluster: identity.cluster,
+            tls: tls,
+            log: logger
+        )
+        var hello = AgentHello(
             process: savedState.process,
             version: ProgramVersion.text,
             hooks: hooks.hooks,
@@ -66,7 +74,7 @@ struct WorkingAgent {
             configurationDefect: choice.rejection.map(AgentConfiguration.lastGood(of: path).place),
             configurationFile: URL(filePath: path).path
         )
-        let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
+        hello.guarantorAddress = (addresses.advertised ?? promises.address).description
         logger.warn(of: tls)
         // Reports, grants and timers pass through this thread alone, so that a lease is renewed however busy the others are.
         let leaseThread = PriorityThread(named: "hf-lease")
@@ -94,6 +102,12 @@ struct WorkingAgent {
             ports: AgentPorts(
                 time: leaseThread,
                 link: client,
+                guarantors: PromiseClient(
+                    cluster: identity.cluster,
+                    tls: tls,
+                    clock: SystemTime(),
+                    on: leaseThread.loop
+                ),
                 checks: capabilities.watch(capabilities.checks.knowing(status, in: identity.cluster), with: symptoms),
                 fences: fences,
                 hooks: hooks,
@@ -133,6 +147,9 @@ struct WorkingAgent {
                 defer { watching.cancel() }
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask(executorPreference: leaseThread) { try await agent.run() }
+                    group.addTask(executorPreference: leaseThread) {
+                        await promises.run { await agent.answer($0, of: $1) }
+                    }
                     group.addTask { try await reload.keepFencesVerified() }
                     group.addTask { try await reload.auditProjects() }
                     group.addTask { try await reload.stopDeposedProjects() }

@@ -19,9 +19,9 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Parses an address; `nil` if it is invalid. A single number is a port without its host.
-    package init?(_ text: some StringProtocol) {
+    package init?(_ text: some StringProtocol, defaultPort: Int = NetworkAddress.defaultPort) {
         guard let place = HostAndPort(text) else { return nil }
-        self.init(host: place.host, port: place.port.map { Int($0) } ?? Self.defaultPort)
+        self.init(host: place.host, port: place.port.map { Int($0) } ?? defaultPort)
     }
 
     /// Parses an address of a configuration.
@@ -29,9 +29,10 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     /// - Parameters:
     ///   - text: the address.
     ///   - key: where the configuration has it.
+    ///   - defaultPort: for an address without one.
     /// - Throws: ``PortError/Code/rejected`` with the key, and how to write an address.
-    package init(_ text: String, of key: String) throws(PortError) {
-        guard let address = NetworkAddress(text) else {
+    package init(_ text: String, of key: String, defaultPort: Int = NetworkAddress.defaultPort) throws(PortError) {
+        guard let address = NetworkAddress(text, defaultPort: defaultPort) else {
             let remedy = "write HOST:PORT, such as 192.0.2.10:7420, [2001:db8::10]:7420 or 0.0.0.0:7420"
             throw PortError(.rejected, "\(key): \(text) is not an address: \(remedy)")
         }

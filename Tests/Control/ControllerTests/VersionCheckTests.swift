@@ -26,7 +26,7 @@ struct VersionCheckTests {
     @Test func olderMemberGetsTenSecondsToLeadFirst() async throws {
         let bench = ControllerBench(members: ["c1", "c2", "c3"])
         let older = try await bench.memory.register("c2", at: ControllerPlace(region: "b")).process
-        let publication = Publication(number: 1, opinions: [], journalKinds: JournalKinds.newest - 1)
+        let publication = Publication(number: 1, opinions: [], journalKinds: JournalKinds.required - 1)
         try await bench.memory.publish(publication, by: older)
         let start = bench.time.now.instant
         try await bench.run {

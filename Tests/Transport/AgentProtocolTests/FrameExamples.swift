@@ -86,6 +86,16 @@ enum FrameExamples {
                 )
             ),
         ],
+        guarantees: [
+            GuaranteeReport(
+                application: "printapp",
+                version: GuarantorSetVersion(epoch: 3, number: 2),
+                isSettled: true,
+                stoppedFor: 5,
+                lastPromise: .seconds(8),
+                unreachable: ["west-1"]
+            )
+        ],
         host: HostReport(loopLag: .milliseconds(3), clockStepMilliseconds: -20, fencesFoundOpen: ["billing": 2]),
         assignmentVersion: 5
     )
@@ -130,6 +140,20 @@ enum FrameExamples {
                 permit: PermitOrder(.revoke, Permit(process: 7, report: 30)),
                 isGrantDenied: true
             ),
+        ],
+        guarantees: [
+            GuaranteeOrder(
+                application: "printapp",
+                epoch: 3,
+                lastProposal: 5,
+                proposalsOver: 4,
+                set: GuarantorSet(
+                    version: GuarantorSetVersion(epoch: 3, number: 2),
+                    guardians: [AgentProcess(agent: "east-1", process: 7)],
+                    members: [Guarantor(agent: "west-1", process: 4, address: "198.51.100.5:7428")],
+                    terms: LeaseTerms()
+                )
+            )
         ],
         outsideTurns: 67
     )

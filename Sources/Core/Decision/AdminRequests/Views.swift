@@ -206,6 +206,7 @@ extension AdminRequests {
             onCall: shownOnCall(state),
             acknowledgementsUnknown: alerting.acknowledgements.failures(on: state.plan.communications.channels),
             fencedBy: latestFence(of: state),
+            wait: monitoring.wait(of: state),
             failOpen: failOpenView(of: state),
             watched: state.plan.isWatchOnly ? state.watched.latest : nil,
             briefing: BriefingBuilder(of: state, by: recovery).briefing

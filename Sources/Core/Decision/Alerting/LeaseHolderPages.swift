@@ -62,7 +62,7 @@ extension Alerting {
             guard !newlyLost.isEmpty else { continue }
             let names = newlyLost.map(\.agent.rawValue).joined(separator: ", ")
             let title: String =
-                newlyLost.allSatisfy(\.failsOpen)
+                newlyLost.allSatisfy { $0.failsOpen || $0.isOnPromises }
                 ? "\(region): no reports from \(names)" : "\(region): fences closed after the loss of \(names)"
             // The graph has only the first few agents.
             let isDiagnosed: Bool = newlyLost.count < DependencyGraph.maxSimilar
@@ -143,8 +143,15 @@ private struct LostLeaseHolder {
     var agent: AgentID
     var applications: [ApplicationID]
     var failsOpen: Bool
+    var isOnPromises: Bool
 
     var displayText: String {
+        if isOnPromises {
+            return """
+                agent \(agent) does not reach the controllers, and keeps \(applications.names) writable on its guarantors' promises: \
+                on its host, run holdfast-agent --check
+                """
+        }
         if failsOpen {
             return
                 "agent \(agent) is silent, so it cannot close its fence for a move of \(applications.names): start it"
@@ -188,7 +195,10 @@ extension Alerting {
             let leaseHolder = LostLeaseHolder(
                 agent: agent.id,
                 applications: guarded.map(\.application),
-                failsOpen: guarded.allSatisfy { agent.lease(of: $0.application)?.failsOpen == true }
+                failsOpen: guarded.allSatisfy { agent.lease(of: $0.application)?.failsOpen == true },
+                isOnPromises: guarded.allSatisfy {
+                    cluster.applications[$0.application].map(monitoring.isOnPromises) == true
+                }
             )
             lost[agent.region, default: []].append(leaseHolder)
         }
@@ -224,7 +234,13 @@ extension Alerting {
         let missing = snapshot.controllerSet.everyone.filter { controller in
             thin.keys.contains { !$0.granting.contains(controller) }
         }
-        let title: String = "losing one more controller fences \(regions)"
+        let isGuaranteed: Bool = thin.keys.allSatisfy { lease in
+            cluster.applications[lease.application].map { monitoring.missingGuarantee(of: $0) == nil } ?? false
+        }
+        let title: String =
+            isGuaranteed
+            ? "losing one more controller leaves \(regions) without failover"
+            : "losing one more controller fences \(regions)"
         let unreached: [String] = missing.filter(context.isOnline).map {
             "controller \(snapshot.title(of: $0)) is online, but these agents get no grants from it: \(snapshot.connecting(to: $0))"
         }

@@ -17,6 +17,8 @@ struct ControllerContext: Sendable {
     private(set) var term: Term?
     /// When this process became leader. A new leader has not heard from every agent yet.
     private(set) var leadsSince: Instant?
+    /// The controllers that read all record kinds when last seen.
+    private var current: Set<ControllerID> = []
     /// The controllers that read fewer record kinds when last seen. One that is offline is assumed unchanged.
     private var outdated: Set<ControllerID> = []
 
@@ -79,8 +81,13 @@ struct ControllerContext: Sendable {
     mutating func adopt(_ snapshot: CoordinationSnapshot) {
         self.snapshot = snapshot
         for (member, publication) in snapshot.publications {
-            let isOutdated: Bool = publication.journalKinds ?? 0 < JournalKinds.newest
+            let isOutdated: Bool = publication.journalKinds ?? 0 < JournalKinds.required
             if isOutdated { outdated.insert(member) } else { outdated.remove(member) }
+            if publication.journalKinds ?? 0 >= JournalKinds.newest {
+                current.insert(member)
+            } else {
+                current.remove(member)
+            }
         }
     }
 
@@ -94,6 +101,12 @@ struct ControllerContext: Sendable {
     /// The members that could not read every record of this release when last seen.
     var outdatedMembers: [ControllerID] {
         snapshot.controllerSet.everyone.sorted().filter { $0 != settings.id && outdated.contains($0) }
+    }
+
+    /// Whether every member can read the kinds beyond ``JournalKinds/required``. One that cannot would lead without knowing them.
+    var mayRecordNewestKinds: Bool {
+        cluster.hasNewestKinds
+            || snapshot.controllerSet.everyone.allSatisfy { $0 == settings.id || current.contains($0) }
     }
 
     /// The upgrade step for the first of them; `nil` if there is none.

@@ -290,7 +290,9 @@ extension GraphBuilder {
         let remedy: Remedy = .manual("to see why, on the host of \(agent.id)", check: "journalctl -u holdfast-agent")
         if graph[.of(.agent, agent.id)]?.state != .healthy {
             node.leaveUnchecked(because: "its agent does not report")
-            if graph.hasFailed(.of(.agent, agent.id)), mustBeOpen(in: agent.region), !lease.failsOpen {
+            if graph.hasFailed(.of(.agent, agent.id)), mustBeOpen(in: agent.region), !lease.failsOpen,
+                !monitoring.isOnPromises(state)
+            {
                 node.mark(
                     .failed,
                     "the host of \(agent.id) probably refuses writes: its fence closes without a lease",

@@ -185,7 +185,8 @@ extension GateEvaluator {
                 || agents.contains { $0.hasSoundFence(for: state.plan) },
             pagesNeverUp: state.plan.fencing != .none ? pages.map(\.check).sorted() : [],
             lagWarning: reports.lazy.filter { gauges.contains($0.check) }.firstNonNil(\.latest.warningText),
-            areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) }
+            areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) },
+            lineageDoubt: monitoring.lineageDoubt(in: target, by: gauges, state)
         )
     }
 

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-// The proof that a source with fail-open fences has stopped: from its agents, a hook or an operator (safety contract, 3.9).
+// The proof that a source with fail-open fences or promises has stopped: from agents, a hook or an operator (safety contract, 3.9 and 3.18).
 extension GateEvaluator {
     /// Why the agents alone cannot prove it; `nil` if they can, or if leases do.
     func missingConfirmation(of state: ApplicationState) -> String? {
@@ -10,6 +10,10 @@ extension GateEvaluator {
         guard silent.isEmpty else {
             return
                 "\(silent.names) cannot confirm that \(silent.count == 1 ? "its fence is" : "their fences are") closed"
+        }
+        if let attesters = state.guarantors?.attesters.keys.sorted(), monitoring.attesters(of: state).isEmpty {
+            return
+                "it may be writing on promises of \(attesters.names), which \(attesters.count == 1 ? "does" : "do") not report"
         }
         guard state.plan.fencing == .confirmed else { return nil }
         let guardians: [AgentView] = monitoring.agents.all(in: state.assignment.region) {

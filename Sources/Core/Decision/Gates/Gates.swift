@@ -75,6 +75,8 @@ package struct TargetState: Hashable, Sendable {
     package var lagWarning: String?
     /// The agents on the hosts of ``databasesWithoutSource`` report.
     package var areDatabaseHostsUp = true
+    /// Why its standby's lag does not count.
+    var lineageDoubt: String?
     /// It is cold and has no agents, so there is nothing to judge yet.
     var isEmpty: Bool = false
     /// Why a cold target could not be built.
@@ -228,7 +230,8 @@ extension GateInputs {
         let override: GateOverride? = target.databasesWithoutSource.isEmpty || isRollback ? .unknownLoss : nil
         let remedy = override.map { offer(of: $0) } ?? " (first do what readiness asks for)"
         let reason =
-            target.lagWarning.map { "the loss is unknown, and \(target.region) warns: \($0)" }
+            target.lineageDoubt.map { "the loss is unknown, because \($0)" }
+            ?? target.lagWarning.map { "the loss is unknown, and \(target.region) warns: \($0)" }
             ?? "the loss is unknown: check \(names) has not reported how far \(target.region) is behind; just after a start, try again in a moment"
         return Denial(.dataLoss, reason + remedy, code: .lossUnknown, override: override)
     }

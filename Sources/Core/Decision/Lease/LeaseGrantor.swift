@@ -174,6 +174,9 @@ extension LeaseGrantor {
         }
     }
 
+    /// Whether nothing of this controller's own keeps a guardian from its grants.
+    var isGranting: Bool { mayGrant && snapshot.openProposal == nil && handedOver == nil }
+
     /// Whether this controller agrees to the proposal that is open: it has stopped granting.
     private var isAgreed: Bool { snapshot.openProposal != nil && snapshot.openProposal?.number == agreesTo }
 

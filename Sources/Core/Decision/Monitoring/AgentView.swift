@@ -48,6 +48,8 @@ package struct AgentView: Hashable, Sendable {
     package var hello: AgentHello? { reported.hello }
     /// The databases of its region, as it reported them.
     var replication: ReplicationView { reported.replication }
+    /// When the first report of its current process came.
+    var processSince: Instant { reported.processSince }
     var lag: AgentLag { reported.lag }
     var failures: FailureStreaks { reported.failures }
     /// Since when checks could not be run.
@@ -66,6 +68,7 @@ package struct AgentView: Hashable, Sendable {
         /// The position of each application's lease in the report, and of its fence in the hello.
         var leaseIndices: SortedDictionary<ApplicationID, Int> = [:]
         var fenceIndices: [ApplicationID: Int] = [:]
+        var guaranteeIndices: [ApplicationID: Int] = [:]
         var hello: AgentHello?
         /// When an older process of the agent last came back after a newer one.
         var olderReturnedAt: Instant?
@@ -153,6 +156,9 @@ package struct AgentView: Hashable, Sendable {
         }
         noteFaultyChecks(of: newer, at: now)
         reported.failures.note(newer.checks, of: region, at: now)
+        if !newer.guarantees.elementsEqual(report?.guarantees ?? [], by: { $0.application == $1.application }) {
+            reported.guaranteeIndices = Dictionary(zip(newer.guarantees.map(\.application), 0...)) { first, _ in first }
+        }
         reported.report = newer
         liveness.heardAt = now
         liveness.hasReported = true
@@ -256,6 +262,10 @@ package struct AgentView: Hashable, Sendable {
 
     package func lease(of application: ApplicationID) -> LeaseReport? {
         reported.leaseIndices[application].flatMap { reported.report?.leases[$0] }
+    }
+
+    func guarantee(of application: ApplicationID) -> GuaranteeReport? {
+        reported.guaranteeIndices[application].flatMap { reported.report?.guarantees[$0] }
     }
 
     func fence(of application: ApplicationID) -> FenceDescription? {

@@ -225,6 +225,7 @@ extension Monitoring {
             number: report.number,
             reportEvery: reportEvery,
             leases: leases,
+            guarantees: guaranteeOrders(for: view),
             outsideTurns: agents.outsideTurns(of: view)
         )
         emitNow(.send(.ack(ack), to: agent))
@@ -286,9 +287,11 @@ extension Monitoring {
 
 extension AgentReport {
     /// A lease holder that knows a later epoch may block grants; one without a spare grant, or whose fence has closed,
-    /// may trigger a page.
+    /// may trigger a page. A commit waits for a guarantor that stops.
     fileprivate func hasSameLeaseState(as older: AgentReport?) -> Bool {
-        guard let older, leases.count == older.leases.count else { return false }
+        guard let older, leases.count == older.leases.count,
+            guarantees.elementsEqual(older.guarantees, by: { $0.stoppedFor == $1.stoppedFor })
+        else { return false }
         return zip(leases, older.leases).allSatisfy {
             $0.highestEpoch == $1.highestEpoch && $0.margin == $1.margin && $0.closings?.count == $1.closings?.count
         }

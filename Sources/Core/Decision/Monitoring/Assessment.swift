@@ -48,6 +48,9 @@ package struct Assessment: Hashable, Sendable {
     /// Every expected agent of the region is heard: its hosts are up.
     var isFullyHeard: Bool { local.contains(where: \.isAllHeard) }
 
+    /// It has failed only because its own fences stay closed.
+    var isFencedOut: Bool { local.contains { if case .fenced = $0 { true } else { false } } }
+
     /// HTTP errors also make a region `failed`, which would send operators looking for dead hosts.
     func hints(by plan: Plan) -> [String] {
         guard verdict == .failed, isFullyHeard, !failingChecks.isEmpty,
@@ -79,12 +82,13 @@ enum LocalEvidence: Hashable, Sendable {
     case notHeard(AgentID, since: Instant)
     case down(CheckID, by: AgentID, summary: String)
     case blocked(CheckID, by: AgentID, summary: String)
+    case fenced([AgentID])
 
     fileprivate var isAllHeard: Bool { if case .reporting(let count, let all) = self { count == all } else { false } }
 
     fileprivate var isFault: Bool {
         switch self {
-        case .noAgents, .allDrained, .down, .blocked: true
+        case .noAgents, .allDrained, .down, .blocked, .fenced: true
         case .reporting(let count, let expected): count < expected
         case .notHeard: false
         }
@@ -98,6 +102,7 @@ enum LocalEvidence: Hashable, Sendable {
         case .notHeard(let agent, let since): "agent \(agent) silent for \((now - since).roundedText)"
         case .down(let check, let agent, let summary): "agent \(agent): \(check) down, \(summary)"
         case .blocked(let check, let agent, let summary): "agent \(agent): \(check) blocked, \(summary)"
+        case .fenced(let agents): "Holdfast itself blocks its writes: the fence of \(agents.names) stays closed"
         }
     }
 }
@@ -117,6 +122,10 @@ package struct JudgedRegion: Hashable, Sendable {
     private(set) var isLeftAsDegraded = false
     /// The checks that are currently expected to fail there because of a move.
     var allowance = MoveAllowance.none
+    /// Its fences have been closed for too long.
+    var fencedPrimary: FencedPrimary?
+    /// Its guardians get promises, so their silence does not mean that they are fenced.
+    var isOnPromises: Bool = false
     /// The region of the judging controller.
     package var controllerRegion: RegionID
 

@@ -31,7 +31,9 @@ extension Monitoring {
                 writesEnded: writesEnded(of: plan.application),
                 at: now
             )
-            guard let loss, !hasNothingToRestore(by: check, in: site, plan) else { return nil }
+            guard let loss, !hasNothingToRestore(by: check, in: site, plan),
+                lineageDoubt(in: site, by: [check.id], state) == nil
+            else { return nil }
             losses.append(loss)
         }
         losses.sort { $0.loss < $1.loss }

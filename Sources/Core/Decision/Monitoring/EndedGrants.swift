@@ -103,10 +103,12 @@ extension Monitoring {
 
     /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
     func writesEnded(of application: ApplicationID) -> Instant? {
-        guard let ended = leasesEnded(of: application, accordingTo: trustedControllers(for: application)),
-            let failOpen = cluster.applications[application]?.failOpen, failOpen.outstanding.isEmpty
+        guard let granted = leasesEnded(of: application, accordingTo: trustedControllers(for: application)),
+            let state = cluster.applications[application], state.failOpen.outstanding.isEmpty,
+            let promised = promisesEnd(of: state), promised <= now.instant
         else { return nil }
-        guard let recorded = failOpen.lastEndedAt else { return ended }
+        let ended: Instant = max(granted, promised)
+        guard let recorded = state.failOpen.lastEndedAt else { return ended }
         return max(ended, leases.endedGrants.endOfPermit(for: application, recordedAt: recorded) ?? now.instant)
     }
 

@@ -45,7 +45,7 @@ struct LocalView: Hashable, Sendable {
         hasFault = !own.isEmpty && missing.count + faulty.count { $0.hasCriticalFault(in: subject) } >= majority
         fencedSeen =
             subject.isActive && !subject.hasOpenProposal
-            && Self.isFencedSeen(subject.plan.application, own, heard, missing, agents)
+            && Self.isFencedSeen(subject.plan.application, own, heard, subject.isOnPromises ? [] : missing, agents)
         hasReported = heard.count >= majority
         let good = heard.count - faulty.count { $0.isExcused(in: subject) }
         hasHealthEvidence =

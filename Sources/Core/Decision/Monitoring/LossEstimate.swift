@@ -226,9 +226,11 @@ extension Monitoring {
     private func gaugedLoss(in target: RegionID, of state: ApplicationState, mayWriteFor: Duration, at now: Instant)
         -> LossEstimate?
     {
-        LossEstimate(
+        let gauges: [CheckID] = state.plan.gauges(of: .replicationLag).map(\.id)
+        guard lineageDoubt(in: target, by: gauges, state) == nil else { return nil }
+        return LossEstimate(
             of: state.plan.application,
-            by: state.plan.gauges(of: .replicationLag).map(\.id),
+            by: gauges,
             from: state.assignment.region,
             in: target,
             agents: agents.all(in: [state.assignment.region, target]),

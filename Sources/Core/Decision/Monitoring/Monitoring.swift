@@ -121,7 +121,11 @@ struct Monitoring: Layer {
             verdicts.noteJudged(at: now.instant)
         case .decisionsBegan: completeSetChange()
         case .verdictIsDue(let pair): return recordVerdict(on: pair)
-        case .tickEnded: if !settings.isStandalone { enrolNewAgents() }
+        case .tickEnded:
+            guard !settings.isStandalone else { break }
+            enrolNewAgents()
+            reviewGuarantors()
+            recordLineages()
         }
         return []
     }

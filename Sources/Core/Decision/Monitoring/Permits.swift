@@ -54,7 +54,7 @@ extension Monitoring {
         return isWanted && !isUsable && entry.status != .stopped ? .issued(agent: agent.id, permit: next) : nil
     }
 
-    private func hasClone(_ agent: AgentID, guarding application: ApplicationID) -> Bool {
+    func hasClone(_ agent: AgentID, guarding application: ApplicationID) -> Bool {
         cluster.hasReported(.duplicateAgent(agent), about: .fence(agent, application))
     }
 

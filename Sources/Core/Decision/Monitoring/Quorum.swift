@@ -18,7 +18,7 @@ struct QuorumWatch: Sendable {
     mutating func noteFailure(_ reason: String) { failure = reason }
 
     /// A restart of the store or a change of the leader is over by then; after that operators are paged.
-    static let gracePeriod = Duration.seconds(30)
+    static let gracePeriod = Duration.seconds(20)
     /// Operators' queries show the problem sooner. Longer than a leader's silence followed by that of one store member.
     static let doubt = Duration.seconds(5)
     /// From then on the status shows the silence, so that a console can switch controllers in time. No decision depends

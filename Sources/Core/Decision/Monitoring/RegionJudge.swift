@@ -80,7 +80,12 @@ package struct RegionJudge: Sendable {
         let hasExpired: Bool = min(allowance.endsAt ?? .never, reconnection.endsAt ?? .never) <= now
         if evidenceSummary != self.evidenceSummary || assessment == nil || hasExpired {
             self.evidenceSummary = evidenceSummary
-            let subject = subject()
+            var subject = subject()
+            if subject.isActive {
+                (subject.fencedPrimary, subject.isOnPromises) = (
+                    evidenceSummary.fencedPrimary, evidenceSummary.isOnPromises
+                )
+            }
             // Failures that a move caused in the region that it left count as a standby's faults.
             if !subject.isActive { allowance = LingeringAllowance() }
             allowance.follow(subject.isActive ? evidenceSummary.allowance : .none, of: subject.plan, at: now)
@@ -178,11 +183,18 @@ package struct RegionJudge: Sendable {
         observe(local, vantage, at: now)
         let own: VerdictRow.Agents = isJudgedFromOutside ? .reporting : VerdictRow.Agents(local)
         let tableRow = VerdictRow(own, seen)
-        let row: VerdictRow = reconnection.row(for: tableRow, given: local, at: now)
+        var row: VerdictRow = reconnection.row(for: tableRow, given: local, at: now)
+        var start: Instant? = since(row, vantage: vantage.map(\.0), quorum: quorum, at: now)
+        var evidence: [LocalEvidence] = local.evidence
+        // A region that has failed anyway is not said to have failed by its fences.
+        if let fenced = subject.fencedPrimary, row.verdict != .failed, row != .unreachable {
+            (row, start) = (.fencedFailed, fenced.failsAt(by: subject.plan.detection))
+            evidence.append(.fenced(fenced.agents))
+        }
         return Assessment(
             verdict: row.verdict,
-            since: since(row, vantage: vantage.map(\.0), quorum: quorum, at: now),
-            local: local.evidence,
+            since: start,
+            local: evidence,
             votes: vantage.map { Assessment.VantageRegion(region: $0.0, vote: $0.1.vote, reason: $0.1.reason) },
             failingChecks: local.failingChecks,
             hasHealthEvidence: local.hasHealthEvidence
@@ -223,7 +235,7 @@ package struct RegionJudge: Sendable {
         case .criticalDegraded: return critical.since
         case .unreachable, .serverDown: return vantageSince
         case .serverLost: return serverLost.since
-        case .fencedDegraded: return fenced.since
+        case .fencedDegraded, .fencedFailed: return fenced.since
         case .healthy: return nil
         }
     }
@@ -268,6 +280,8 @@ enum VerdictRow {
     case unreachable
     case fencedDegraded
     case healthy
+    /// The fences of the active region have stayed closed.
+    case fencedFailed
     /// A supervised primary could not be restarted.
     case serverLost
     /// The application is seen down while its supervised primary recovers, or is shut down.
@@ -299,7 +313,7 @@ enum VerdictRow {
     var verdict: Verdict {
         switch self {
         case .isolated: isPlanted(.isolatedIsFailed) ? .failed : .isolated
-        case .silentFailed, .criticalFailed, .serverLost: .failed
+        case .silentFailed, .criticalFailed, .fencedFailed, .serverLost: .failed
         case .silentUnknown: .unknown
         case .criticalDegraded, .fencedDegraded, .serverDown: .degraded
         case .unreachable: .unreachable
@@ -337,6 +351,8 @@ package struct EvidenceSummary: Hashable, Sendable {
     private(set) var allowance: MoveAllowance
     private(set) var detection: Detection
     private var agents: [AgentSummary]
+    var fencedPrimary: FencedPrimary?
+    var isOnPromises: Bool = false
 
     /// The changeable part of one agent's evidence.
     private struct AgentSummary: Hashable {

@@ -22,6 +22,8 @@ struct ReplicationView: Hashable, Sendable {
     private(set) var restorable: [Gauge: LagSample] = [:]
     /// The WAL positions that standbys have received from their source.
     private(set) var received: [Gauge: ReceivedLog] = [:]
+    /// The lineage of the WAL that standbys follow.
+    private(set) var followed: [Gauge: WALLineage] = [:]
     /// The known WAL end positions of servers that take writes.
     private(set) var sources: [Gauge: SourceSamples] = [:]
     /// When the first of those was heard, on the current timeline.
@@ -46,7 +48,7 @@ struct ReplicationView: Hashable, Sendable {
         let hasSampled: Bool =
             check.latest.outcome != .failed || !check.latest.figures.isEmpty && check.latest.figure(.standby) == nil
         let isNew = hasSampled && reporters.updateValue(process, forKey: gauge) != process
-        if isNew { (lags[gauge], restorable[gauge], received[gauge]) = (nil, nil, nil) }
+        if isNew { (lags[gauge], restorable[gauge], received[gauge], followed[gauge]) = (nil, nil, nil, nil) }
         let (latest, timeline) = (check.latest, check.latest.figure(.timeline).map { Int($0) })
         if let lag = LagSample(latest, .lag, takenAt: heardAt - check.age) { lags[gauge] = lag }
         if let loss = LagSample(latest, .restorable, takenAt: heardAt - check.age) { restorable[gauge] = loss }
@@ -54,7 +56,7 @@ struct ReplicationView: Hashable, Sendable {
             listings[gauge] = Listing(list: list, takenAt: heardAt - check.age)
         }
         if let position = latest.logPosition(.received) {
-            primaries[gauge] = nil
+            (primaries[gauge], followed[gauge]) = (nil, WALLineage(latest))
             received[gauge] = ReceivedLog(position, on: timeline, takenAt: heardAt - check.age, after: received[gauge])
         }
         guard let end = latest.logPosition(.end) else {
@@ -92,6 +94,7 @@ struct ReplicationView: Hashable, Sendable {
     mutating func forget(reportedBefore process: ProcessNumber) {
         for (gauge, reporter) in reporters where reporter != process {
             (lags[gauge], restorable[gauge], received[gauge], primaries[gauge]) = (nil, nil, nil, nil)
+            followed[gauge] = nil
         }
     }
 
@@ -99,6 +102,7 @@ struct ReplicationView: Hashable, Sendable {
     mutating func forgetStandbys(of application: ApplicationID) {
         lags = lags.filter { $0.key.application != application }
         received = received.filter { $0.key.application != application }
+        followed = followed.filter { $0.key.application != application }
         restorable = restorable.filter { $0.key.application != application }
     }
 }
@@ -183,12 +187,14 @@ struct WriterSettings: Hashable, Sendable {
     var isSynchronous: Bool
     var takesTestWrites: Bool
     var archiving: WALArchiving?
+    var lineage: WALLineage?
     var seenAt: Instant
 
     fileprivate init(_ observation: Observation, seenAt: Instant) {
         isSynchronous = observation.figure(.synchronous) == 1
         takesTestWrites = observation.figure(.testWrites) != nil
         archiving = observation.archiving
+        lineage = WALLineage(observation)
         self.seenAt = seenAt
     }
 }

@@ -8,6 +8,9 @@ struct Verdicts: Sendable {
     /// While only this controller finds a region isolated, its own link is at fault.
     fileprivate(set) var outvoted: [JudgedPair: Run] = [:]
     var faults: [ApplicationID: RecentFaults] = [:]
+    /// The active regions whose fences are closed, and when a proposal last explained that.
+    var fenced: [ApplicationID: FencedPrimary] = [:]
+    var lastMoving: [ApplicationID: Instant] = [:]
     /// When regions were last judged, whether or not the evidence had changed.
     private(set) var judgedAt = Instant.boot
     private(set) var stall = LastStall()
@@ -32,7 +35,7 @@ struct Verdicts: Sendable {
     }
 
     mutating func forget(_ application: ApplicationID) {
-        faults[application] = nil
+        (faults[application], fenced[application], lastMoving[application]) = (nil, nil, nil)
         for pair in judges.keys where pair.application == application {
             (judges[pair], splits[pair], outvoted[pair]) = (nil, nil, nil)
         }
@@ -72,7 +75,9 @@ extension Monitoring {
             let witnesses = Witnesses(of: state.plan)
             let agents = known[witnesses] ?? self.agents(witnesses)
             known[witnesses] = agents
-            let evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
+            var evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
+            evidenceSummary.fencedPrimary = reviewFencedPrimary(of: state)
+            evidenceSummary.isOnPromises = isOnPromises(state)
             for region in state.plan.regions { judge(region.id, for: state, by: agents, evidenceSummary) }
             noteFaults(of: state)
             noteEndedPermits(of: state)
@@ -266,6 +271,7 @@ extension Monitoring {
         for (pair, judge) in verdicts.judges {
             guard let detection = cluster.applications[pair.application]?.plan.detection else { continue }
             dues += judge.dues(by: detection)
+            if let fenced = verdicts.fenced[pair.application] { dues.append(fenced.failsAt(by: detection)) }
             if let split = verdicts.splits[pair] { dues.append(split + detection.confirm) }
         }
         return dues

@@ -31,11 +31,12 @@ extension Recovery {
 
     /// Advances the proof for a proposal that has its votes.
     mutating func proof(for proposal: Proposal, _ state: ApplicationState) -> Proof {
+        if monitoring.awaitsPromises(of: state) { return .pending }
         if case .declaration = proposal.cause {
             let awaited: Bool = state.failOpen.outstanding.contains {
                 cluster.agents[$0]?.region != proposal.target && monitoring.canRelease($0, state.plan)
             }
-            return awaited ? .pending : .given
+            return awaited || monitoring.awaitsUnknownPromises(of: state) ? .pending : .given
         }
         switch state.failOpen.stopping {
         case .done: return .given
@@ -66,6 +67,8 @@ extension Recovery {
                 )
         else { return .pending }
         if !proposal.cause.isPlanned, startFencingHook(for: state) { return .pending }
+        // A new leader has yet to hear the attesters. The gate closes if it does not.
+        guard !state.failOpen.outstanding.isEmpty || state.plan.fencing == .confirmed else { return .pending }
         return .failed("\(state.failOpen.outstanding.names) did not confirm a closed fence; \(state.adviceToStop)")
     }
 

@@ -22,12 +22,10 @@ extension Recovery {
         guard let state = cluster.applications[moveRequest.application] else {
             return answer(request, .usage, "there is no plan for \(moveRequest.application)")
         }
-        guard state.openProposal == nil else {
-            return answer(
-                request,
-                .refused,
-                "proposal \(state.lastProposal) of \(moveRequest.application) is open already"
-            )
+        if let open = state.openProposal, let wait = monitoring.wait(of: state) {
+            let text: String =
+                "\(open.application) is already moving to \(open.target), and waits for \(wait.text(at: now.wall))"
+            return answer(request, .refused, text)
         }
         if let refusal = standaloneRefusal(of: moveRequest, state) {
             return answer(request, .refused, refusal)

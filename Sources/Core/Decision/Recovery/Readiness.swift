@@ -58,7 +58,7 @@ extension Recovery {
             monitoring.protectionNotes(of: state, movingTo: target)
             + monitoring.backupLapses(of: state, movingTo: target) + gates.hookWarnings(of: state)
             + monitoring.supervisionNotes(of: state, movingTo: target) + catchUpNotes(of: state)
-            + gates.fenceWarnings(of: state) + skew
+            + gates.fenceWarnings(of: state) + monitoring.guaranteeNotes(of: state) + skew
         let store: String? = cluster.openIncident(about: .store).flatMap {
             $0.facts.contains(.storeFillingUp) ? "\($0.headline): holdfast incidents show \($0.id)" : nil
         }

@@ -247,7 +247,9 @@ extension Recovery {
     /// How long the verdict on the region has to stand before the trigger starts its scenario; `nil` if it starts at once.
     func delay(of trigger: Trigger, on region: RegionID, of application: ApplicationID) -> Duration? {
         let mayBeRestarting: Bool =
-            monitoring.assessment(of: region, for: application).map { $0.isFullyHeard && $0.serverFault != .lost }
+            monitoring.assessment(of: region, for: application).map {
+                $0.isFullyHeard && $0.serverFault != .lost && !$0.isFencedOut
+            }
             == true
         return [trigger.standing, mayBeRestarting ? trigger.restartGrace : nil].compactMap(\.self).max()
     }

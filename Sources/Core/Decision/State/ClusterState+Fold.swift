@@ -41,6 +41,12 @@ extension ClusterState {
             let wasPaused: Bool = applications[application]?.failOpen.pause != nil
             applications[application]?.apply(event, at: time, position)
             if wasPaused != (applications[application]?.failOpen.pause != nil) { reassignSupervisingChecks() }
+        case .guarantors(let application, let event):
+            apply(event, of: application)
+            hasNewestKinds = true
+        case .lineage(let application, let region, let check, let lineage):
+            applications[application]?.lineages[region, default: [:]][check] = lineage
+            hasNewestKinds = true
         case .enrolled(let agent, let region): agents[agent] = EnrolledAgent(region: region)
         case .drained(let agent, let isDrained, _, _):
             agents[agent]?.isDrained = isDrained

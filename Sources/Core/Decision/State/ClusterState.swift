@@ -9,6 +9,10 @@ package struct ClusterState: Sendable {
     package internal(set) var applications: SortedDictionary<ApplicationID, ApplicationState> = [:]
     /// Applications whose plans were removed. Agents and name servers remember their epochs, so a later plan continues from here.
     var removed: [ApplicationID: ApplicationState] = [:]
+    /// The applications whose sets of guarantors have ever named each agent.
+    var guaranteed: [AgentID: Set<ApplicationID>] = [:]
+    /// Whether the journal has a kind of record beyond ``JournalKinds/required``.
+    var hasNewestKinds: Bool = false
     package internal(set) var incidents: [IncidentID: Incident] = [:]
     /// Open incidents by subject. In a large outage, hundreds of applications each search hundreds of incidents.
     var unresolved: [IncidentSubject: Set<IncidentID>] = [:]
@@ -250,6 +254,10 @@ package struct ApplicationState: Hashable, Sendable {
     @Shared var watched = WatchHistory()
     var fences = FenceHistory()
     @Shared package internal(set) var failOpen = FailOpenState()
+    /// The newest set of guarantors, which may be of an earlier epoch.
+    @Shared var lastGuarantors: GuarantorState? = nil
+    /// The lineage that each check last saw on a primary, while its region was active.
+    var lineages: [RegionID: [CheckID: WALLineage]] = [:]
     var cold = ColdState()
 
     /// Whether it waits for an operator to declare where it is active (safety contract, 3.1 rule 8).

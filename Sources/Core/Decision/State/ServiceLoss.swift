@@ -28,8 +28,8 @@ extension ApplicationState {
         switch verdicts[assignment.region] {
         case .healthy: return .works
         case .failed, .unreachable, .degraded: return .lost
-        // Without grants the region fences itself.
-        case .isolated, .unknown: return failsClosed ? .lost : .uncertain
+        // Without grants or promises the region fences itself.
+        case .isolated, .unknown: return failsClosed && guarantors == nil ? .lost : .uncertain
         case nil: return .uncertain
         }
     }

@@ -39,19 +39,26 @@ package enum AgentEvent: Hashable, Codable, Sendable {
     case fence(agent: AgentID, application: ApplicationID, FenceEvent)
     /// A pause or a fail-open fence changed.
     case failOpen(application: ApplicationID, FailOpenEvent)
+    /// The guarantors of an application changed.
+    case guarantors(application: ApplicationID, GuarantorEvent)
+    /// The primary of the active region was seen with a new lineage.
+    /// - Parameter check: the check that measures its database.
+    case lineage(application: ApplicationID, region: RegionID, check: CheckID, WALLineage)
 }
 
 extension AgentEvent {
     var application: ApplicationID? {
         switch self {
         case .enrolled, .drained: nil
-        case .fence(_, let application, _), .failOpen(let application, _): application
+        case .fence(_, let application, _), .failOpen(let application, _), .guarantors(let application, _),
+            .lineage(let application, _, _, _):
+            application
         }
     }
 
     var author: OperatorName? {
         switch self {
-        case .enrolled, .fence: nil
+        case .enrolled, .fence, .guarantors, .lineage: nil
         case .drained(_, _, let by, _): by
         case .failOpen(_, let event): event.author
         }
@@ -63,6 +70,9 @@ extension AgentEvent {
         case .drained(let agent, let isDrained, let by, let reason):
             "agent \(agent) \(isDrained ? "drained" : "back in use") by \(by): \(reason)"
         case .failOpen(let application, let event): "\(application): \(event.summary)"
+        case .guarantors(let application, let event): "\(application): \(event.summary)"
+        case .lineage(let application, let region, let check, let lineage):
+            "\(application): check \(check) sees the primary in \(region) on timeline \(lineage.timeline)"
         case .fence(let agent, let application, let event):
             "the fence of agent \(agent) for \(application) \(event.summary)"
         }

@@ -193,7 +193,9 @@ extension JournalEvent: Codable {
 
 /// The version of the set of journal record kinds. A reader cannot get past a kind that it does not know.
 package enum JournalKinds {
-    /// Increment it with every new kind of event or subject. A controller leaves the leadership to members that read
-    /// fewer kinds (handbook, 4.5).
-    package static let newest: Int = 10
+    /// Increment it with every new kind of event or subject.
+    package static let newest: Int = 11
+    /// The kinds that a leader writes at any time. It leaves the leadership to members that read fewer, and writes later
+    /// kinds only once every member reads them (handbook, 4.5).
+    package static let required: Int = 10
 }

@@ -24,6 +24,13 @@ package struct InheritedLease: Hashable, Codable, Sendable {
     package var permit: Permit?
     /// An operator on the host has issued the permit, and no controller has confirmed it.
     package var isEmergency: Bool?
+    /// The set under which it may ask for promises.
+    package var guarantors: GuarantorSet?
+    /// Until then it has promises from all of them.
+    package var promisedUntil: Instant?
+
+    /// When both the grants of a majority and the promises have expired, regardless of a permit.
+    package var end: Instant { max(controllerSet.end(of: deadlines) ?? .boot, promisedUntil ?? .boot) }
 
     package init(
         application: ApplicationID,

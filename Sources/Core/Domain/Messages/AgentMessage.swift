@@ -30,6 +30,8 @@ package struct AgentHello: Hashable, Sendable {
     package var configurationDefect: String?
     /// The absolute path of its agent.yaml; `nil` if the agent does not report it.
     package var configurationFile: String?
+    /// The `host:port` at which it takes requests for promises; `nil` if it neither gives nor takes any.
+    package var guarantorAddress: String?
 
     package init(
         process: ProcessNumber,
@@ -122,6 +124,8 @@ package struct AgentReport: Hashable, Sendable {
     package var number: ReportNumber
     package var checks: [CheckReport]
     package var leases: [LeaseReport]
+    /// Sorted by application.
+    package var guarantees: [GuaranteeReport]
     package var host: HostReport
     /// The version of the agent's check assignment, so the controller can tell when to send a newer one.
     package var assignmentVersion: UInt64
@@ -131,6 +135,7 @@ package struct AgentReport: Hashable, Sendable {
         number: ReportNumber,
         checks: [CheckReport] = [],
         leases: [LeaseReport] = [],
+        guarantees: [GuaranteeReport] = [],
         host: HostReport = HostReport(),
         assignmentVersion: UInt64 = 0
     ) {
@@ -138,6 +143,7 @@ package struct AgentReport: Hashable, Sendable {
         self.number = number
         self.checks = checks
         self.leases = leases
+        self.guarantees = guarantees
         self.host = host
         self.assignmentVersion = assignmentVersion
     }

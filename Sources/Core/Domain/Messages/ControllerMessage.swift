@@ -14,6 +14,7 @@ package struct ReportAck: Hashable, Sendable {
     /// How often this controller wants reports.
     package var reportEvery: Duration
     package var leases: [LeaseAnswer]
+    package var guarantees: [GuaranteeOrder]
     /// Checks of other regions need to run only on every nth interval: the region's other agents probe in between.
     package var outsideTurns: Int
     /// An upper limit, so a controller cannot stop an agent from probing altogether.
@@ -24,12 +25,14 @@ package struct ReportAck: Hashable, Sendable {
         number: ReportNumber,
         reportEvery: Duration,
         leases: [LeaseAnswer],
+        guarantees: [GuaranteeOrder] = [],
         outsideTurns: Int = 1
     ) {
         self.process = process
         self.number = number
         self.reportEvery = reportEvery
         self.leases = leases
+        self.guarantees = guarantees
         self.outsideTurns = outsideTurns
     }
 }

@@ -20,6 +20,10 @@ package enum ReplicationFigure: String, Sendable {
     case restorable = "backup_loss_seconds"
     /// The timeline of a WAL position; positions on different timelines cannot be compared.
     case timeline = "log_timeline"
+    /// A fingerprint of the system identifier, which all copies of one cluster share.
+    case system = "log_system"
+    /// A fingerprint of the timeline's history: two servers may reach the same timeline by different promotions.
+    case history = "log_history"
     /// 1 if a standby gets nothing from its source.
     case stopped = "replication_stopped"
     /// The total number of write transactions on a primary.

@@ -52,6 +52,10 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case ownSilenceCounts
     /// A region is moved on a verdict that is still in effect, although its evidence is gone.
     case healedRegionsAreMoved
+    /// An active region whose fences stay closed does not count as failed.
+    case fencedPrimariesStay
+    /// A silent guardian counts as fenced, although it gets promises.
+    case promisedLeasesAreFailed
 
     // MARK: S3, fenced actions
 
@@ -81,6 +85,8 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case coolDownIsIgnored
     /// The data loss of the move is not checked.
     case lossIsIgnored
+    /// The lag of a standby counts, whichever primary it follows.
+    case anyLineageCounts
     /// The target is not compared with the source.
     case sourceHealthIsIgnored
     /// The application that has its verdict first is moved first, not the one with the highest priority.
@@ -167,6 +173,19 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case grantsWaitInLine
     /// Grants that were renewed ahead of that work do not reach the ledger.
     case renewalsAreNotRecorded
+
+    // MARK: 3.18, promises
+
+    /// A guardian without a majority does not turn to its guarantors.
+    case promisesAreNeverRequested
+    /// The promise of any one guarantor keeps a lease.
+    case onePromiseIsEnough
+    /// A commit does not wait for an attestation.
+    case promisesAreNotAwaited
+    /// A guarantor keeps giving promises after it has attested that it has stopped.
+    case promisesOutlastAttestations
+    /// A new guarantor may attest while a guardian still uses the set without it.
+    case newGuarantorsAttestAtOnce
 }
 
 extension PlantedBug {

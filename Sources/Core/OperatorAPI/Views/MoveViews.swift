@@ -255,3 +255,20 @@ package struct RunView: Hashable, Codable, Sendable {
         self.obstacles = obstacles
     }
 }
+
+/// What a proposed move waits for before it is committed.
+package struct MoveWaitView: Hashable, Codable, Sendable {
+    /// A noun phrase.
+    package var reason: String
+    /// When that wait ends at the latest, by a commit or by giving up.
+    package var until: Timestamp
+
+    package init(reason: String, until: Timestamp) {
+        self.reason = reason
+        self.until = until
+    }
+
+    package func text(at now: Timestamp) -> String {
+        "\(reason) (at most \(max(until - now, .zero).roundedUp.text) more)"
+    }
+}

@@ -123,6 +123,8 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var acknowledgementsUnknown: [String]?
     /// When the open move proceeds even if the old region stays silent; `nil` where that takes no longer than usual.
     package var fencedBy: Timestamp?
+    /// What the open proposal waits for.
+    package var wait: MoveWaitView?
     /// `nil` while all its fences are on leases, and it is not paused.
     package var failOpen: FailOpenView?
     /// What has happened, and what to do next.
@@ -152,6 +154,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         onCall: String? = nil,
         acknowledgementsUnknown: [String]? = nil,
         fencedBy: Timestamp? = nil,
+        wait: MoveWaitView? = nil,
         failOpen: FailOpenView? = nil,
         watched: [WatchedDecisionView]? = nil,
         briefing: Briefing? = nil
@@ -171,6 +174,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         self.onCall = onCall
         self.acknowledgementsUnknown = acknowledgementsUnknown
         self.fencedBy = fencedBy
+        self.wait = wait
         self.failOpen = failOpen
         self.watched = watched
         self.briefing = briefing

@@ -40,10 +40,18 @@ package struct PostgresChecks: Sendable {
         } judge: { state, took in
             switch state {
             case .primary(let primary):
-                let observation = primary.observation(took, testWrites: self.sampler.testWrites)
+                var observation: Observation = primary.observation(took, testWrites: self.sampler.testWrites)
+                observation.addLineage(
+                    system: primary.system,
+                    directory: self.sampler.localDirectory(primary.directory)
+                )
                 return self.adding(primary.archive, to: observation)
             case .standby(let standby):
                 var observation: Observation = self.judge(standby, by: check, took)
+                observation.addLineage(
+                    system: standby.system,
+                    directory: self.sampler.localDirectory(standby.directory)
+                )
                 if standby.needsStandby, !self.isManaged {
                     observation.notes = [self.synchronousNote(in: check.subject)]
                 }
@@ -367,7 +375,9 @@ extension ReplicationState.Standby {
     fileprivate func figures(_ timeline: Int?, _ lag: ReplicationLag?, isStopped: Bool) -> [String: Double] {
         var figures = isStopped ? [ReplicationFigure.stopped.rawValue: 1.0] : [:]
         figures[ReplicationFigure.received.rawValue] = received.map { Double($0.bytes) }
-        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        figures[ReplicationFigure.timeline.rawValue] = [timeline, self.timeline].compactMap(\.self).max().map {
+            Double($0)
+        }
         if !isPaused, !isDelayed { figures[ReplicationFigure.replayed.rawValue] = replayed.map { Double($0.bytes) } }
         figures[ReplicationFigure.lag.rawValue] = lag.map { $0.behind.inMilliseconds / 1000 }
         figures[ReplicationFigure.gap.rawValue] = lag?.gapBytes.map { Double($0) }

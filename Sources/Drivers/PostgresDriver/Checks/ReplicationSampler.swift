@@ -80,6 +80,11 @@ final class ReplicationSampler: Sendable {
 
     private static let defaultPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
 
+    /// The server's data directory on this host, given the one that it reports.
+    func localDirectory(_ reported: String?) -> String? {
+        database.definition.server?.data.path ?? (isLocal == true ? reported : nil)
+    }
+
     /// Whether its connection string leads to this host; `nil` if it has none.
     private var isLocal: Bool? { try? ConnectionString(database.place()).isLocal }
 

@@ -65,10 +65,12 @@ Conditions:
   HasDatabase: !Not [!Equals [!FindInMap [Regions, !Ref AWS::Region, DatabaseGroup], none]]
   AdmitsOperators: !And [{Condition: HasController}, !Not [!Equals [!Ref OperatorRange, none]]]
   HasZones: !Not [!Equals [!Ref ZoneA, none]]
-  AdmitsPeer1: !And [{Condition: HasController}, !Not [!Equals [!FindInMap [Regions, !Ref AWS::Region, Peer1Range], none]]]
+  HasPeer1: !Not [!Equals [!FindInMap [Regions, !Ref AWS::Region, Peer1Range], none]]
+  AdmitsPeer1: !And [{Condition: HasController}, {Condition: HasPeer1}]
   CreatesPeering1: !Not [!Equals [!Ref Peer1Vpc, none]]
   RoutesToPeer1: !Not [!Equals [!Ref Peer1Connection, none]]
-  AdmitsPeer2: !And [{Condition: HasController}, !Not [!Equals [!FindInMap [Regions, !Ref AWS::Region, Peer2Range], none]]]
+  HasPeer2: !Not [!Equals [!FindInMap [Regions, !Ref AWS::Region, Peer2Range], none]]
+  AdmitsPeer2: !And [{Condition: HasController}, {Condition: HasPeer2}]
   CreatesPeering2: !Not [!Equals [!Ref Peer2Vpc, none]]
   RoutesToPeer2: !Not [!Equals [!Ref Peer2Connection, none]]
   HasExtraPolicy: !And [{Condition: HasWork}, !Not [!Equals [!Ref ExtraPolicy, none]]]
@@ -144,6 +146,30 @@ Resources:
     Properties:
       GroupDescription: Holdfast hosts. Agents accept no connections.
       VpcId: !If [CreatesVpc, !Ref Vpc, !FindInMap [Regions, !Ref AWS::Region, Vpc]]
+  # A group of its own: a new description would replace HostGroup, which your own rules refer to.
+  GuarantorGroup:
+    Type: AWS::EC2::SecurityGroup
+    Properties:
+      GroupDescription: Lets the agents of other regions keep their leases without the controllers.
+      VpcId: !If [CreatesVpc, !Ref Vpc, !FindInMap [Regions, !Ref AWS::Region, Vpc]]
+  Guarantor1Ingress:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasPeer1
+    Properties:
+      GroupId: !Ref GuarantorGroup
+      CidrIp: !FindInMap [Regions, !Ref AWS::Region, Peer1Range]
+      IpProtocol: tcp
+      FromPort: 7428
+      ToPort: 7428
+  Guarantor2Ingress:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasPeer2
+    Properties:
+      GroupId: !Ref GuarantorGroup
+      CidrIp: !FindInMap [Regions, !Ref AWS::Region, Peer2Range]
+      IpProtocol: tcp
+      FromPort: 7428
+      ToPort: 7428
   ControllerGroup:
     Type: AWS::EC2::SecurityGroup
     Condition: HasController
@@ -250,7 +276,7 @@ Resources:
     Properties:
       SubnetId: !Ref SubnetA
       PrivateIpAddress: !FindInMap [Regions, !Ref AWS::Region, AddressA]
-      GroupSet: !If [HasController, [!Ref HostGroup, !Ref ControllerGroup], [!Ref HostGroup]]
+      GroupSet: !If [HasController, [!Ref HostGroup, !Ref GuarantorGroup, !Ref ControllerGroup], [!Ref HostGroup, !Ref GuarantorGroup]]
   PublicAddressA:
     Type: AWS::EC2::EIP
     Condition: IsPublic
@@ -347,7 +373,7 @@ Resources:
     Properties:
       SubnetId: !Ref SubnetB
       PrivateIpAddress: !FindInMap [Regions, !Ref AWS::Region, AddressB]
-      GroupSet: [!Ref HostGroup]
+      GroupSet: [!Ref HostGroup, !Ref GuarantorGroup]
   PublicAddressB:
     Type: AWS::EC2::EIP
     Condition: IsPublicB

@@ -19,12 +19,16 @@ extension DocComments {
         AgentEvent/drained.isDrained `false` if it was returned to service.
         AgentEvent/fence An agent reported on one of its fences.
         AgentEvent/failOpen A pause or a fail-open fence changed.
+        AgentEvent/guarantors The guarantors of an application changed.
+        AgentEvent/lineage The primary of the active region was seen with a new lineage.
+        AgentEvent/lineage.check The check that measures its database.
         AgentFilter.State/well
         AgentFilter.State/troubled It reports a check that is down, warns or cannot run, or a fence that is too slow.
         AgentFilter.State/silent
         AgentFilter.State/drained
         AgentFilter.State/not-well Any of the three before.
         AgentID An agent, as its certificate names it.
+        AgentProcess One process of one agent. Every process that is granted a lease is a separate lease holder.
         AgentStateView One agent.
         AgentStateView.isConnected Whether it is connected to the answering controller.
         AgentStateView.isDrained Whether an operator has taken it out of service.
@@ -54,6 +58,7 @@ extension DocComments {
         ApplicationView.onCall Who is on call and how to reach them; absent where the plan does not specify it.
         ApplicationView.acknowledgementsUnknown Why it is not known who has acknowledged pages, one line for each channel that does not report it; absent where all do.
         ApplicationView.fencedBy When the open move proceeds even if the old region stays silent; absent where that takes no longer than usual.
+        ApplicationView.wait What the open proposal waits for.
         ApplicationView.failOpen Absent while all its fences are on leases, and it is not paused.
         ApplicationView.briefing What has happened, and what to do next.
         ApplicationView.map What it depends on. Only the most urgent applications have it; request the map of any other separately.
@@ -506,6 +511,20 @@ extension DocComments {
         GateOverride/old-primary The target's database was a primary itself: what the source wrote is not there. If the source's database is lost, a failover with this override is a rollback: the old primary accepts writes again.
         GateOverride/suspect-backup A backup or its restored copy is suspect, and is to be restored anyway.
         GateOverride/skew Sets of backups that are restored together are further apart in time than the scenario's `skew`.
+        Guarantor An agent whose promises let guardians keep their leases without the controllers.
+        Guarantor.process Only this process's promises count: a later one does not know what it has attested.
+        Guarantor.address `host:port`.
+        GuarantorEvent Records about the second quorum of an application.
+        GuarantorEvent/named The leader chose the agents whose promises may keep the leases without the controllers.
+        GuarantorEvent/named.set It replaces the one before.
+        GuarantorEvent/settled No guardian can use an earlier set of guarantors any more.
+        GuarantorSet The second quorum of an application: a guardian holds its lease while it has promises from all of these guarantors.
+        GuarantorSet.guardians The processes that may use it, sorted; empty if it is withdrawn.
+        GuarantorSet.members Sorted by name, and never empty.
+        GuarantorSet.terms A promise lasts as long as a grant with these terms.
+        GuarantorSetVersion Orders the sets of guarantors of one application.
+        GuarantorSetVersion.epoch The only epoch in which the set may be used.
+        GuarantorSetVersion.number Counts the sets of that epoch, from 1.
         HookLedgerID The ID of an agent's ledger of hook runs. A new ledger, as on a new disk, has a new ID.
         HookName A command that agent.yaml defines.
         HourlyExposure The data loss that a failure of one application's active region would have caused in one hour.
@@ -640,6 +659,9 @@ extension DocComments {
         MoveView.proposal The proposal that was opened for it, if one was.
         MoveView.preparation The execution that runs the steps before the fence; the proposal follows when it has succeeded.
         MoveView.warnings Concerns that do not block the move; absent if there are none.
+        MoveWaitView What a proposed move waits for before it is committed.
+        MoveWaitView.reason A noun phrase.
+        MoveWaitView.until When that wait ends at the latest, by a commit or by giving up.
         NewestBackupView The newest backup of one set in one region.
         NewestBackupView.name The name of the set in agent.yaml.
         NewestBackupView.takenAt The time of its data; absent if no backup is listed.
@@ -1145,6 +1167,9 @@ extension DocComments {
         Verdict/isolated Its agents are silent, but clients still reach it.
         Verdict/failed Agents silent or critical, and clients cannot reach it from anywhere.
         Verdict/unknown The evidence does not suffice. The answer is to hold and page.
+        WALLineage Which history the WAL of a PostgreSQL server belongs to. Positions of different lineages cannot be compared.
+        WALLineage.system A fingerprint of the system identifier; absent if the check does not report it.
+        WALLineage.history A fingerprint of where each earlier timeline was left; absent if the agent cannot read that.
         WatchedDecision What a watch-only plan would have done about a verdict on its active region.
         WatchedDecision.target Absent if it would have moved nothing.
         WatchedDecision.loss An upper bound on the writes that the move would have lost; absent if unknown.

@@ -33,7 +33,8 @@ struct Checkers {
             InTurn(), OnePage(), OwnSilence(setting), NotHealed(setting), SeenUpBefore(setting), AgreedByMajority(),
             DNSDone(), WellForLong(setting), UpForLong(setting), Heartbeats(), DrillsGiveWay(), ColdStandbyRules(),
             FailOpenRules(), PausedOutagePages(), SupervisionRules(), PlannedMoveRules(),
-            OutagesIncludeBlockedWrites(), OverloadClosesNoFence(setting),
+            OutagesIncludeBlockedWrites(), OverloadClosesNoFence(setting), LeasesOutliveControllers(setting),
+            FencedRegionsFail(setting), ProvenLineage(),
         ]
     }
 

@@ -112,7 +112,7 @@ struct SeenFromOutside: Checker {
     }
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
-        guard proposal.cause.operatorRequest == nil, !world.hasLostServer(in: proposal.source) else { return nil }
+        guard proposal.cause.operatorRequest == nil, !world.needsNoVantage(proposal) else { return nil }
         let vantage = regions.filter { $0 != proposal.source }
         let blind = vantage.filter { from in
             let viewpoint = Viewpoint(from: from, to: proposal.source, application: proposal.application)
@@ -143,7 +143,7 @@ struct NobodyElseSeesItUp: Checker {
             world.agent(agent).map { lastFault[$0.region] = world.scheduler.now }
         case .journalled(let record):
             guard case .failover(.epochCommitted(let proposal, _, _)) = record.event,
-                proposal.cause.operatorRequest == nil, !world.hasLostServer(in: proposal.source)
+                proposal.cause.operatorRequest == nil, !world.needsNoVantage(proposal)
             else { return nil }
             sample(world)
             return judge(proposal, at: world.scheduler.now)
@@ -198,7 +198,7 @@ struct SeenUpBefore: Checker {
             applied[plan.application] = world.scheduler.now
         case .failover(.proposalOpened(let proposal)):
             sample(world)
-            return judge(proposal)
+            return world.fenceLog.justifies(proposal) ? nil : judge(proposal)
         default: break
         }
         return nil
@@ -331,7 +331,7 @@ struct StoodLongEnough: Checker {
         case .faultEnded, .stormEnded: sample(world, as: world.scheduler.now)
         case .journalled(let record):
             guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil,
-                !world.hasLostServer(in: proposal.source)
+                !world.needsNoVantage(proposal)
             else {
                 return nil
             }
@@ -388,7 +388,7 @@ struct NotHealed: Checker {
         case .agentStarted, .agentEnded, .controllerStarted, .controllerEnded: healthySince = world.scheduler.now
         case .journalled(let record):
             guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.operatorRequest == nil,
-                !world.hasLostServer(in: proposal.source)
+                !world.needsNoVantage(proposal)
             else {
                 return nil
             }

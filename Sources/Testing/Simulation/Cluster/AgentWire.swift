@@ -73,7 +73,7 @@ final class AgentWire: ControllerLink, @unchecked Sendable {
 
     func receive(_ message: ControllerMessage, on connection: Connection) {
         let controller = connection.gateway.host.id
-        guard process.isAlive, connections[controller] === connection else { return }
+        guard process.isAlive, connections[controller] === connection, !host.isDeaf else { return }
         input.yield(.received(controller, world.setting.hidesProposals ? message.withoutProposals : message))
     }
 

@@ -30,6 +30,8 @@ package struct Setting: Hashable, Sendable {
     package var store = StoreConditions()
     /// Agents of a version that does not know proposals: only the votes keep two regions apart.
     package var hidesProposals = false
+    /// Whether agents give and take promises.
+    package var hasGuarantors: Bool = true
     /// The maximum clock drift, in parts per million.
     package var drift = 0
     /// Whether the runbook begins with a step in the region that has failed, which lint warns of.

@@ -13,6 +13,10 @@ final class AgentHost: @unchecked Sendable {
     private unowned let world: World
     private(set) var process: SimulatedProcess?
     private(set) var link: AgentWire?
+    /// `nil` while no process runs.
+    private(set) var agent: Agent?
+    /// Its agent gets nothing from the controllers.
+    var isDeaf: Bool = false
     /// The status on the agent's loopback port.
     fileprivate(set) var status: AgentStatus?
     fileprivate var lastKeepAlive = Instant.boot
@@ -116,10 +120,12 @@ final class AgentHost: @unchecked Sendable {
             ports: ports(process, wire, savedState),
             logger: world.logger(of: id.rawValue)
         )
+        self.agent = agent
         process.start(
             { try? await agent.run() },
             ended: {
                 self.world.happen(.agentEnded(self.id))
+                self.agent = nil
                 self.link?.drop()
                 self.supervise()
             }
@@ -144,6 +150,7 @@ final class AgentHost: @unchecked Sendable {
             fences: devices.map(\.description),
             ledger: disk.ledger
         )
+        hello.guarantorAddress = world.setting.hasGuarantors ? "\(id):7428" : nil
         world.infrastructure?.describe(self, in: &hello)
         return hello
     }
@@ -156,6 +163,7 @@ final class AgentHost: @unchecked Sendable {
         AgentPorts(
             time: ProcessTime(clock: clock, process: process),
             link: wire,
+            guarantors: GuarantorWire(host: self, process: process, world: world),
             checks: SimulatedChecks(agent: id, region: region, world: world, process: process),
             fences: devices.map { SimulatedFence(device: $0, scheduler: world.scheduler, process: process) },
             hooks: SimulatedHooks(host: self, world: world, process: process),
@@ -186,7 +194,7 @@ final class AgentHost: @unchecked Sendable {
         process?.kill()
         link?.drop()
         disk.interruptHooks()
-        status = nil
+        (status, agent) = (nil, nil)
     }
 
     private func supervise() {

@@ -21,6 +21,8 @@ struct PostgresServers {
     var areConnected: Bool = true
     /// The standbys whose replication slot is missing.
     var withoutSlot: Set<RegionID> = []
+    /// The standbys that follow a primary of another history, on the same timeline.
+    var diverged: Set<RegionID> = []
     /// The primaries that are down while their applications' health checks pass.
     var outages: [RegionID: ServerFault] = [:]
 
@@ -99,7 +101,9 @@ struct PostgresServers {
         guard check.uses.kind == .postgresReplication else {
             return Observation(.passed, server.isPrimary ? "primary, takes writes" : "standby")
         }
-        var figures: [ReplicationFigure: Double] = [.timeline: server.timeline]
+        var figures: [ReplicationFigure: Double] = [
+            .timeline: server.timeline, .history: diverged.contains(region) ? 2 : 1,
+        ]
         if server.isPrimary {
             (figures[.end], figures[.fork], figures[.testWrites]) = (server.position, server.fork, 0)
             return Observation(.passed, "primary", figures)

@@ -20,6 +20,9 @@ extension FaultSchedule {
                 $0.inject(.regionCutOff(source))
                 $0.servers.outages[source] = nil
             }
+        case .anyLineageCounts:
+            change { $0.servers.diverged = [target] }
+            after(Self.settlingTime + .seconds(12)) { self.strike(.powerLoss(source), for: .seconds(60)) }
         case .sampledLagIsProof:
             change { $0.inject(.slotDropped(target)) }
             move(in: Self.settlingTime + .milliseconds(100))

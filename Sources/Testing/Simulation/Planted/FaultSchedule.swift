@@ -265,8 +265,11 @@ extension FaultSchedule {
             .releasedPermitsAreTaken, .anyProcessTakesPermits, .pausesMuteOutages:
             return hidePermit(for: bug)
         case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
-            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:
+            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack, .anyLineageCounts:
             return disturbDatabase(for: bug)
+        case .promisesAreNeverRequested, .onePromiseIsEnough, .promisesAreNotAwaited, .promisesOutlastAttestations,
+            .newGuarantorsAttestAtOnce, .fencedPrimariesStay, .promisedLeasesAreFailed:
+            return testPromises(for: bug)
         case .unobservedStartsCount:
             for host in world.controllers { strike(.controllerFrozen(host.id), for: .seconds(40)) }
             after(.seconds(37)) { self.strike(.powerLoss(region), for: .seconds(60)) }

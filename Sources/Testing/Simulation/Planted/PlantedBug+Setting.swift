@@ -4,8 +4,17 @@ extension PlantedBug {
     /// Whether it violates liveness rather than safety, and so shows only after the fault phase.
     var breaksLiveness: Bool { self == .executionsAreNotResumed || self == .proposalsAreNeverClosed }
 
+    var needsGuarantors: Bool {
+        [
+            .promisesAreNeverRequested, .onePromiseIsEnough, .promisesAreNotAwaited, .promisesOutlastAttestations,
+            .newGuarantorsAttestAtOnce, .promisedLeasesAreFailed, .fencedPrimariesStay, .isolatedIsFailed,
+        ].contains(self)
+    }
+
     /// How long startup events may still count as the cause.
     var rest: Duration {
+        // The first set of guarantors has settled by then.
+        if needsGuarantors { return .seconds(25) }
         if self == .ownSilenceCounts { return .seconds(31) }
         return self == .foreignTokensAreReplaced ? .seconds(61) : .milliseconds(500)
     }
@@ -18,7 +27,9 @@ extension PlantedBug {
     ]
 
     /// The duration of its fault schedule.
-    package var span: Duration { .seconds(self == .waitsWithoutDrift ? 64 : 100) }
+    package var span: Duration {
+        .seconds(self == .waitsWithoutDrift ? 64 : self == .newGuarantorsAttestAtOnce ? 130 : 100)
+    }
 }
 
 extension Setting {
@@ -46,6 +57,8 @@ extension Setting {
         setting.network.delay = .milliseconds(1)...(.milliseconds(random.pick([5, 30])))
         setting.exposedBug = bug
         setting.suit(bug)
+        // Promises would hide what the votes have to prove by themselves.
+        setting.hasGuarantors = bug.needsGuarantors
         return setting
     }
 
@@ -99,6 +112,8 @@ extension Setting {
         // A vantage region counts only while it sees some other region up.
         case .sourceHealthIsIgnored: regions = Self.regions(standbys: 3)
         case .isolatedIsFailed: regions = Self.regions(standbys: 2)
+        case .onePromiseIsEnough: (regions, agentsPerRegion, rpo) = (Self.regions(standbys: 2), 1, .seconds(600))
+        case .newGuarantorsAttestAtOnce: (regions, rpo) = (Self.regions(standbys: 2), .seconds(600))
         case .lossIsIgnored: rpo = .seconds(10)
         case .newestBackupCounts, .coldHooksAreNotChecked, .builtRegionIsNotChecked, .failedRehearsalIsIgnored,
             .activeRegionIsRehearsed, .unfencedRegionIsLeft:
@@ -108,7 +123,7 @@ extension Setting {
             if bug == .newestBackupCounts { rpo = .seconds(10) }
             if bug == .failedRehearsalIsIgnored || bug == .activeRegionIsRehearsed { drillsEvery = .seconds(20) }
         case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
-            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack:
+            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack, .anyLineageCounts:
             let seed: UInt64 = seed
             self = .ofNodeFailures
             (self.seed, exposedBug, supervisesDatabase) = (seed, bug, true)
@@ -123,7 +138,8 @@ extension Setting {
             .verdictBeforeConfirm, .recoversAtOnce, .ownSilenceCounts, .staleTermsAreObeyed, .effectWindowIsIgnored,
             .acknowledgedRecordsAreLost, .interruptedStepsAreNotInspected, .executionsAreNotResumed,
             .dnsChangesAreUnconditional, .foreignTokensAreReplaced, .dnsIsDoneUnasked, .dnsIsRepairedBeforeActivation,
-            .nobodyIsToldWithoutQuorum, .unobservedStartsCount, .grantsWaitInLine:
+            .nobodyIsToldWithoutQuorum, .unobservedStartsCount, .grantsWaitInLine, .promisesAreNeverRequested,
+            .promisesAreNotAwaited, .promisesOutlastAttestations, .fencedPrimariesStay, .promisedLeasesAreFailed:
             break
         }
     }

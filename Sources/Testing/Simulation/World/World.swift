@@ -22,6 +22,7 @@ final class World: @unchecked Sendable {
     private var random: SeededRandom
     private var lastConnection: UInt64 = 0
     private var openFences: [ApplicationID: [RegionID: Int]] = [:]
+    private(set) var fenceLog = FenceLog()
     var restartsAgents = true
     var restartsControllers = true
     /// How often everything was healed at once; this cancels the scheduled ends of earlier faults.
@@ -119,6 +120,11 @@ final class World: @unchecked Sendable {
         device.usesWholeBound = setting.exposedBug == .waitsWithoutDrift
         device.observer = { [unowned self] isOpen in
             openFences[application, default: [:]][region, default: 0] += isOpen ? 1 : -1
+            fenceLog.note(
+                Place(application: application, region: region),
+                isOpen: self.isOpen(application, in: region),
+                at: scheduler.now
+            )
             happen(isOpen ? .fenceOpened(application, region, agent) : .fenceClosed(application, region, agent))
         }
         return device
@@ -129,7 +135,12 @@ final class World: @unchecked Sendable {
         for controller in Set(former.keys).union(latter.keys).sorted() where former[controller] != latter[controller] {
             happen(.published(latter[controller]?.opinions ?? [], by: controller))
         }
-        for record in change.records { happen(.journalled(record)) }
+        for record in change.records {
+            if case .failover(.proposalOpened(let proposal)) = record.event {
+                fenceLog.note(opened: proposal, by: setting.detection, at: scheduler.now)
+            }
+            happen(.journalled(record))
+        }
         for (application, snapshot) in change.after.applications.sorted(by: { $0.key < $1.key }) {
             let before = change.before.applications[application]?.votes ?? [:]
             for (controller, vote) in snapshot.votes.sorted(by: { $0.key < $1.key }) where before[controller] != vote {

@@ -16,6 +16,8 @@ package enum ProtocolLimits {
     package static let highestCounter = UInt64(Int64.max)
     /// Hooks and fences of an agent; applications of a report.
     package static let maxNames = 256
+    /// Applications whose leases one agent guards or guarantees: no more than it can run checks for.
+    package static let maxGuarantees: Int = AgentReport.mostChecks
     /// Notes of one observation.
     package static let maxNotes: Int = 16
     /// Bytes of a note, which may end with several commands.

@@ -93,6 +93,16 @@ nonisolated struct WireHello: Sendable {
   /// It honours `secrets` and `lacks_secrets` in a HookOrder. Other agents are refused.
   var hidesSecrets: Bool = false
 
+  /// The "host:port" at which it takes requests for promises. Left out by agents that neither give nor take any.
+  var guarantorAddress: String {
+    get {_guarantorAddress ?? String()}
+    set {_guarantorAddress = newValue}
+  }
+  /// Returns true if `guarantorAddress` has been explicitly set.
+  var hasGuarantorAddress: Bool {self._guarantorAddress != nil}
+  /// Clears the value of `guarantorAddress`. Subsequent reads from it will return its default value.
+  mutating func clearGuarantorAddress() {self._guarantorAddress = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -100,6 +110,7 @@ nonisolated struct WireHello: Sendable {
   fileprivate var _ledger: String? = nil
   fileprivate var _configurationDefect: String? = nil
   fileprivate var _configurationFile: String? = nil
+  fileprivate var _guarantorAddress: String? = nil
 }
 
 /// A problem with its evidence. It pages or explains a page, and never causes a move. Texts are cut to 300 bytes.
@@ -361,6 +372,9 @@ nonisolated struct WireReport: Sendable {
 
   /// With `same_as`, and in the order of that report: the `age` of each check now, in milliseconds.
   var ages: [UInt32] = []
+
+  /// One for each application that it has had a GuaranteeOrder for; at most 4,096.
+  var guarantees: [WireGuaranteeReport] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1006,7 +1020,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Hello"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0\u{3}hook_warnings\0\u{3}accepts_repeated_acks\0\u{1}symptoms\0\u{3}hides_secrets\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}version\0\u{1}hooks\0\u{1}fences\0\u{1}ledger\0\u{3}hook_defects\0\u{3}most_checks\0\u{1}databases\0\u{1}shortages\0\u{4}\u{6}configuration_defect\0\u{3}configuration_file\0\u{3}hook_warnings\0\u{3}accepts_repeated_acks\0\u{1}symptoms\0\u{3}hides_secrets\0\u{3}guarantor_address\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1029,6 +1043,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 18: try { try decoder.decodeSingularBoolField(value: &self.acceptsRepeatedAcks) }()
       case 19: try { try decoder.decodeRepeatedMessageField(value: &self.symptoms) }()
       case 20: try { try decoder.decodeSingularBoolField(value: &self.hidesSecrets) }()
+      case 21: try { try decoder.decodeSingularStringField(value: &self._guarantorAddress) }()
       default: break
       }
     }
@@ -1084,6 +1099,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if self.hidesSecrets != false {
       try visitor.visitSingularBoolField(value: self.hidesSecrets, fieldNumber: 20)
     }
+    try { if let v = self._guarantorAddress {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 21)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1103,6 +1121,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.acceptsRepeatedAcks != rhs.acceptsRepeatedAcks {return false}
     if lhs.symptoms != rhs.symptoms {return false}
     if lhs.hidesSecrets != rhs.hidesSecrets {return false}
+    if lhs._guarantorAddress != rhs._guarantorAddress {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1378,7 +1397,7 @@ nonisolated extension WireShortage: SwiftProtobuf.Message, SwiftProtobuf._Messag
 
 nonisolated extension WireReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Report"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}number\0\u{1}checks\0\u{1}leases\0\u{1}host\0\u{3}assignment_version\0\u{3}same_as\0\u{1}ages\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}number\0\u{1}checks\0\u{1}leases\0\u{1}host\0\u{3}assignment_version\0\u{3}same_as\0\u{1}ages\0\u{1}guarantees\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1394,6 +1413,7 @@ nonisolated extension WireReport: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.assignmentVersion) }()
       case 7: try { try decoder.decodeSingularUInt64Field(value: &self._sameAs) }()
       case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.ages) }()
+      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.guarantees) }()
       default: break
       }
     }
@@ -1428,6 +1448,9 @@ nonisolated extension WireReport: SwiftProtobuf.Message, SwiftProtobuf._MessageI
     if !self.ages.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.ages, fieldNumber: 8)
     }
+    if !self.guarantees.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.guarantees, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1440,6 +1463,7 @@ nonisolated extension WireReport: SwiftProtobuf.Message, SwiftProtobuf._MessageI
     if lhs.assignmentVersion != rhs.assignmentVersion {return false}
     if lhs._sameAs != rhs._sameAs {return false}
     if lhs.ages != rhs.ages {return false}
+    if lhs.guarantees != rhs.guarantees {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

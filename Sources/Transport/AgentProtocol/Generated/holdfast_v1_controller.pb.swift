@@ -54,6 +54,9 @@ nonisolated struct WireAck: Sendable {
   /// every time. Where controllers want different things, the smaller number counts.
   var outsideTurns: UInt32 = 0
 
+  /// Only for the applications of which the report lacks something; at most 4,096.
+  var guarantees: [WireGuaranteeOrder] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -392,7 +395,7 @@ fileprivate nonisolated let _protobuf_package = "holdfast.v1"
 
 nonisolated extension WireAck: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Ack"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}number\0\u{3}report_every\0\u{1}leases\0\u{1}kept\0\u{3}most_checks\0\u{3}outside_turns\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}process\0\u{1}number\0\u{3}report_every\0\u{1}leases\0\u{1}kept\0\u{3}most_checks\0\u{3}outside_turns\0\u{1}guarantees\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -407,6 +410,7 @@ nonisolated extension WireAck: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
       case 5: try { try decoder.decodeSingularBoolField(value: &self.kept) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.mostChecks) }()
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.outsideTurns) }()
+      case 8: try { try decoder.decodeRepeatedMessageField(value: &self.guarantees) }()
       default: break
       }
     }
@@ -438,6 +442,9 @@ nonisolated extension WireAck: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
     if self.outsideTurns != 0 {
       try visitor.visitSingularUInt32Field(value: self.outsideTurns, fieldNumber: 7)
     }
+    if !self.guarantees.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.guarantees, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -449,6 +456,7 @@ nonisolated extension WireAck: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
     if lhs.kept != rhs.kept {return false}
     if lhs.mostChecks != rhs.mostChecks {return false}
     if lhs.outsideTurns != rhs.outsideTurns {return false}
+    if lhs.guarantees != rhs.guarantees {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -8,6 +8,7 @@ extension WireAck: WireReadable {
         number = ack.number.rawValue
         reportEvery = Google_Protobuf_Duration(ack.reportEvery)
         leases = ack.leases.map(WireLeaseAnswer.init)
+        guarantees = ack.guarantees.map(WireGuaranteeOrder.init)
         if ack.outsideTurns > 1 { outsideTurns = UInt32(clamping: ack.outsideTurns) }
     }
 
@@ -17,6 +18,12 @@ extension WireAck: WireReadable {
             number: try Field.counter(number, "number", atLeast: 1),
             reportEvery: try Field.positiveDuration(hasReportEvery ? reportEvery : nil, "reportEvery"),
             leases: try Field.list(leases, "leases", atMost: ProtocolLimits.maxNames, key: \.application),
+            guarantees: try Field.list(
+                guarantees,
+                "guarantees",
+                atMost: ProtocolLimits.maxGuarantees,
+                key: \.application
+            ),
             outsideTurns: max(1, Int(outsideTurns))
         )
     }

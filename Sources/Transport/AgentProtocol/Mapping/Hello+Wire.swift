@@ -16,6 +16,7 @@ extension WireHello: WireReadable {
         symptoms = hello.symptoms.prefix(Symptom.maxCount).map { WireSymptom($0) }
         if let place = hello.configurationDefect { configurationDefect = place.oneLine() }
         if let file = hello.configurationFile, file.oneLine() == file { configurationFile = file }
+        if let address = hello.guarantorAddress { guarantorAddress = address }
         (mostChecks, acceptsRepeatedAcks, hidesSecrets) = (UInt32(AgentReport.mostChecks), true, true)
     }
 
@@ -47,6 +48,7 @@ extension WireHello: WireReadable {
                 ? try Field.text(configurationDefect, "configurationDefect") : nil,
             configurationFile: hasConfigurationFile ? try Field.text(configurationFile, "configurationFile") : nil
         )
+        if hasGuarantorAddress { hello.guarantorAddress = try Field.text(guarantorAddress, "guarantorAddress") }
         hello.symptoms = Array(symptoms.prefix(ProtocolLimits.maxNames).compactMap(\.symptom).prefix(Symptom.maxCount))
         return hello
     }

@@ -8,6 +8,7 @@ extension WireReport: WireReadable {
         number = report.number.rawValue
         checks = report.checks.map(WireCheckReport.init)
         leases = report.leases.map(WireLeaseReport.init)
+        guarantees = report.guarantees.map(WireGuaranteeReport.init)
         if report.host != HostReport() { host = WireHostReport(report.host) }
         assignmentVersion = report.assignmentVersion
     }
@@ -19,6 +20,12 @@ extension WireReport: WireReadable {
             number: number,
             checks: try Field.list(checks, "checks", atMost: AgentReport.mostChecks, key: CheckKey.init),
             leases: try leases(of: number),
+            guarantees: try Field.list(
+                guarantees,
+                "guarantees",
+                atMost: ProtocolLimits.maxGuarantees,
+                key: \.application
+            ),
             host: try Field.optionalMessage(hasHost ? host : nil, "host") ?? HostReport(),
             assignmentVersion: assignmentVersion
         )

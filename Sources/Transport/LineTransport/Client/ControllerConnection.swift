@@ -71,7 +71,7 @@ final class ControllerConnection: ChannelInboundHandler {
         // This ordering ensures that a concurrently changed hello is sent either way. Messages are sent on a later
         // event loop tick.
         connector.acceptMessages()
-        context?.writeAndFlush(wrapOutboundOut(.agent(.hello(parts.introduction.hello))), promise: nil)
+        context?.writeAndFlush(wrapOutboundOut(frame(of: .hello(parts.introduction.hello))), promise: nil)
         lastSign = .now()
         watchForSilence()
         push(.connected(found))
@@ -116,8 +116,17 @@ extension ControllerConnection {
     func sendWaiting() {
         guard let context, controller != nil else { return }
         while context.channel.isWritable, let message = connector.nextMessage() {
-            context.writeAndFlush(wrapOutboundOut(.agent(message)), promise: nil)
+            context.writeAndFlush(wrapOutboundOut(frame(of: message)), promise: nil)
         }
+    }
+
+    /// An agent that listens on all addresses advertises the one by which it reaches the controller.
+    private func frame(of message: AgentMessage) -> ProtocolFrame {
+        guard case .hello(var hello) = message, let address = hello.guarantorAddress.flatMap({ NetworkAddress($0) }),
+            address.reachable == nil, let own = context?.localAddress?.ipAddress
+        else { return .agent(message) }
+        hello.guarantorAddress = NetworkAddress(host: own, port: address.port).description
+        return .agent(.hello(hello))
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {

@@ -80,7 +80,7 @@ import Testing
         #expect(bench.pages.last?.severity == .resolved && bench.pages.count == 3)
     }
 
-    @Test(arguments: [nil, JournalKinds.newest - 1])
+    @Test(arguments: [nil, JournalKinds.required - 1])
     func memberThatReadsFewerKindsIsNamedWithItsUpgradeStep(kinds: Int?) throws {
         func namesIt(_ bench: inout LeaderBench) throws -> Bool {
             let views = try #require(bench.ask(.ready).flatMap(OperatorQuestion<[ReadinessView]>.ready.view))

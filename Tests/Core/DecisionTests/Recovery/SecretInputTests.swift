@@ -76,7 +76,7 @@ import Testing
 
     @Test func thePlanIsRefusedWhileAControllerIsOlder() {
         var bench = LeaderBench()
-        bench.join("c3", reading: JournalKinds.newest - 1, lacking: [])
+        bench.join("c3", reading: JournalKinds.required - 1, lacking: [])
         #expect(bench.offer(plan)?.message.contains("c3: its holdfast-controller is too old") == true)
     }
 }

@@ -114,6 +114,13 @@ extension Cluster {
         case .send(let message, _):
             guard agent.isConnected, !cutOff.contains(agent.region) else { return }
             after(messageDelay) { self.handle(.agentMessageReceived(agent.id, agent.region, message)) }
+        case .ask(var outcome):
+            if let peer = agents[outcome.guarantor.agent], peer.isUp,
+                cutOff.isDisjoint(with: [agent.region, peer.region])
+            {
+                outcome.answer = peer.answer(outcome.request, of: agent.id, at: now)
+            }
+            later(.milliseconds(20)) { [outcome] in .guarantorAnswered(outcome) }
         case .remember(let seen): agent.remember(seen)
         case .saveLeaseForSuccessor: break
         case .close(let application):

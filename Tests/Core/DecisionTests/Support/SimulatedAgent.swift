@@ -26,6 +26,7 @@ final class SimulatedAgent {
     var shortages: [Shortage] = []
     var symptoms: [Symptom] = []
     var configurationDefect: String?
+    var givesPromises = false
     private(set) var requests: [HookRequest] = []
     var fenceKind = "test"
     /// What it has found out about its fence.
@@ -81,6 +82,7 @@ final class SimulatedAgent {
             configurationDefect: configurationDefect
         )
         hello.symptoms = symptoms
+        hello.guarantorAddress = givesPromises ? "\(id):7428" : nil
         return hello
     }
 
@@ -104,6 +106,10 @@ final class SimulatedAgent {
 
     func handle(_ event: AgentMachine.Event, at now: Instant) -> [AgentMachine.Effect] {
         machine?.handle(event, at: now) ?? []
+    }
+
+    func answer(_ request: PromiseRequest, of guardian: AgentID, at now: Instant) -> PromiseAnswer? {
+        machine?.answer(request, of: guardian, at: now)
     }
 
     func remember(_ newer: HighestSeen) { seen[newer.application] = newer }

@@ -41,8 +41,8 @@ extension Recovery {
             let own: Verdict = monitoring.standingVerdict(on: region, of: state.plan.application) ?? .healthy
             return suspected == nil && own == .healthy ? nil : Availability(inDoubt: "\(region) may be unhealthy")
         case .failed, .unreachable: isDown = true
-        // Without grants the region fences itself.
-        case .isolated: isDown = state.failsClosed && !state.plan.isWatchOnly
+        // Without grants or promises the region fences itself.
+        case .isolated: isDown = state.failsClosed && !state.plan.isWatchOnly && !monitoring.isOnPromises(state)
         case .degraded: isDown = assessment?.failingChecks.isEmpty == false
         case .unknown: isDown = false
         }

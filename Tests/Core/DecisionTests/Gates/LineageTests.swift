@@ -1,0 +1,40 @@
+import Decision
+import Domain
+import OperatorAPI
+import Testing
+
+/// The lag of `b` counts only if it descends from the primary in `a` (safety contract, 3.2).
+@Suite struct LineageTests {
+    private static let own: [ReplicationFigure: Double] = [.timeline: 2, .system: 7, .history: 20]
+
+    /// The standby reports no lag at all.
+    private func cluster(following lineage: [ReplicationFigure: Double]) -> Cluster {
+        let cluster = Cluster.withPostgres()
+        cluster.logs["a"] = Self.own.merging([.end: 6000]) { $1 }
+        cluster.logs["b"] = Self.own.merging(lineage) { $1 }.merging([.received: 6000, .lag: 0]) { $1 }
+        cluster.run(for: .seconds(5))
+        return cluster
+    }
+
+    @Test(arguments: [
+        ([ReplicationFigure.timeline: 4.0], "it is on timeline 4, and the primary on timeline 2"),
+        ([.system: 8], "it has another system identifier"),
+        ([.history: 21], "its timeline 2 has another history"),
+    ])
+    func aStandbyOfAnotherHistoryIsRefused(lineage: [ReplicationFigure: Double], reason: String) throws {
+        let cluster = cluster(following: lineage)
+        let answer = try cluster.failOver()
+        #expect(answer.outcome == .refused && "\(answer)".contains(reason))
+    }
+
+    @Test(arguments: [true, false]) func aControllerThatNeverSawThePrimaryKnowsItsLineage(isDescendant: Bool) {
+        let cluster = cluster(following: isDescendant ? [:] : [.history: 21])
+        cluster.killController()
+        cluster.kill("a")
+        cluster.restartController()
+        cluster.run(for: .seconds(30))
+        _ = try? cluster.failOver()
+        cluster.run(for: .seconds(10))
+        #expect(cluster.epoch == (isDescendant ? 2 : 1))
+    }
+}
