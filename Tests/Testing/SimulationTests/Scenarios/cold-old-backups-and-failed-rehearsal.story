@@ -1,23 +1,23 @@
    0.00  WORLD        unready app1 in b for 20s
    1.00  WORLD        stall app1 to b
-   6.81  controller1  app1-1: runbook rehearsal begins (drill rehearsal, a to b, epoch 1)
-   6.81  controller1  app1-1: database started, attempt 1 on b1
-   6.81  controller1  app1-1: files started, attempt 1 on b1
+   6.80  controller1  app1-1: runbook rehearsal begins (drill rehearsal, a to b, epoch 1)
+   6.80  controller1  app1-1: database started, attempt 1 on b1
+   6.80  controller1  app1-1: files started, attempt 1 on b1
    6.81  b1           runs backup.restore.files for app1-1
    6.81  b1           runs backup.restore.database for app1-1
    8.81  b1           has done backup.restore.files for app1-1
    8.81  b1           has done backup.restore.database for app1-1
-   8.82  controller1  app1-1: files succeeded
+   8.81  controller1  app1-1: files succeeded
    8.82  controller1  app1-1: database succeeded
    8.82  controller1  app1-1: deploy started, attempt 1 on c1
-   8.83  c1           runs deploy for app1-1
+   8.82  c1           runs deploy for app1-1
    9.13  controller1  app1-1: deploy failed: exit code 1 on c1: quota exceeded
    9.13  controller1  app1-1: teardown started, attempt 1 on c1
-   9.14  c1           runs teardown for app1-1
-   9.44  c1           has done teardown for app1-1
-   9.44  controller1  app1-1: teardown succeeded
-   9.44  controller1  app1-1 ended, failed: deploy failed: exit code 1 on c1: quota exceeded
-   9.45  people       are paged: Customers can use app1: drill rehearsal failed (app1-1)
+   9.13  c1           runs teardown for app1-1
+   9.43  c1           has done teardown for app1-1
+   9.43  controller1  app1-1: teardown succeeded
+   9.43  controller1  app1-1 ended, failed: deploy failed: exit code 1 on c1: quota exceeded
+   9.44  people       are paged: Customers can use app1: drill rehearsal failed (app1-1)
                        - holdfast drill list
   20.00  WORLD        over: unready app1 in b for 20s
   25.00  WORLD        power off a
@@ -31,7 +31,7 @@
                        - agent a2 silent for 5.8s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  30.51  controller1  failover of app1 to b held: data-loss: would lose 48s of writes after a restore of the newest backup (measured 2s ago); the objective is 30s (to accept it: --accept-loss 2m); readiness: the last rehearsal of b failed: holdfast executions show app1-1 (accept it with --override readiness)
+  30.51  controller1  failover of app1 to b held: data-loss: would lose 48s of writes after a restore of the newest backup (measured 3s ago); the objective is 30s (to accept it: --accept-loss 2m); readiness: the last rehearsal of b failed: holdfast executions show app1-1 (accept it with --override readiness)
   30.52  people       are paged: Customers cannot use app1: active region a has failed; failover held
                        - waiting for: a repair of a, or of what keeps b from taking over
                        - to see what blocks a failover:
@@ -48,13 +48,13 @@
   45.01  controller1  app1-2: files started, attempt 1 on b1
   45.02  b1           lets app1 be written in b
   45.02  b2           lets app1 be written in b
-  45.02  b1           runs backup.restore.files for app1-2
   45.02  b1           runs backup.restore.database for app1-2
-  45.04  b1           has done backup.restore.files for app1-2
-  45.04  controller1  app1-2: files succeeded
-  45.32  b1           has done backup.restore.database for app1-2
-  45.32  controller1  app1-2: database succeeded
-  45.32  controller1  app1-2: deploy started, attempt 1 on c1
+  45.02  b1           runs backup.restore.files for app1-2
+  45.04  b1           has done backup.restore.database for app1-2
+  45.04  controller1  app1-2: database succeeded
+  45.32  b1           has done backup.restore.files for app1-2
+  45.33  controller1  app1-2: files succeeded
+  45.33  controller1  app1-2: deploy started, attempt 1 on c1
   45.33  c1           runs deploy for app1-2
   45.35  c1           has done deploy for app1-2
   45.35  controller1  app1-2: deploy succeeded

@@ -1,28 +1,28 @@
   10.00  WORLD        cut a from everything
   11.51  controller2  leads, term 2
-  14.13  a2           fences app1 in a
+  14.12  a2           fences app1 in a
   14.32  a1           fences app1 in a
-  16.62  controller2  a has failed for app1
+  16.61  controller2  a has failed for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 7.3s
                        - agent a2 silent for 7.5s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  16.62  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  16.62  controller2  votes for proposal 1 of app1
-  16.62  controller3  votes for proposal 1 of app1
+  16.61  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   16.62  people       are paged: Customers cannot use app1: active region a has failed
-                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
+                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - for details on a:
                        - holdfast explain a
-  16.64  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
-  16.64  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  16.64  controller2  app1-1: deploy started, attempt 1 on b1
-  16.64  b1           lets app1 be written in b
-  16.64  b1           runs deploy for app1-1
+  16.62  controller3  votes for proposal 1 of app1
+  16.62  controller2  votes for proposal 1 of app1
+  16.63  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  16.63  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  16.63  controller2  app1-1: deploy started, attempt 1 on b1
+  16.63  b1           lets app1 be written in b
+  16.63  b1           runs deploy for app1-1
   16.64  b2           lets app1 be written in b
   16.64  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
-  16.94  b1           has done deploy for app1-1
+  16.93  b1           has done deploy for app1-1
   16.94  controller2  app1-1: deploy succeeded
   16.94  controller2  app1-1: activate started, attempt 1
   16.94  controller2  app1 activated under epoch 2
@@ -36,16 +36,15 @@
   17.09  people       are told: app1 runs in b (app1-1, succeeded)
   17.30  customers    1 acknowledged writes of 0s of app1 are not in b
   17.30  customers    write app1 in b again, after 7s500ms without
-  31.71  people       are told: losing one more controller fences b
+  31.72  people       are told: losing one more controller leaves b without failover
   53.00  WORLD        heal a
-  53.01  people       are paged: Customers may be unable to use app1: b is down, or cut off from a; c is down, or cut off from a; and 1 more; no decisions possible
-                       - holdfast controllers
-  53.12  controller2  a is unreachable for app1
+  53.22  controller2  a is unreachable for app1
                        - 1 of 2 agents report
-                       - agent a2 silent for 44s
+                       - agent a1 silent for 44s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   55.51  people       are told: resolved: no decisions possible
+  57.01  people       are told: resolved: no decisions possible
   64.12  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up

@@ -3,28 +3,28 @@
    5.00  a1           fences app1 in a
    5.00  a2           is gone
    5.00  a2           fences app1 in a
-  10.41  controller1  a has failed for app1
+  10.42  controller1  a has failed for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 6.1s
                        - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: Customers cannot use app1: active region a has failed
-                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
+  10.42  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
+  10.43  people       are paged: Customers cannot use app1: active region a has failed
+                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - for details on a:
                        - holdfast explain a
   11.47  controller2  votes for proposal 1 of app1
   11.47  controller1  votes for proposal 1 of app1
   11.47  controller3  votes for proposal 1 of app1
-  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2, controller3
   11.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   11.48  controller1  app1-1: deploy started, attempt 1 on b1
-  11.48  b1           lets app1 be written in b
   11.48  b2           lets app1 be written in b
-  11.48  b1           runs deploy for app1-1
-  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.78  b1           has done deploy for app1-1
+  11.49  b1           runs deploy for app1-1
+  11.49  b1           lets app1 be written in b
+  11.49  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
+  11.79  b1           has done deploy for app1-1
   11.79  controller1  app1-1: deploy succeeded
   11.79  controller1  app1-1: activate started, attempt 1
   11.79  controller1  app1 activated under epoch 2
@@ -43,7 +43,7 @@
   13.68  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  31.52  people       are paged: Customers can use app1: controller controller1 in h is down or cut off; losing one more controller fences b
+  31.52  people       are paged: Customers can use app1: controller controller1 in h is down or cut off; losing one more controller leaves b without failover
                        - systemctl start holdfast-controller
 
 held    expect app1 moves to b between 9s and 20s

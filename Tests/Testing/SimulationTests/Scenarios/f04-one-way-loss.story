@@ -8,16 +8,14 @@
                        - 0 of 2 agents report
                        - agent a1 silent for 9.2s
                        - agent a2 silent for 9.4s
+                       - Holdfast itself blocks its writes: the fence of a1, a2 stays closed
                        - b votes down: 2 of 2 agents see it down
                        - c votes up: 2 of 2 agents see it up
   19.51  people       are paged: Customers may be unable to use app1: agent a1 is silent in a; agent a2 is silent in a; active region a is unknown
-                       - waiting for: your decision: region-failure starts only if the other regions and most controllers find a down
-                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
-                       - or: continue in b: at most 17s of writes (measured 3s ago) stay behind in a, and are lost unless you recover them later; the plan allows 1m
-                       - holdfast failover app1 --reason INC-1
-                       - on the host of a1, after starting the host if it is down:
-                       - systemctl start holdfast-agent
-  40.01  people       are paged: Customers can use app1: the coordination store does not answer: the store cannot be reached; no decisions possible
+                       - waiting for: the verdict: a counts as failed in 2.8s if nothing changes
+                       - for details on a:
+                       - holdfast explain a
+  30.01  people       are paged: Customers can use app1: the coordination store does not answer: the store cannot be reached; no decisions possible
                        - holdfast controllers
   50.00  WORLD        over: cut a to b store for 40s
   50.61  controller2  a is healthy for app1

@@ -10,7 +10,7 @@
                        - agent c2 silent for 5.4s
                        - a abstains: runs no vantage check on it
                        - d abstains: runs no vantage check on it
-  21.82  people       are paged: Customers can use app1: a and c cannot reach each other; losing one more controller fences a
+  21.81  people       are paged: Customers can use app1: a and c cannot reach each other; losing one more controller fences a
                        - holdfast explain a
 
 held    expect app1 stays in a

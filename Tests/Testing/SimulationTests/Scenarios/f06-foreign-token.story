@@ -18,24 +18,24 @@
                        - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - for details on a:
                        - holdfast explain a
-  46.47  controller1  votes for proposal 1 of app1
   46.47  controller2  votes for proposal 1 of app1
   46.47  controller3  votes for proposal 1 of app1
-  46.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  46.47  controller1  votes for proposal 1 of app1
+  46.48  controller1  epoch 2: app1 is active in b, by the votes of controller2, controller3
   46.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   46.48  controller1  app1-1: deploy started, attempt 1 on b1
-  46.48  b1           lets app1 be written in b
-  46.48  b1           runs deploy for app1-1
   46.48  b2           lets app1 be written in b
   46.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
+  46.48  b1           runs deploy for app1-1
+  46.49  b1           lets app1 be written in b
   46.78  b1           has done deploy for app1-1
   46.79  controller1  app1-1: deploy succeeded
   46.79  controller1  app1-1: activate started, attempt 1
   46.79  controller1  app1 activated under epoch 2
   46.79  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   46.79  controller1  app1-1: dns started, attempt 1
-  46.81  controller1  app1-1: dns refused: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
-  46.81  people       are paged: Customers cannot use app1: app1-1: dns needs an operator
+  46.80  controller1  app1-1: dns refused: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
+  46.80  people       are paged: Customers cannot use app1: app1-1: dns needs an operator
                        - waiting for: your decision: nothing happens automatically
                        - either: retry: the step runs again, then the remaining steps
                        - holdfast executions retry app1-1 dns --reason INC-2

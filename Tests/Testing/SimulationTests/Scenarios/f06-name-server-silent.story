@@ -3,7 +3,7 @@
                        - holdfast ready app1
   20.00  WORLD        tamper with the record of app1
   65.00  WORLD        over: stop the name server for 60s
-  67.92  controller1  DNS public of app1 drifted: app1.example.com A is 203.0.113.66 under token v=1;app=app1;epoch=1;region=a, wanted is 192.0.2.1
+  67.91  controller1  DNS public of app1 drifted: app1.example.com A is 203.0.113.66 under token v=1;app=app1;epoch=1;region=a, wanted is 192.0.2.1
   67.92  people       are paged: Customers may be unable to use app1: DNS public drifted; repairing it
                        - holdfast incidents show INC-1
   67.93  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 1

@@ -5,7 +5,7 @@
    5.00  a2           fences app1 in a
    5.00  controller1  is gone
    5.00  controller2  is gone
-   6.46  controller3  leads, term 2
+   6.45  controller3  leads, term 2
   14.52  people       are paged: Customers may be unable to use app1: a is down or cut off; controller controller1 in beside-controller1 is down or cut off; and 1 more; no verdicts: the controllers get reports from too few agents
                        - systemctl start holdfast-controller
 

@@ -9,8 +9,8 @@
                        - 2 of 2 agents report
                        - agent a1: web down, 503
                        - agent a2: web down, 503
-                       - b votes down: 2 of 2 agents see it down
-                       - c abstains: checks inconclusive
+                       - b abstains: checks inconclusive
+                       - c votes down: 2 of 2 agents see it down
   19.72  people       are paged: Customers cannot use app1: app1 in a fails the check web; active region a is degraded
                        - waiting for: your decision: nothing happens automatically, since no scenario of the plan starts while a is degraded
                        - either: repair a, or wait for it: nothing is lost, and the incident lasts until then

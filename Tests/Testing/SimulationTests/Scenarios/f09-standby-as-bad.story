@@ -10,7 +10,7 @@
                        - waiting for: a repair of a, or of what keeps b from taking over
                        - to see what blocks a failover:
                        - holdfast ready app1
-  10.02  controller1  b is degraded for app1
+  10.01  controller1  b is degraded for app1
                        - 2 of 2 agents report
                        - agent b1: web down, 503
                        - agent b2: web down, 503

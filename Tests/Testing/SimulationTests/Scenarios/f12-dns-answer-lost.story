@@ -1,23 +1,23 @@
    5.00  WORLD        order switchover of app1 to b
    5.00  controller1  proposal 1: app1 from a to b, switchover by ada: as ordered
+   5.00  a2           fences app1 in a
    5.00  ada          is told: moving app1 to b
-   5.01  a2           fences app1 in a
-   5.01  a1           fences app1 in a
+   5.00  a1           fences app1 in a
    5.01  controller3  votes for proposal 1 of app1
-   5.01  controller2  votes for proposal 1 of app1
    5.01  controller1  votes for proposal 1 of app1
-   5.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2, controller3
-   5.02  controller1  app1-1: runbook region-failure begins (manual, a to b, epoch 2)
-   5.02  controller1  app1-1: deploy started, attempt 1 on b1
-   5.02  b1           runs deploy for app1-1
+   5.01  controller2  votes for proposal 1 of app1
+   5.01  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
+   5.01  controller1  app1-1: runbook region-failure begins (manual, a to b, epoch 2)
+   5.01  controller1  app1-1: deploy started, attempt 1 on b1
+   5.02  b1           lets app1 be written in b
    5.02  b2           lets app1 be written in b
-   5.03  b1           lets app1 be written in b
+   5.02  b1           runs deploy for app1-1
    5.32  b1           has done deploy for app1-1
-   5.33  controller1  app1-1: deploy succeeded
-   5.33  controller1  app1-1: activate started, attempt 1
-   5.33  controller1  app1 activated under epoch 2
-   5.33  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-   5.33  controller1  app1-1: dns started, attempt 1
+   5.32  controller1  app1-1: deploy succeeded
+   5.32  controller1  app1-1: activate started, attempt 1
+   5.32  controller1  app1 activated under epoch 2
+   5.32  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+   5.32  controller1  app1-1: dns started, attempt 1
    5.33  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
    5.33  WORLD        cut c from dns for 3s
    8.30  customers    write app1 in b again, after 3s500ms without
@@ -26,8 +26,8 @@
   10.41  controller1  app1-1: dns started, attempt 2
   10.43  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   10.43  controller1  app1-1: smoke started, attempt 1
-  10.43  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  10.43  controller1  app1-1 ended, succeeded: all steps completed
+  10.44  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  10.44  controller1  app1-1 ended, succeeded: all steps completed
   10.44  people       are told: app1 runs in b (app1-1, succeeded)
 
 held    expect app1 moves to b between 5s and 15s

@@ -18,42 +18,41 @@
                        - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - for details on a:
                        - holdfast explain a
-  11.53  controller3  votes for proposal 1 of app1
   11.53  controller2  votes for proposal 1 of app1
+  11.53  controller3  votes for proposal 1 of app1
   11.54  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
   11.54  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   11.54  controller2  app1-1: deploy started, attempt 1 on b1
-  11.55  b1           runs deploy for app1-1
-  11.55  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.55  b1           lets app1 be written in b
-  11.55  b2           lets app1 be written in b
-  11.85  b1           has done deploy for app1-1
-  11.85  controller2  app1-1: deploy succeeded
-  11.85  controller2  app1-1: activate started, attempt 1
-  11.85  controller2  app1 activated under epoch 2
-  11.85  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  11.85  controller2  app1-1: dns started, attempt 1
-  11.86  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  11.98  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  11.98  controller2  app1-1: smoke started, attempt 1
+  11.54  b1           runs deploy for app1-1
+  11.54  b1           lets app1 be written in b
+  11.54  b2           lets app1 be written in b
+  11.54  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
+  11.84  b1           has done deploy for app1-1
+  11.84  controller2  app1-1: deploy succeeded
+  11.84  controller2  app1-1: activate started, attempt 1
+  11.84  controller2  app1 activated under epoch 2
+  11.84  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  11.84  controller2  app1-1: dns started, attempt 1
+  11.85  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  11.97  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  11.97  controller2  app1-1: smoke started, attempt 1
   11.99  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   11.99  controller2  app1-1 ended, succeeded: all steps completed
   11.99  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.62  people       are told: losing one more controller fences b
+  26.62  people       are told: losing one more controller leaves b without failover
   31.00  WORLD        over: freeze every agent of a for 25s
   35.00  WORLD        over: cut a from everything for 30s
-  35.01  people       are paged: Customers may be unable to use app1: b is down, or cut off from a; c is down, or cut off from a; and 1 more; no decisions possible
-                       - holdfast controllers
   35.11  controller2  a is unreachable for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 31s
                        - agent a2 silent for 31s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  37.01  people       are told: resolved: no decisions possible
-  46.11  controller2  a is healthy for app1
+  35.51  people       are told: resolved: no decisions possible
+  36.01  people       are told: resolved: no decisions possible
+  46.12  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up

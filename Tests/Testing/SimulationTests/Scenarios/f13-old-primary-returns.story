@@ -23,23 +23,23 @@
   11.47  controller2  app1-1: deploy started, attempt 1 on b1
   11.48  b1           runs deploy for app1-1
   11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.48  b1           lets app1 be written in b
   11.48  b2           lets app1 be written in b
+  11.48  b1           lets app1 be written in b
   11.78  b1           has done deploy for app1-1
   11.78  controller2  app1-1: deploy succeeded
   11.78  controller2  app1-1: activate started, attempt 1
   11.78  controller2  app1 activated under epoch 2
   11.78  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   11.78  controller2  app1-1: dns started, attempt 1
-  11.79  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  11.91  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  11.91  controller2  app1-1: smoke started, attempt 1
-  11.92  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  11.92  controller2  app1-1 ended, succeeded: all steps completed
+  11.80  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  11.92  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  11.92  controller2  app1-1: smoke started, attempt 1
+  11.93  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  11.93  controller2  app1-1 ended, succeeded: all steps completed
   11.93  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.51  people       are told: losing one more controller fences b
+  26.52  people       are told: losing one more controller leaves b without failover
   35.00  controller1  starts
   35.00  a1           starts
   35.00  a2           starts
@@ -49,11 +49,11 @@
                        - agent a2 silent for 32s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  45.51  controller2  a is healthy for app1
+  46.12  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  45.52  people       are told: resolved: app1: active region a has failed
+  46.12  people       are told: resolved: app1: active region a has failed
 
 held    expect app1 moves to b between 9s and 20s
 held    expect app1 is not written in a after 5s

@@ -25,7 +25,7 @@
   11.47  controller2  app1-1: deploy started, attempt 1 on b1
   11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
   11.48  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
-  11.49  people       are paged: Customers cannot use app1: app1-1: deploy needs an operator
+  11.48  people       are paged: Customers cannot use app1: app1-1: deploy needs an operator
                        - waiting for: your decision: nothing happens automatically
                        - either: retry: the step runs again, then the remaining steps
                        - holdfast executions retry app1-1 deploy --reason INC-1
@@ -39,7 +39,7 @@
   14.45  b1           is gone
   14.50  b1           starts
   15.36  b2           starts
-  15.41  controller2  a is unknown for app1
+  15.42  controller2  a is unknown for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 12s
                        - agent a2 silent for 12s
@@ -49,7 +49,7 @@
                        - 2 of 2 agents report
                        - a abstains: agents not reporting
                        - c votes up: 2 of 2 agents see it up
-  15.52  people       are paged: Customers cannot use app1: active region b is degraded
+  15.53  people       are paged: Customers cannot use app1: active region b is degraded
                        - waiting for: your decision: nothing happens automatically
                        - either: retry: the step runs again, then the remaining steps
                        - holdfast executions retry app1-1 deploy --reason INC-1
@@ -59,16 +59,16 @@
                        - holdfast executions abort app1-1 --reason INC-1
                        - to retry it once the cause is fixed:
                        - holdfast executions retry app1-1 deploy --reason INC-1
-  17.44  b1           is gone
+  17.43  b1           is gone
   18.33  b2           is gone
-  18.44  b1           starts
-  21.40  b1           is gone
-  21.45  b1           starts
+  18.43  b1           starts
+  21.39  b1           is gone
+  21.44  b1           starts
   22.33  b2           starts
   24.00  WORLD        over: fill the disk of b1 for 20s
   24.00  WORLD        over: fill the disk of b2 for 20s
-  24.03  b2           lets app1 be written in b
-  24.06  b1           lets app1 be written in b
+  24.04  b2           lets app1 be written in b
+  24.05  b1           lets app1 be written in b
   26.52  controller2  a has failed for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 23s
@@ -92,18 +92,18 @@
   32.02  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   32.13  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   32.13  controller2  app1-1: smoke started, attempt 1
-  32.14  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  32.14  controller2  app1-1 ended, succeeded: all steps completed
-  32.15  people       are told: resolved: app1-1: deploy needs an operator
+  32.15  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  32.15  controller2  app1-1 ended, succeeded: all steps completed
   32.15  people       are told: app1 runs in b (app1-1, succeeded)
+  32.15  people       are told: resolved: app1-1: deploy needs an operator
   32.30  customers    1 acknowledged writes of 0s of app1 are not in b
   32.30  customers    write app1 in b again, after 27s500ms without
-  34.11  controller2  b is healthy for app1
+  34.12  controller2  b is healthy for app1
                        - 2 of 2 agents report
                        - a abstains: agents not reporting
                        - c votes up: 2 of 2 agents see it up
-  34.12  people       are told: resolved: app1: active region b is degraded
-  37.22  people       are told: losing one more controller fences b
+  34.13  people       are told: resolved: app1: active region b is degraded
+  37.22  people       are told: losing one more controller leaves b without failover
 
 held    expect "deploy refused: this agent cannot write its state to disk"
 held    expect a page about "deploy needs an operator"

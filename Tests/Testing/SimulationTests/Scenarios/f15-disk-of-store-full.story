@@ -1,12 +1,12 @@
    5.00  WORLD        fill the disk of the store for 30s
+  25.01  people       are paged: Customers can use app1: the coordination store does not answer: the store's disk is full; no decisions possible
+                       - holdfast controllers
+  25.01  people       are paged: Customers can use app1: the coordination store does not answer: the store's disk is full; no decisions possible
+                       - holdfast controllers
+  25.01  people       are paged: Customers can use app1: the coordination store does not answer: the store's disk is full; no decisions possible
+                       - holdfast controllers
   35.00  WORLD        over: fill the disk of the store for 30s
-  35.01  people       are paged: Customers can use app1: the coordination store does not answer: the store's disk is full; no decisions possible
-                       - holdfast controllers
-  35.01  people       are paged: Customers can use app1: the coordination store does not answer: the store's disk is full; no decisions possible
-                       - holdfast controllers
-  35.01  people       are paged: Customers can use app1: the coordination store does not answer: the store's disk is full; no decisions possible
-                       - holdfast controllers
-  35.28  controller3  leads, term 2
+  35.29  controller2  leads, term 2
   35.31  people       are told: resolved: no decisions possible
   35.31  people       are told: resolved: no decisions possible
   35.51  people       are told: resolved: no decisions possible

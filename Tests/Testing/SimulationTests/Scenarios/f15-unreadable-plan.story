@@ -6,27 +6,27 @@
    8.00  WORLD        order unreadable plan of app1
    8.00  ada          is told: the plan has errors:
 
-  10.41  controller1  a has failed for app1
+  10.42  controller1  a has failed for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 6.1s
                        - agent a2 silent for 6.3s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
+  10.42  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a has failed
-                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
+                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - for details on a:
                        - holdfast explain a
-  11.47  controller2  votes for proposal 1 of app1
   11.47  controller1  votes for proposal 1 of app1
+  11.47  controller2  votes for proposal 1 of app1
   11.47  controller3  votes for proposal 1 of app1
-  11.48  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
-  11.48  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.48  controller1  app1-1: deploy started, attempt 1 on b1
-  11.48  b2           lets app1 be written in b
+  11.47  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.47  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.47  controller1  app1-1: deploy started, attempt 1 on b1
   11.48  b1           runs deploy for app1-1
-  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.49  b1           lets app1 be written in b
+  11.48  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
+  11.48  b1           lets app1 be written in b
+  11.48  b2           lets app1 be written in b
   11.78  b1           has done deploy for app1-1
   11.79  controller1  app1-1: deploy succeeded
   11.79  controller1  app1-1: activate started, attempt 1
@@ -34,11 +34,11 @@
   11.79  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   11.79  controller1  app1-1: dns started, attempt 1
   11.80  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  11.92  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  11.92  controller1  app1-1: smoke started, attempt 1
-  11.94  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  11.94  controller1  app1-1 ended, succeeded: all steps completed
-  11.94  people       are told: app1 runs in b (app1-1, succeeded)
+  11.91  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  11.91  controller1  app1-1: smoke started, attempt 1
+  11.92  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  11.92  controller1  app1-1 ended, succeeded: all steps completed
+  11.93  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
 

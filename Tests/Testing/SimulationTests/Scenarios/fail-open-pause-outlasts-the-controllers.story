@@ -4,14 +4,14 @@
    5.13  controller1  app1: the fence of agent a2 may stay open without a lease
    5.33  controller1  app1: the fence of agent a1 may stay open without a lease
   10.00  WORLD        cut a from h1 h2 h3 for 40s
-  14.42  controller1  a is isolated for app1
+  14.41  controller1  a is isolated for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 5.1s
                        - agent a2 silent for 5.3s
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
   50.00  WORLD        over: cut a from h1 h2 h3 for 40s
-  60.21  controller1  a is healthy for app1
+  60.12  controller1  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
@@ -21,8 +21,8 @@
   70.39  controller1  app1: agent a1 confirms that its fence is closed or back on a lease
   70.45  controller1  app1: agent a2 confirms that its fence is closed or back on a lease
   95.00  WORLD        cut a from everything
-  99.39  a1           fences app1 in a
-  99.45  a2           fences app1 in a
+  99.38  a1           fences app1 in a
+  99.44  a2           fences app1 in a
  101.62  controller1  a has failed for app1
                        - 0 of 2 agents report
                        - agent a1 silent for 7.3s
@@ -30,32 +30,32 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
  101.62  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
- 101.62  controller2  votes for proposal 1 of app1
- 101.62  controller3  votes for proposal 1 of app1
  101.62  people       are paged: Customers cannot use app1: active region a has failed (flapping: 2 times in 1m27s)
                        - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - for details on a:
                        - holdfast explain a
- 101.63  controller1  votes for proposal 1 of app1
- 101.64  controller1  epoch 2: app1 is active in b, by the votes of controller2, controller3
- 101.64  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
- 101.64  controller1  app1-1: deploy started, attempt 1 on b1
+ 101.62  controller1  votes for proposal 1 of app1
+ 101.62  controller2  votes for proposal 1 of app1
+ 101.63  controller3  votes for proposal 1 of app1
+ 101.63  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+ 101.63  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+ 101.63  controller1  app1-1: deploy started, attempt 1 on b1
  101.64  b1           lets app1 be written in b
- 101.64  b2           lets app1 be written in b
+ 101.64  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
  101.64  b1           runs deploy for app1-1
- 101.64  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
+ 101.64  b2           lets app1 be written in b
  101.94  b1           has done deploy for app1-1
- 101.95  controller1  app1-1: deploy succeeded
- 101.95  controller1  app1-1: activate started, attempt 1
- 101.95  controller1  app1 activated under epoch 2
- 101.95  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
- 101.95  controller1  app1-1: dns started, attempt 1
- 101.96  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
- 102.08  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
- 102.08  controller1  app1-1: smoke started, attempt 1
- 102.09  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
- 102.09  controller1  app1-1 ended, succeeded: all steps completed
- 102.10  people       are told: app1 runs in b (app1-1, succeeded)
+ 101.94  controller1  app1-1: deploy succeeded
+ 101.94  controller1  app1-1: activate started, attempt 1
+ 101.94  controller1  app1 activated under epoch 2
+ 101.94  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+ 101.94  controller1  app1-1: dns started, attempt 1
+ 101.95  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+ 102.07  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+ 102.07  controller1  app1-1: smoke started, attempt 1
+ 102.08  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+ 102.08  controller1  app1-1 ended, succeeded: all steps completed
+ 102.09  people       are told: app1 runs in b (app1-1, succeeded)
  104.30  customers    1 acknowledged writes of 0s of app1 are not in b
  104.30  customers    write app1 in b again, after 9s500ms without
 

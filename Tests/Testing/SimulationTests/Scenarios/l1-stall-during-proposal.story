@@ -19,28 +19,28 @@
                        - holdfast explain a
   13.42  WORLD        over: freeze controller3 for 3s
   13.51  controller2  proposal 1 of app1 closed: a majority of the controllers no longer agrees on the verdict
-  13.51  people       are paged: Customers cannot use app1: move from a to b given up
+  13.52  people       are paged: Customers cannot use app1: move from a to b given up
                        - waiting for: the scenario region-failure, which starts automatically
                        - for details on a:
                        - holdfast explain a
-  18.43  controller2  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.620Z, 1 in a row were abandoned; the next may begin at 2023-11-14T22:30:24.713Z; to fail over sooner: holdfast failover app1 --reason …
+  17.43  controller2  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.617Z, 1 in a row were abandoned; the next may begin at 2023-11-14T22:30:24.713Z; to fail over sooner: holdfast failover app1 --reason …
   20.51  controller2  proposal 2: app1 from a to b, scenario region-failure on verdict failed
-  20.52  controller2  votes for proposal 2 of app1
   20.52  controller3  votes for proposal 2 of app1
-  20.53  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
-  20.53  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  20.53  controller2  app1-1: deploy started, attempt 1 on b1
-  20.53  b1           lets app1 be written in b
+  20.52  controller2  votes for proposal 2 of app1
+  20.52  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  20.52  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  20.52  controller2  app1-1: deploy started, attempt 1 on b1
   20.53  b1           runs deploy for app1-1
-  20.53  b2           lets app1 be written in b
   20.53  people       are told: app1 moves to b, and loses at most 31s of writes (measured 2s ago)
+  20.53  b1           lets app1 be written in b
+  20.53  b2           lets app1 be written in b
   22.53  b1           has done deploy for app1-1
-  22.54  controller2  app1-1: deploy succeeded
-  22.54  controller2  app1-1: activate started, attempt 1
-  22.54  controller2  app1 activated under epoch 2
-  22.54  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  22.54  controller2  app1-1: dns started, attempt 1
-  22.55  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  22.53  controller2  app1-1: deploy succeeded
+  22.53  controller2  app1-1: activate started, attempt 1
+  22.53  controller2  app1 activated under epoch 2
+  22.53  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  22.53  controller2  app1-1: dns started, attempt 1
+  22.54  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   22.66  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   22.66  controller2  app1-1: smoke started, attempt 1
   22.67  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
@@ -48,7 +48,7 @@
   22.68  people       are told: app1 runs in b (app1-1, succeeded)
   23.30  customers    1 acknowledged writes of 0s of app1 are not in b
   23.30  customers    write app1 in b again, after 18s500ms without
-  35.61  people       are told: losing one more controller fences b
+  35.62  people       are told: losing one more controller leaves b without failover
 
 held    expect "closed: a majority of the controllers no longer agrees on the verdict" between 10s and 20s
 held    expect app1 moves to b between 15s and 35s

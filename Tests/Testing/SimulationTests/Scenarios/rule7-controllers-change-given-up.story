@@ -28,8 +28,8 @@
   51.68  controller1  epoch 2: app1 is active in b, by the votes of controller1
   51.68  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   51.68  controller1  app1-1: deploy started, attempt 1 on b1
-  51.68  b1           lets app1 be written in b
   51.68  b2           lets app1 be written in b
+  51.68  b1           lets app1 be written in b
   51.69  b1           runs deploy for app1-1
   51.69  people       are told: app1 moves to b, and loses at most 35s of writes (measured 1s ago)
   51.71  b1           has done deploy for app1-1
@@ -38,7 +38,7 @@
   51.71  controller1  app1 activated under epoch 2
   51.71  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   51.71  controller1  app1-1: dns started, attempt 1
-  51.72  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  51.73  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   51.84  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   51.84  controller1  app1-1: smoke started, attempt 1
   51.85  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected

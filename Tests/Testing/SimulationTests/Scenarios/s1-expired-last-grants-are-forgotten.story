@@ -8,26 +8,26 @@
   48.00  WORLD        power off h
   48.00  controller3  is gone
   50.35  controller2  starts
-  55.37  controller1  a has failed for app1
+  55.56  controller1  a has failed for app1
                        - 0 of 2 agents report
-                       - agent a1 silent for 8s
-                       - agent a2 silent for 8.2s
+                       - agent a1 silent for 8.2s
+                       - agent a2 silent for 8.4s
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  55.37  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  55.38  controller1  votes for proposal 1 of app1
-  55.38  people       are paged: Customers cannot use app1: active region a has failed
-                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
+  55.56  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
+  55.57  controller1  votes for proposal 1 of app1
+  55.57  people       are paged: Customers cannot use app1: active region a has failed
+                       - waiting for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - for details on a:
                        - holdfast explain a
   57.50  controller2  votes for proposal 1 of app1
   57.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
   57.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   57.51  controller1  app1-1: deploy started, attempt 1 on b1
-  57.51  b1           runs deploy for app1-1
+  57.51  people       are told: app1 moves to b, and loses at most 17s of writes (measured 3s ago)
+  57.51  b2           lets app1 be written in b
   57.51  b1           lets app1 be written in b
-  57.52  b2           lets app1 be written in b
-  57.52  people       are told: app1 moves to b, and loses at most 17s of writes (measured 3s ago)
+  57.51  b1           runs deploy for app1-1
   57.53  b1           has done deploy for app1-1
   57.54  controller1  app1-1: deploy succeeded
   57.54  controller1  app1-1: activate started, attempt 1
@@ -39,10 +39,10 @@
   57.67  controller1  app1-1: smoke started, attempt 1
   57.68  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   57.68  controller1  app1-1 ended, succeeded: all steps completed
-  57.68  people       are told: app1 runs in b (app1-1, succeeded)
+  57.69  people       are told: app1 runs in b (app1-1, succeeded)
   59.30  customers    1 acknowledged writes of 0s of app1 are not in b
   59.30  customers    write app1 in b again, after 11s500ms without
-  72.62  people       are paged: Customers can use app1: controller controller3 in h is down or cut off; losing one more controller fences b
+  72.62  people       are paged: Customers can use app1: controller controller3 in h is down or cut off; losing one more controller leaves b without failover
                        - systemctl start holdfast-controller
 
 held    expect never "fences" before 47s

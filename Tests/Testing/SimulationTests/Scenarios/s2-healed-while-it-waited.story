@@ -2,13 +2,13 @@
    5.00  controller1  app1 frozen by ada until 2023-11-14T22:30:29.223Z: an audit
    5.00  ada          is told: app1 is frozen until 2023-11-14T22:30:29.223Z
    7.00  WORLD        break app1 in a for 14s
-  12.41  controller1  a has failed for app1
+  12.42  controller1  a has failed for app1
                        - 2 of 2 agents report
                        - agent a1: web down, 503
                        - agent a2: web down, 503
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  12.41  controller1  failover of app1 to b held: freeze: frozen by ada: an audit
+  12.42  controller1  failover of app1 to b held: freeze: frozen by ada: an audit
   12.42  people       are paged: Customers cannot use app1: app1 in a fails the check web; active region a has failed; failover held
                        - waiting for: the hold to end, or your decision
                        - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
@@ -22,7 +22,7 @@
                        - 2 of 2 agents report
                        - agent a1: web down, 503
                        - agent a2: web down, 503
-                       - b abstains: checks inconclusive
+                       - b votes down: 2 of 2 agents see it down
                        - c abstains: checks inconclusive
   25.01  controller1  app1 unfrozen: it has expired
   31.52  controller1  a is healthy for app1
