@@ -103,7 +103,7 @@ extension TableFenceSetup {
         let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
         let statement: String = "SET LOCAL synchronous_commit = local; SELECT holdfast.confirm_stopped() AS awaited"
         do throws(PostgresFailure) {
-            return try connection.ask("\(TableFenceScript.start); \(statement)").first?.flag("awaited") == true
+            return try connection.ask("\(TableFenceScript.start()); \(statement)").first?.flag("awaited") == true
         } catch {
             guard error.missesFence else { throw error }
             throw PostgresFailure(error.kind, "\(error.message): run holdfast-agent fence install first")

@@ -10,8 +10,6 @@ package struct ClientSession: Hashable, Sendable {
         package init(_ address: InternetAddress, port: UInt16) { (self.address, self.port) = (address, port) }
     }
 
-    /// No other session of the server has the same.
-    package var id: String
     package var role: String
     package var database: String
     /// Its `application_name`.
@@ -19,12 +17,8 @@ package struct ClientSession: Hashable, Sendable {
     /// `nil` on the Unix socket.
     package var endpoint: Endpoint?
     package var isSuperuser: Bool
-    /// How long ago its client last sent a request.
-    package var idleFor: Duration
     /// The transaction in which it has written, if that is still open.
     package var transaction: UInt32?
-    /// Identifies its last statement, if that changes rows.
-    package var write: String?
 
     /// Whether it is a superuser's with one of PostgreSQL's own programs, or a backup tool's.
     package var isAdministration: Bool { isSuperuser && Self.tools.contains { program.hasPrefix($0) } }
@@ -40,10 +34,7 @@ package struct ServerActivity: Hashable, Sendable {
     package var sessions: [ClientSession]?
     /// How far its WAL is on disk; `nil` on a standby.
     package var flushed: LogPosition?
-    package var port: UInt16
-    /// Whether other hosts can reach that port.
-    package var listensForOthers: Bool
-    /// The databases whose tables have a fence beside that of the ports, with the application of each.
+    /// The databases that have a ``TableFenceScript/marker``, with its value.
     package var tableFences: [String: ApplicationID]
     /// Since when an agent keeps it read-only (``SystemSettings/blockWrites(since:)``).
     package var blockedSince: Timestamp?
@@ -59,23 +50,24 @@ package final class ActivityProbe: Sendable {
     }
 
     package func sample(within limit: Duration) throws(PostgresFailure) -> ServerActivity {
-        let rows = try connection.use(within: limit) { connection throws(PostgresFailure) in
-            try connection.simpleQuery(Self.query)
-        }
+        let rows = try ask(Self.query, within: limit)
         guard let server = rows.first else { throw .emptyAnswer }
-        let addresses = (server.text("addresses") ?? "").split { $0 == "," || $0 == " " }
         let fences = rows.compactMap { row in
             row.text("fenced").flatMap { database in row.text("application").map { (database, ApplicationID($0)) } }
         }
         return ServerActivity(
             sessions: server.flag("sees_others") ? rows.compactMap(ClientSession.init) : nil,
             flushed: server.position("flushed"),
-            port: server.text("port").flatMap { UInt16($0) } ?? 0,
-            listensForOthers: !addresses.allSatisfy { $0 == "localhost" || $0 == "::1" || $0.hasPrefix("127.") },
             tableFences: Dictionary(fences) { first, _ in first },
             blockedSince: server.text("blocked").flatMap { Int64($0) }.map(Timestamp.init(milliseconds:))
         )
     }
+
+    func ask(_ query: String, within limit: Duration) throws(PostgresFailure) -> [PostgresRow] {
+        try connection.use(within: limit) { connection throws(PostgresFailure) in try connection.simpleQuery(query) }
+    }
+
+    var usesSocket: Bool { (try? ConnectionString(try connection.place()))?.usesSocket == true }
 
     /// The connection string for one of the server's databases.
     package func place(of database: String) throws(PostgresFailure) -> String {
@@ -99,17 +91,14 @@ package final class ActivityProbe: Sendable {
 
     /// The server's row comes first. A session that is still logging in has no role or database yet.
     private static let query = """
-        SELECT current_setting('port') AS port, current_setting('listen_addresses') AS addresses,
-            pg_has_role('pg_read_all_stats', 'USAGE') AS sees_others, \(SystemSettings.blockQuery) AS blocked,
+        SELECT pg_has_role('pg_read_all_stats', 'USAGE') AS sees_others, \(SystemSettings.blockQuery) AS blocked,
             CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END AS flushed;
         SELECT d.datname AS fenced, substr(c, length('\(TableFenceScript.marker)=') + 1) AS application
         FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) c
         WHERE s.setrole = 0 AND d.datallowconn AND starts_with(c, '\(TableFenceScript.marker)=');
-        SELECT a.pid || '/' || extract(epoch FROM a.backend_start) AS session, a.usename AS role, a.datname AS database,
+        SELECT a.usename AS role, a.datname AS database,
             a.application_name AS program, host(a.client_addr) AS address, a.client_port AS port, r.rolsuper AS superuser,
-            extract(epoch FROM clock_timestamp() - coalesce(a.query_start, a.backend_start)) AS idle, a.backend_xid AS transaction,
-            CASE WHEN a.backend_xid IS NOT NULL THEN a.backend_xid::text
-                WHEN a.query ~* '^\\s*(insert|update|delete|merge)\\M' THEN extract(epoch FROM a.query_start)::text END AS write
+            a.backend_xid AS transaction
         FROM pg_stat_activity a JOIN pg_roles r ON r.oid = a.usesysid
         WHERE a.backend_type = 'client backend' AND a.application_name <> 'holdfast' AND a.client_port IS NOT NULL AND a.state IS NOT NULL
         LIMIT \(maxSessions)
@@ -121,20 +110,17 @@ package final class ActivityProbe: Sendable {
 
 extension ClientSession {
     fileprivate init?(_ row: PostgresRow) {
-        guard let id = row.text("session"), let role = row.text("role"), let database = row.text("database") else {
+        guard let role = row.text("role"), let database = row.text("database") else {
             return nil
         }
         let address = row.text("address").flatMap { InternetAddress($0) }
         self.init(
-            id: id,
             role: role,
             database: database,
             program: row.text("program") ?? "",
             endpoint: address.map { Endpoint($0, port: row.text("port").flatMap { UInt16($0) } ?? 0) },
             isSuperuser: row.flag("superuser"),
-            idleFor: max(row.duration("idle") ?? .zero, .zero),
-            transaction: row.text("transaction").flatMap { UInt32($0) },
-            write: row.text("write")
+            transaction: row.text("transaction").flatMap { UInt32($0) }
         )
     }
 }

@@ -27,6 +27,7 @@ package struct SystemSettings: Hashable, Sendable {
 
     package mutating func unfence() {
         unblockWrites()
+        unfenceClients()
         lines.removeAll { Self.isolation.contains($0) || Self.name(of: $0) == Self.mark || $0 == Self.standbyMark }
     }
 
@@ -45,6 +46,23 @@ package struct SystemSettings: Hashable, Sendable {
     private static let blockMark = "holdfast.blocked_since"
     /// For a query: since when writes are blocked, in milliseconds since 1970; NULL where they are not.
     static let blockQuery = "nullif(current_setting('\(blockMark)', true), '')"
+
+    /// Stops the writes of a primary whose lease has ended, from the next reload on. Transactions are read-only by
+    /// default. The commit of one that overrides this waits for a standby that does not exist, so it is not acknowledged.
+    package mutating func fenceClients() { if !fencesClients { lines += Self.clientFence } }
+
+    /// The operator's own values of these settings apply again.
+    package mutating func unfenceClients() { lines.removeAll(where: Self.clientFence.contains) }
+
+    package var fencesClients: Bool { lines.contains(where: Self.clientFence.contains) }
+
+    /// The odd spelling of "on" tells these lines from an operator's. PostgreSQL keeps it when it rewrites the file.
+    static let clientFence: [String] = [
+        line(readOnly, "yeS"), line("synchronous_commit", "yeS"), line("synchronous_standby_names", absentStandby),
+    ]
+    static let absentStandby: String = "holdfast_lease_ended"
+    /// For a query: whether ``fenceClients()`` is in effect.
+    package static let fencesClientsQuery: String = "current_setting('synchronous_standby_names') = '\(absentStandby)'"
 
     /// Makes the server follow another one when it is a standby.
     package mutating func follow(_ source: ConnectionString) {
@@ -67,8 +85,9 @@ package struct SystemSettings: Hashable, Sendable {
         "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid",
     ]
 
-    /// Removes the source of a standby, and the target of an earlier recovery.
+    /// Removes the source of a standby, the target of an earlier recovery, and the effects of an earlier lease's end.
     package mutating func endRecovery() {
+        unfenceClients()
         let names: [String] =
             Self.recoveryTargets + [Self.source, "recovery_target_timeline", "recovery_target_action"]
         lines.removeAll { names.contains(String(Self.name(of: $0))) }
@@ -86,7 +105,7 @@ package struct SystemSettings: Hashable, Sendable {
             line(source, ""), line("restore_command", ""), line("recovery_target_timeline", "current"),
         ] + recoveryTargets.map { line($0, "") }
     /// Names with a dot are free for others (20.16), and every client can read the value.
-    private static let mark = "holdfast.fenced"
+    static let mark = "holdfast.fenced"
     private static let standbyName = "holdfast.was_standby"
     private static let standbyMark = line(standbyName, "on")
 

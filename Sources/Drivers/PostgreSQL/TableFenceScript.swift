@@ -12,27 +12,52 @@ import Domain
 /// trigger that has deferred it. Such a run has one snapshot, from its beginning. So a question that is not in the
 /// snapshot of the run that comes to it was put during that run: it is the commit, and nothing else is left to run.
 enum TableFenceScript {
-    /// Counts up with each change after which `fence install` should be run again. It stands in a function that each release replaces.
-    static let version = 2
+    /// Where the triggers find the permission.
+    enum Permission {
+        /// Agents set it over a connection (``TableFence``).
+        case sequences
+        /// The agent of the server's host writes it (``ServerFenceScript``).
+        case file
+    }
+
+    /// Counts up with each change after which the fence must be installed again. It stands in a function that each release replaces.
+    static let version = 3
     static let installedVersion =
         "coalesce(substring((SELECT prosrc FROM pg_proc WHERE oid = to_regproc('holdfast.require_lease')) FROM 'Version (\\d+)')::int, 1)"
 
-    /// A setting of a database, which names the application whose agents on the server's host operate its fence beside that of the ports.
+    /// A setting of a database, which names the application whose agents on the server's host operate its fence beside that of the ports,
+    /// over a connection. Agents install no triggers where it has another value, such as ``excluded``.
     static let marker = "holdfast.fence"
+    static let excluded: String = "off"
+
+    /// A setting with which changes of the schema are not checked: a closed fence must allow its own upgrade and removal.
+    static let exemption: String = "holdfast.maintenance = on"
+    /// How long an agent waits for a lock. The application's writes queue behind it meanwhile.
+    static let briefWait: String = "100ms"
+    /// How long an operator's command does.
+    static let longWait: String = "2s"
 
     /// Begins each transaction that changes the fence. The application's writes must not wait for it for longer.
-    static let start = "SET TRANSACTION READ WRITE; SET LOCAL lock_timeout = '2s'"
+    static func start(waiting wait: String = longWait) -> String {
+        "SET TRANSACTION READ WRITE; SET LOCAL lock_timeout = '\(wait)'; SET LOCAL synchronous_commit = local; SET LOCAL \(exemption)"
+    }
 
     /// Installs the fence, or brings one of an earlier release up to date.
-    static func installation(for application: ApplicationID, operatedBy role: String) -> String {
+    static func installation(
+        for application: ApplicationID,
+        operatedBy role: String,
+        permission: Permission = .sequences,
+        waiting wait: String = longWait
+    ) -> String {
         """
-        \(start);
+        \(start(waiting: wait));
         CREATE SCHEMA IF NOT EXISTS holdfast;
         \(coverage)
         \(storage)
         COMMENT ON SCHEMA holdfast IS \(quoted(application.rawValue));
         \(questions)
-        \(answers(for: application))
+        \(permission == .file ? ServerFenceScript.functions + unmarking : permissionInSequences)
+        \(answers(for: application, permission))
         \(commands)
         \(FailOpenRecord.installation)
         -- Databases may give PUBLIC no rights by default. The tables are for those who make dumps.
@@ -40,20 +65,36 @@ enum TableFenceScript {
         REVOKE ALL ON ALL TABLES IN SCHEMA holdfast FROM PUBLIC;
         GRANT USAGE ON SCHEMA holdfast TO PUBLIC;
         GRANT EXECUTE ON FUNCTION holdfast.server, holdfast.is_permitted, holdfast.watch, holdfast.guard TO PUBLIC;
+        \(permission == .file ? "GRANT EXECUTE ON FUNCTION holdfast.rest TO PUBLIC;" : "")
         GRANT SELECT ON ALL TABLES IN SCHEMA holdfast TO PUBLIC;
         GRANT SELECT ON ALL SEQUENCES IN SCHEMA holdfast TO PUBLIC;
         GRANT EXECUTE ON FUNCTION holdfast.permit, holdfast.close, holdfast.confirm_stopped TO "\(role.escaping(["\"": "\"\""]))"
         """
     }
 
-    /// Only some roles may create event triggers.
-    static let coverageOfNewTables = """
-        \(start);
+    /// Only some roles may create them. A restore may have brought the functions of an earlier release.
+    static let eventTriggers: String = """
         DROP EVENT TRIGGER IF EXISTS holdfast_new_tables;
         CREATE EVENT TRIGGER holdfast_new_tables ON ddl_command_end
             WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'CREATE SCHEMA', 'ALTER TABLE')
             EXECUTE FUNCTION holdfast.guard_new_tables();
-        ALTER EVENT TRIGGER holdfast_new_tables ENABLE ALWAYS
+        ALTER EVENT TRIGGER holdfast_new_tables ENABLE ALWAYS;
+        DO $$
+        BEGIN
+            IF to_regproc('holdfast.watch_schema') IS NOT NULL THEN
+                DROP EVENT TRIGGER IF EXISTS holdfast_schema;
+                DROP EVENT TRIGGER IF EXISTS holdfast_drops;
+                CREATE EVENT TRIGGER holdfast_schema ON ddl_command_end EXECUTE FUNCTION holdfast.watch_schema();
+                CREATE EVENT TRIGGER holdfast_drops ON sql_drop EXECUTE FUNCTION holdfast.watch_schema();
+                ALTER EVENT TRIGGER holdfast_schema ENABLE ALWAYS;
+                ALTER EVENT TRIGGER holdfast_drops ENABLE ALWAYS;
+            END IF;
+        END $$
+        """
+
+    /// No agent needs to connect to the database any more.
+    private static let unmarking: String = """
+        DO $$ BEGIN EXECUTE format('ALTER DATABASE %I RESET \(marker)', current_database()); END $$;
         """
 
     /// What subscribers of a publication of all tables need before they get the changes that a fence of the first release has published.
@@ -96,20 +137,39 @@ enum TableFenceScript {
 
         CREATE OR REPLACE FUNCTION holdfast.ask_at_the_end() RETURNS void LANGUAGE sql \(asOwner) AS
             $$ INSERT INTO holdfast.writing DEFAULT VALUES $$;
-        """
 
-    private static func answers(for application: ApplicationID) -> String {
-        """
+        CREATE OR REPLACE FUNCTION holdfast.watch_schema() RETURNS event_trigger LANGUAGE plpgsql \(asOwner) AS $$
+        BEGIN
+            -- A dump refreshes its views after it has restored the fence, which may be closed.
+            IF current_setting('holdfast.maintenance', true) = 'on' OR tg_tag = 'REFRESH MATERIALIZED VIEW' AND \(isDump) THEN
+                RETURN;
+            ELSIF tg_event = 'sql_drop' THEN
+                PERFORM FROM pg_event_trigger_dropped_objects() WHERE original AND NOT is_temporary;
+            ELSE
+                PERFORM FROM pg_event_trigger_ddl_commands() WHERE schema_name IS DISTINCT FROM 'pg_temp';
+            END IF;
+            IF FOUND AND current_setting('holdfast.lease', true) IS DISTINCT FROM pg_current_xact_id()::text THEN
+                PERFORM set_config('holdfast.lease', pg_current_xact_id()::text, true);
+                INSERT INTO holdfast.writing DEFAULT VALUES;
+            END IF;
+        END $$;
+
         CREATE OR REPLACE FUNCTION holdfast.server() RETURNS bigint LANGUAGE sql STABLE AS
             $$ SELECT (date_part('epoch', pg_postmaster_start_time()) * 1000)::bigint $$;
+        """
 
+    private static let permissionInSequences: String = """
         -- Until an agent has given its first order, everybody may write: also in a copy that was made of the schema alone.
         CREATE OR REPLACE FUNCTION holdfast.is_permitted() RETURNS boolean LANGUAGE sql VOLATILE AS $$
             SELECT coalesce(pg_sequence_last_value('holdfast.lease_holder'), \(nobody)) = \(nobody)
                 OR date_part('epoch', clock_timestamp()) * 1000 < pg_sequence_last_value('holdfast.lease_end')
                     AND pg_sequence_last_value('holdfast.lease_server') = holdfast.server()
         $$;
+        DROP FUNCTION IF EXISTS holdfast.rest;
+        """
 
+    private static func answers(for application: ApplicationID, _ permission: Permission) -> String {
+        """
         CREATE OR REPLACE FUNCTION holdfast.answer(question tid, commits boolean) RETURNS boolean LANGUAGE plpgsql AS $$
         DECLARE
             -- What is written from now on is a new question.
@@ -137,16 +197,11 @@ enum TableFenceScript {
                 RETURN holdfast.is_permitted();
             END IF;
             -- CASE, so that the lock comes first.
-            may_commit := CASE WHEN pg_advisory_xact_lock_shared(\(lock)) IS NOT NULL THEN holdfast.is_permitted() END;
-            IF current_setting('max_prepared_transactions') <> '0' THEN
-                -- What is prepared could be committed at any time. PostgreSQL prepares nothing that has a lock in both of these ways.
-                PERFORM pg_advisory_lock_shared(\(lockAgainstPreparing)), pg_advisory_xact_lock_shared(\(lockAgainstPreparing));
-            END IF;
+            \(permission == .file ? checkOfFile : checkOfSequences)
             -- It may also wait: for others that notify, or for a foreign server. That ends with the lease. A timer that runs is not set anew.
             timer := CASE WHEN current_setting('server_version_num')::int < 170000 THEN 'lock_timeout' ELSE 'transaction_timeout' END;
-            rest := least(pg_sequence_last_value('holdfast.lease_end') - date_part('epoch', clock_timestamp()) * 1000, 1e9);
             state := set_config(timer, '0', true);
-            state := set_config(timer, greatest(ceil(rest), 1)::text, true);
+            state := set_config(timer, greatest(ceil(least(rest, 1e9)), 1)::text, true);
             RETURN may_commit;
         END $$;
 
@@ -175,6 +230,21 @@ enum TableFenceScript {
         """
     }
 
+    private static let checkOfSequences: String = """
+        may_commit := CASE WHEN pg_advisory_xact_lock_shared(\(lock)) IS NOT NULL THEN holdfast.is_permitted() END;
+        IF current_setting('max_prepared_transactions') <> '0' THEN
+            -- What is prepared could be committed at any time. PostgreSQL prepares nothing that has a lock in both of these ways.
+            PERFORM pg_advisory_lock_shared(\(lockAgainstPreparing)), pg_advisory_xact_lock_shared(\(lockAgainstPreparing));
+        END IF;
+        rest := pg_sequence_last_value('holdfast.lease_end') - date_part('epoch', clock_timestamp()) * 1000;
+        """
+
+    /// Transactions may be prepared, because the watchdog keeps `COMMIT PREPARED` from being acknowledged.
+    private static let checkOfFile: String = """
+        rest := CASE WHEN pg_advisory_xact_lock_shared(\(lock)) IS NOT NULL THEN holdfast.rest() END;
+        may_commit := rest > 0;
+        """
+
     /// It stands first, because it is what an installed fence does about the tables that the rest makes. ALWAYS, because sessions can turn
     /// off other triggers by `session_replication_role`.
     private static let coverage = """
@@ -191,6 +261,10 @@ enum TableFenceScript {
         DECLARE
             made regclass;
         BEGIN
+            -- A dump may create the trigger itself, and would fail if it existed. Otherwise the agent adds it.
+            IF \(isDump) AND \(TableFenceSetup.followsFile) THEN
+                RETURN;
+            END IF;
             -- A table with a foreign key is listed twice.
             FOR made IN SELECT DISTINCT c.oid FROM pg_event_trigger_ddl_commands() d JOIN pg_class c ON c.oid = d.objid
                 WHERE d.classid = 'pg_class'::regclass AND NOT d.in_extension AND c.relkind IN ('r', 'p')
@@ -198,10 +272,6 @@ enum TableFenceScript {
                     AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'holdfast_lease' AND t.tgenabled = 'A')
             LOOP
                 PERFORM holdfast.guard(made);
-                IF tg_tag IN ('CREATE TABLE AS', 'SELECT INTO') THEN
-                    -- It has rows already. This writes nothing, but counts as a write.
-                    EXECUTE format('DELETE FROM %s WHERE false', made);
-                END IF;
             END LOOP;
         END $$;
         """
@@ -219,15 +289,7 @@ enum TableFenceScript {
             PERFORM setval('holdfast.lease_server', holdfast.server());
             PERFORM setval('holdfast.lease_holder', asker);
             PERFORM setval('holdfast.lease_end', greatest(until, 1));
-            -- Each transaction removes its own rows, but their space is not free while an old snapshot lives.
-            IF pg_relation_size('holdfast.writing') > \(maxBytes) THEN
-                BEGIN
-                    SET LOCAL lock_timeout = '10ms';
-                    TRUNCATE holdfast.writing;
-                EXCEPTION WHEN lock_not_available THEN
-                    -- Somebody makes a dump. The next order tries it again.
-                END;
-            END IF;
+            \(emptying)
             RETURN true;
         END $$;
 
@@ -254,11 +316,27 @@ enum TableFenceScript {
         END $$;
         """
 
+    /// Each transaction removes its own rows, but their space is not free while an old snapshot lives.
+    static let emptying: String = """
+        IF pg_relation_size('holdfast.writing') > \(maxBytes) THEN
+            BEGIN
+                SET LOCAL lock_timeout = '10ms';
+                TRUNCATE holdfast.writing;
+            EXCEPTION WHEN lock_not_available THEN
+                -- A dump is running. The next call tries again.
+            END;
+        END IF;
+        """
+
+    /// Whether the session has the settings with which `pg_dump` begins its output.
+    private static let isDump: String =
+        "current_setting('check_function_bodies') = 'off' AND current_setting('row_security') = 'off'"
+
     /// Who writes needs no rights to the fence.
     static let asOwner = "SECURITY DEFINER \(withOwnNames)"
     private static let withOwnNames = "SET search_path = pg_catalog, pg_temp"
     /// Advisory locks of this fence ("hold" in ASCII): one that commits share, and one for agents' commands.
-    private static let lock = "1752132708, 1"
+    static let lock = "1752132708, 1"
     static let commandLock = "1752132708, 2"
     private static let lockAgainstPreparing = "1752132708, 3"
     /// Has the permission until an agent gives the first one.

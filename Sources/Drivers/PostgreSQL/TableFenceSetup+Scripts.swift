@@ -16,7 +16,7 @@ extension TableFenceSetup {
         SELECT to_regclass('holdfast.lease_end') IS NULL AS is_new \gset
         BEGIN;
         \#(TableFenceScript.installation(for: application, operatedBy: role));
-        \#(TableFenceScript.coverageOfNewTables);
+        \#(TableFenceScript.eventTriggers);
         COMMIT;
         \set ON_ERROR_STOP off
         \#(guarding)
@@ -71,6 +71,7 @@ extension TableFenceSetup {
         SET search_path = pg_catalog, pg_temp;
         SET statement_timeout = 0;
         SET lock_timeout = '2s';
+        SET \#(TableFenceScript.exemption);
         \#(failing(if: "pg_is_in_recovery()", "this server is a standby: run this in the active region"))
         \#(failing(if: "(SELECT application FROM (\(obstacles)) o) <> \(TableFenceScript.quoted(application.rawValue))", "this database has the fence of another application: check its name"))
         """#
@@ -84,6 +85,7 @@ extension TableFenceSetup {
 
     /// One table at a time, as in ``removeGradually()``. The last statement tries the busy ones again.
     private static let dropping: String = #"""
+        SET \#(TableFenceScript.exemption);
         \set ON_ERROR_STOP off
         SELECT format('DROP TRIGGER holdfast_lease ON %s', tgrelid::regclass) FROM pg_trigger WHERE tgname = 'holdfast_lease' \gexec
         \set ON_ERROR_STOP on
@@ -107,7 +109,8 @@ extension TableFenceSetup {
     /// Puts all tables behind the fence in the schema `holdfast`.
     package static let coverageScript: String = #"""
         \o /dev/null
-        BEGIN; \#(TableFenceScript.coverageOfNewTables); COMMIT;
+        SET \#(TableFenceScript.exemption);
+        BEGIN; \#(TableFenceScript.start()); \#(TableFenceScript.eventTriggers); COMMIT;
         \#(guarding)
         """#
 

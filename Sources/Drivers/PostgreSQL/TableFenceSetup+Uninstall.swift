@@ -28,7 +28,7 @@ extension TableFenceSetup {
         let statement: String = "SET LOCAL lock_timeout = '200ms'; DROP TRIGGER IF EXISTS holdfast_lease ON \(table)"
         for _ in 0..<Self.maxLockAttempts {
             do throws(PostgresFailure) {
-                _ = try connection.ask("\(TableFenceScript.start); \(statement)")
+                _ = try connection.ask("\(TableFenceScript.start()); \(statement)")
                 return
             } catch {
                 guard error.kind == .refused(state: "55P03") else { throw error }

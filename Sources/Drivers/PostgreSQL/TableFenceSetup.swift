@@ -20,13 +20,19 @@ package struct TableFenceSetup: Sendable {
     /// - Parameters:
     ///   - application: whose lease permits writes.
     ///   - role: the agents' role, which may give and end the permission.
+    ///   - followsFile: whether the agent of the server's host gives the permission by a file. That needs a superuser.
+    ///   - isUnattended: whether it gives up on a busy table almost at once.
     ///   - report: receives a line for each thing that the operator should know.
     /// - Throws: why nothing was installed.
     package func install(
         for application: ApplicationID,
         operatedBy role: String,
+        followsFile: Bool = false,
+        isUnattended: Bool = false,
         report: (String) -> Void
     ) throws(PostgresFailure) {
+        let wait: String = isUnattended ? TableFenceScript.briefWait : TableFenceScript.longWait
+        let start: String = TableFenceScript.start(waiting: wait)
         let connection = try PostgresConnection(place, until: .now + Self.maxInstallation)
         let present = try connection.ask(Self.obstacles).first
         if let other = present?.text("application"), other != application.rawValue {
@@ -35,7 +41,7 @@ package struct TableFenceSetup: Sendable {
                 "the database has the fence of \(other): each application needs its own database"
             )
         }
-        if let prepared = present?.text("prepared") {
+        if !followsFile, let prepared = present?.text("prepared") {
             throw PostgresFailure(
                 .unfit,
                 "the fence refuses PREPARE TRANSACTION after a write, and somebody uses it here: end \(prepared) first, "
@@ -49,7 +55,14 @@ package struct TableFenceSetup: Sendable {
             )
         }
         do throws(PostgresFailure) {
-            _ = try connection.ask(TableFenceScript.installation(for: application, operatedBy: role))
+            _ = try connection.ask(
+                TableFenceScript.installation(
+                    for: application,
+                    operatedBy: role,
+                    permission: followsFile ? .file : .sequences,
+                    waiting: wait
+                )
+            )
         } catch {
             switch error.kind {
             case .refused(state: "42501"):
@@ -64,13 +77,13 @@ package struct TableFenceSetup: Sendable {
             case _: throw error
             }
         }
-        do throws(PostgresFailure) { _ = try connection.ask(TableFenceScript.coverageOfNewTables) } catch {
+        do throws(PostgresFailure) { _ = try connection.ask("\(start); \(TableFenceScript.eventTriggers)") } catch {
             guard error.kind == .refused(state: "42501") else { throw error }
             // A role with more rights may have created it before. It calls the new function.
             let present = "SELECT FROM pg_event_trigger WHERE evtname = 'holdfast_new_tables'"
             if try connection.ask(present).isEmpty {
                 report(
-                    "new tables are not covered automatically, because this role may not create event triggers: "
+                    "new tables are not covered automatically, nor are changes of the schema, because this role may not create event triggers: "
                         + "run this command again after each change of the schema"
                 )
             }
@@ -80,7 +93,7 @@ package struct TableFenceSetup: Sendable {
             do throws(PostgresFailure) {
                 // A table that a long transaction uses must not hold up the application meanwhile.
                 let statement = "SELECT holdfast.guard(\(TableFenceScript.quoted(name)))"
-                _ = try connection.ask("\(TableFenceScript.start); \(statement)")
+                _ = try connection.ask("\(start); \(statement)")
             } catch {
                 report("\(name) is not covered: \(error.message); run this command again")
             }
@@ -91,12 +104,12 @@ package struct TableFenceSetup: Sendable {
     package func remove() throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + Self.maxInstallation)
         _ = try connection.ask(
-            "\(TableFenceScript.start); SET LOCAL lock_timeout = '10s'; DROP SCHEMA IF EXISTS holdfast CASCADE"
+            "\(TableFenceScript.start()); SET LOCAL lock_timeout = '10s'; DROP SCHEMA IF EXISTS holdfast CASCADE"
         )
         // Last: agents that no longer find the mark open the fence no more.
         let row = try connection.ask("SELECT nullif(current_setting('\(TableFenceScript.marker)', true), '') AS mark")
             .first
-        guard row?.text("mark") != nil else { return }
+        guard let mark = row?.text("mark"), mark != TableFenceScript.excluded else { return }
         try Self.run("'ALTER DATABASE %I RESET \(TableFenceScript.marker)', current_database()", on: connection)
     }
 
@@ -116,10 +129,17 @@ package struct TableFenceSetup: Sendable {
         )
     }
 
+    /// Keeps agents from installing the fence in the database. Only a superuser may.
+    package func exclude() throws(PostgresFailure) {
+        let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
+        let statement: String = "ALTER DATABASE %I SET \(TableFenceScript.marker) = \(TableFenceScript.excluded)"
+        try Self.run("'\(statement)', current_database()", on: connection)
+    }
+
     /// Runs the statement that `format` makes of these arguments.
     private static func run(_ arguments: String, on connection: PostgresConnection) throws(PostgresFailure) {
         let statement = try connection.ask("SELECT format(\(arguments)) AS statement").first?.text("statement") ?? ""
-        _ = try connection.ask("\(TableFenceScript.start); \(statement)")
+        _ = try connection.ask("\(TableFenceScript.start()); \(statement)")
     }
 
     /// What a dump of a part of the database needs before it is restored: its tables have triggers that call this function.
@@ -144,12 +164,14 @@ package struct TableFenceSetup: Sendable {
         package var application: String?
         /// Whether it is as this release installs it.
         package var isCurrent = true
+        /// Whether the agent of the server's host gives its permission by a file.
+        package var followsFile: Bool = false
         /// Tables whose writes it does not refuse.
         package var tablesWithout: [String]
         /// Tables whose writes it does not refuse to sessions that turn triggers off.
         package var tablesWithGaps: [String] = []
         package var tableCount: Int
-        /// Whether new tables get it by themselves.
+        /// Whether it covers changes of the schema, and new tables get it by themselves.
         package var coversNewTables = false
         /// How long writes are permitted from now on; `nil` if they are refused.
         package var permission: Duration?
@@ -173,7 +195,11 @@ package struct TableFenceSetup: Sendable {
         package var gaps: [String] {
             guard isInstalled else { return [] }
             var gaps = uncoveredWrites
-            if !coversNewTables { gaps.append("new tables are not covered until the fence is installed again") }
+            if !coversNewTables, isCurrent {
+                gaps.append(
+                    "new tables are not covered until the fence is installed again, and changes of the schema pass it"
+                )
+            }
             guard isCurrent else { return gaps }
             if !tablesWithGaps.isEmpty {
                 let tables = Self.some(of: tablesWithGaps)
@@ -206,7 +232,8 @@ package struct TableFenceSetup: Sendable {
         let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
         let query = """
             SELECT current_database() AS database, CASE WHEN to_regclass('holdfast.lease_end') IS NOT NULL
-                THEN coalesce(obj_description(to_regnamespace('holdfast')::oid, 'pg_namespace'), '') END AS application
+                THEN coalesce(obj_description(to_regnamespace('holdfast')::oid, 'pg_namespace'), '') END AS application,
+                \(Self.followsFile) AS follows
             """
         let answer = try connection.ask(query).first
         let tables = try connection.ask(Self.tables)
@@ -221,11 +248,12 @@ package struct TableFenceSetup: Sendable {
         )
         guard status.isInstalled else { return status }
         status.tablesWithGaps = names { $0.flag("guarded") && !$0.flag("always") }
-        let state = try connection.ask(Self.state).first
+        status.followsFile = answer?.flag("follows") == true
+        let state = try connection.ask(Self.state(followsFile: status.followsFile)).first
         status.isCurrent = state?.flag("current") == true
         status.coversNewTables = state?.flag("covers_new") == true
         status.permission = state?.duration("rest")
-        status.refusesPreparing = state?.flag("prepares") == true
+        status.refusesPreparing = !status.followsFile && state?.flag("prepares") == true
         status.size = state?.number("size") ?? 0
         return status
     }
@@ -241,12 +269,28 @@ package struct TableFenceSetup: Sendable {
         ORDER BY 1
         """
 
-    private static let state = """
-        SELECT EXISTS (SELECT FROM pg_event_trigger WHERE evtname = 'holdfast_new_tables' AND evtenabled IN ('O', 'A')) AS covers_new,
-            current_setting('max_prepared_transactions') <> '0' AS prepares,
-            \(TableFenceScript.installedVersion) >= \(TableFenceScript.version) AS current,
-            pg_total_relation_size('holdfast.writing') AS size,
-            CASE WHEN holdfast.is_permitted()
-                THEN least(pg_sequence_last_value('holdfast.lease_end') / 1000.0 - date_part('epoch', clock_timestamp()), 1e8) END AS rest
+    static let followsFile: String = "to_regproc('holdfast.rest') IS NOT NULL"
+
+    static let coversSchema: String = """
+        (SELECT count(*) = 3 FROM pg_event_trigger
+            WHERE evtname IN ('holdfast_new_tables', 'holdfast_schema', 'holdfast_drops') AND evtenabled IN ('O', 'A'))
         """
+
+    /// A role that may not create event triggers cannot finish the upgrade of a fence that has one.
+    static let isCurrent: String = """
+        \(TableFenceScript.installedVersion) >= \(TableFenceScript.version)
+            AND (\(coversSchema) OR NOT EXISTS (SELECT FROM pg_event_trigger WHERE evtname = 'holdfast_new_tables'))
+        """
+
+    private static func state(followsFile: Bool) -> String {
+        let rest: String =
+            followsFile
+            ? "holdfast.rest() / 1000"
+            : "pg_sequence_last_value('holdfast.lease_end') / 1000.0 - date_part('epoch', clock_timestamp())"
+        return """
+            SELECT \(coversSchema) AS covers_new, current_setting('max_prepared_transactions') <> '0' AS prepares,
+                \(isCurrent) AS current, pg_total_relation_size('holdfast.writing') AS size,
+                CASE WHEN holdfast.is_permitted() THEN least(\(rest), 1e8) END AS rest
+            """
+    }
 }

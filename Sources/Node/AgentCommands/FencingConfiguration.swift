@@ -6,6 +6,7 @@ import FoundationEssentials
 import Host
 import Logging
 import Ports
+import PostgresDriver
 
 /// The part of agent.yaml that says what to close, and where the leases are.
 ///
@@ -95,7 +96,31 @@ extension FencingConfiguration {
             log.error("fences are closed as the last agent had them", metadata: ["reason": "\(error.message)"])
             file = last
         }
-        return OrphanedFences(file.directories, fences: file.makeFencesToClose(atBoot: isAtBoot, log), log: log)
+        let directories: AgentDirectories = file.directories
+        return OrphanedFences(directories, fences: file.makeFencesToClose(atBoot: isAtBoot, log), log: log) {
+            await closeServers(of: $0, by: path, in: directories, log)
+        }
+    }
+
+    /// The whole file is read only now, so that a mistake in it cannot keep the ports open.
+    private static func closeServers(
+        of application: ApplicationID,
+        by path: String,
+        in directories: AgentDirectories,
+        _ log: Logger
+    ) async {
+        let file: AgentConfiguration? =
+            AgentConfiguration.lastGood(replacing: path, isUrgent: true)?.value
+            ?? (try? AgentConfiguration.read(path) { $0 })
+        for (name, database) in (try? file?.databaseDefinitions) ?? [:] {
+            guard let server = database.server, server.application == application else { continue }
+            do throws(PortError) { try await ServerFence.close(server, in: directories) } catch {
+                log.error(
+                    "a server was not made read-only",
+                    metadata: ["database": "\(name)", "reason": "\(error.message)"]
+                )
+            }
+        }
     }
 
     /// What a dead agent has opened, its own definition surely closes, and not one that the file has got since. A host that boots goes by

@@ -26,7 +26,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     /// nftables: the addresses, or prefixes, of the guarded server's standbys. They always reach it, so that they get
     /// the last writes too. It must allow them nothing but replication.
     var standbys: [String]?
-    /// nftables: roles, addresses or prefixes whose sessions are not reported as bypassing the fence.
+    /// Accepted from files of earlier releases. It has no effect, because the fence covers every client.
     var ignoredClients: [String]?
     /// command: stops writes; exit code 0 means that writes are impossible.
     var close: ConfiguredCommand?

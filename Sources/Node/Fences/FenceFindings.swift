@@ -43,15 +43,3 @@ extension FenceDefinition {
         return (inspection?.gaps ?? []).map { .warning("\(key): \($0)") }
     }
 }
-
-extension FenceAudit {
-    /// The findings from a few samples.
-    package func findings(at key: String) async -> [SetupFinding] {
-        var findings = await run()
-        for _ in 0..<(hasServers ? 5 : 0) {
-            await DedicatedThread.pause(.milliseconds(50))
-            findings = await run()
-        }
-        return findings.gaps.map { .error("\(key): \($0)") } + findings.blindSpots.map { .warning("\(key): \($0)") }
-    }
-}

@@ -61,34 +61,6 @@ struct InstalledRuleset: Sendable {
         }
     }
 
-    // MARK: Clients
-
-    /// Whether the rules have seen a packet of a client that is known to have sent one at that time; `nil` where that
-    /// cannot be determined.
-    func hasSeen(_ key: [UInt8], in set: TimedSet, activeAt: Instant, by filter: PacketFilter) throws(FilterFailure)
-        -> Bool?
-    {
-        for table in ruleset.tables where try filter.element(key, of: set, in: table) != nil { return true }
-        guard clock.instant - activeAt < NFTablesRuleset.clientMemory, try hasRecorded(since: activeAt, by: filter)
-        else {
-            return nil
-        }
-        // A set that is full records no more, and keeps expired elements for a while.
-        for table in ruleset.tables where try filter.elements(of: set, in: table).count > TimedSet.capacity / 2 {
-            return nil
-        }
-        return false
-    }
-
-    private func hasRecorded(since time: Instant, by filter: PacketFilter) throws(FilterFailure) -> Bool {
-        // `--check` installs nothing, and reads the tables of the running agent.
-        guard !installed.isEmpty else {
-            return try filter.rules(of: ruleset.inet)?.contains { $0.contains(NFTablesRuleset.clients4.name) } ?? false
-        }
-        guard let installedAt, installedAt < time else { return false }
-        return try isIntact(by: filter)
-    }
-
     // MARK: Rules
 
     private struct Permission {
@@ -115,7 +87,7 @@ struct InstalledRuleset: Sendable {
                 try filter.commit(ruleset.removal(of: ruleset.bridge))
             }
         } catch {
-            // Clients on a bridge are then reported as bypassing the fence.
+            // Only the fence inside the database then stops clients on a bridge.
             guard error.isUnsupported, installed[ruleset.bridge] == nil else { throw error }
         }
         installedAt = clock.instant

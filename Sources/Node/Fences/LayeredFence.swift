@@ -2,12 +2,14 @@ import Domain
 import Logging
 import Ports
 import PostgreSQL
+import PostgresDriver
 import Synchronization
 
-/// An nftables fence, and beside it the fence inside those databases of this host that have one: that covers the Unix socket.
+/// An nftables fence, and beside it the fence inside the PostgreSQL servers of this host, which covers all other paths.
 ///
-/// Which databases have one is not configured. `holdfast-agent fence install` marks them in the server, so standbys inherit both the fence and
-/// the mark, and no region can be left with a fence that its agent does not open.
+/// A server that the agent manages has a ``ServerFence``. In another one, `holdfast-agent fence install` marks the databases that have
+/// triggers, so standbys inherit both, and no region can be left with a fence that its agent does not open. A managed server may still have
+/// such databases, until the agent has upgraded their triggers.
 package final class LayeredFence: Fence {
     /// A database of one of the host's servers.
     struct Database: Hashable {
@@ -16,6 +18,9 @@ package final class LayeredFence: Fence {
     }
 
     let ports: NFTablesFence
+    let permission = PermissionFile()
+    private let servers: Mutex<[ServerFence]> = Mutex([])
+    private let hasNewServers: Atomic<Bool> = Atomic(false)
     private let tables = Mutex<[Database: PostgresFence]>([:])
     /// The deadline that the ports were last opened with; `nil` while they are closed.
     private let openUntil: Mutex<Instant?> = Mutex(nil)
@@ -48,13 +53,18 @@ package final class LayeredFence: Fence {
         }
     }
 
+    func adopt(_ managed: [ServerFence]) {
+        servers.withLock { $0 = managed }
+        hasNewServers.store(true, ordering: .relaxed)
+    }
+
     func tables(in database: Database) -> PostgresFence? { tables.withLock { $0[database] } }
 
     /// A defect of a table fence is not reported for the whole: that would withhold the lease, without which the
     /// database may be unreachable.
     package var description: FenceDescription {
         var description = ports.description
-        description.tableFences = tables.withLock { $0.count }
+        description.tableFences = tables.withLock { $0.count } + servers.withLock { $0.count }
         return description
     }
 
@@ -67,7 +77,21 @@ package final class LayeredFence: Fence {
             _ = await ofTables { await $0.endFailOpen(arePortsOpen: true) }
         }
         await ports.close()
+        await permission.set(.boot)
+        for server in servers.withLock({ $0 }) { await server.waitUntilClosed(within: Self.timeToNotice) }
         _ = await ofTables { await $0.close() }
+    }
+
+    /// How long a server may take to end the commits that are under way, and its watchdog to act.
+    private static let timeToNotice: Duration = .milliseconds(500)
+
+    /// The servers' permission ends earlier, so that they keep the bound of the ports.
+    private func permitServers(until deadline: Instant) async {
+        let wasOpen: Bool = !hasNewServers.exchange(false, ordering: .relaxed) && permission.isOpen
+        let lead: Duration = max(.zero, Self.timeToNotice - ports.description.bound)
+        await permission.set(deadline == .never ? .never : deadline - lead)
+        guard !wasOpen, permission.isOpen else { return }
+        for server in servers.withLock({ $0 }) { await server.lift() }
     }
 
     package var isFailOpenPending: Bool { get async { await ofTables { await $0.isFailOpenPending }.contains(true) } }
@@ -79,6 +103,7 @@ package final class LayeredFence: Fence {
             )
             return false
         }
+        guard await permission.refresh() else { return false }
         let isOpen: Bool = openUntil.withLock { $0 != nil }
         return await !ofTables { await $0.endFailOpen(arePortsOpen: isOpen) }.contains(false)
     }
@@ -92,6 +117,7 @@ package final class LayeredFence: Fence {
     package func open(until deadline: Instant) async -> Bool {
         guard await ports.open(until: deadline) else { return false }
         openUntil.withLock { $0 = deadline }
+        await permitServers(until: deadline)
         return await !ofTables { await $0.open(until: deadline) }.contains(false)
     }
 
@@ -99,6 +125,7 @@ package final class LayeredFence: Fence {
         let first = await ports.extend(until: deadline)
         guard first != .failed else { return .failed }
         openUntil.withLock { $0 = deadline }
+        await permitServers(until: deadline)
         let all = await [first] + ofTables { await $0.extend(until: deadline) }
         return [.failed, .afterLapse].first(where: all.contains) ?? .inTime
     }

@@ -3,7 +3,6 @@ import Host
 import Logging
 import NFTables
 import Ports
-import PostgreSQL
 import Synchronization
 
 /// A fence in the kernel's packet filter. Its permission expires by itself, even when the agent is dead or hangs.
@@ -184,27 +183,7 @@ package actor NFTablesFence: Fence {
         return .failed
     }
 
-    // MARK: Measuring
-
-    /// For each client, whether its packets pass this fence's rules; `nil` where that cannot be determined.
-    ///
-    /// - Parameter clients: each with a time at which it has sent a packet, or later.
-    /// - Returns: in the same order.
-    nonisolated func hasSeen(_ clients: [(endpoint: ClientSession.Endpoint, activeAt: Instant)]) async -> [Bool?] {
-        var answers: [Bool?] = []
-        // One at a time, so that a renewal waits for one of them at most.
-        for (endpoint, activeAt) in clients {
-            let set = endpoint.address.octets.count == 4 ? NFTablesRuleset.clients4 : NFTablesRuleset.clients6
-            let key = TimedSet.key(of: endpoint.address, port: endpoint.port)
-            let answer = await filter.run { [kernel] filter throws(FilterFailure) in
-                try kernel.tables.withLock { tables throws(FilterFailure) in
-                    try tables.hasSeen(key, in: set, activeAt: activeAt, by: filter)
-                }
-            }
-            answers.append(try? answer.get())
-        }
-        return answers
-    }
+    // MARK: Dry runs
 
     /// Why the kernel would not install the fence; `nil` if it would. This is a dry run.
     func tryInstallation() async -> FilterFailure? {

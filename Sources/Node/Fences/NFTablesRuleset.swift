@@ -12,8 +12,6 @@ import NFTables
 /// Frames between two ports of a bridge never reach the family `inet`, unless br_netfilter is loaded. So a fence that names
 /// addresses has a second table, of the family `bridge`. That family cannot send a reset on every kernel: it diverts a frame
 /// without permission to the host, where the first table rejects it.
-///
-/// The rules also record each client that they see. A session that they have not seen bypasses the fence.
 struct NFTablesRuleset: Sendable {
     let application: ApplicationID
     let ports: [UInt16]
@@ -48,17 +46,13 @@ struct NFTablesRuleset: Sendable {
     static let lease = TimedSet("lease", key: .transport)
     /// Has an element while a renewal may still take effect.
     private static let renewal = TimedSet("renewal", key: .transport)
-    static let clients4 = TimedSet("clients4", key: .endpoint4)
-    static let clients6 = TimedSet("clients6", key: .endpoint6)
-    /// How long a client stays recorded after its last packet.
-    static let clientMemory = Duration.seconds(30)
 
     // MARK: Transactions
 
     /// Creates a table closed, or updates the rules of an existing one; the permission stays as it is.
     func installation(of table: Table) -> [Change] {
         let chains = table.family == .inet ? inetChains : bridgeChains
-        let sets = [Self.lease, Self.clients4, Self.clients6] + (table.family == .inet ? [Self.renewal] : [])
+        let sets = [Self.lease] + (table.family == .inet ? [Self.renewal] : [])
         var changes: [Change] = [.addTable(table), .flushTable(table)]
         changes += sets.map { .addSet($0, in: table) }
         changes += chains.map { .addChain($0.name, $0.hook, in: table) }
@@ -137,14 +131,11 @@ struct NFTablesRuleset: Sendable {
         func exemptions(_ end: RuleTerm.End) -> [[RuleTerm]] {
             standbys.map { [.address(end, $0)] + more(end) + [.return] }
         }
-        let recording = [Self.clients4, Self.clients6].map { set in
-            [RuleTerm.isTCP, .recordSource(in: set, for: Self.clientMemory)]
-        }
         // Twice: before Linux 6.17 a lookup that races with a transaction can miss both the old element and the new one.
         let permitted = [[RuleTerm]](repeating: [.protocolIn(Self.lease.name), .return], count: 2)
         let reply: [[RuleTerm]] = rewritesPackets ? [[.isReset, .return]] + permitted + [[.turnIntoReset]] : []
         return [
-            Chain(name: Self.toServer, rules: exemptions(.source) + recording + [[.jump(Self.gate)]]),
+            Chain(name: Self.toServer, rules: exemptions(.source) + [[.jump(Self.gate)]]),
             Chain(name: Self.fromServer, rules: exemptions(.destination) + reply + [[.jump(Self.gate)]]),
             Chain(name: Self.gate, rules: [[.isReset, .return]] + permitted + [[refusal]]),
         ]

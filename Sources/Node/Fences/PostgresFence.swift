@@ -54,6 +54,7 @@ package actor PostgresFence: Fence {
     private var addressCheckedAt = Instant.boot
     /// The writes that it does not cover, and when that result expires.
     private var uncovered: (writes: [String], until: Instant)?
+    private var nextRepair: Instant = .boot
 
     /// - Parameters:
     ///   - definition: a fence of that kind.
@@ -282,10 +283,34 @@ package actor PostgresFence: Fence {
         let inspection = await DedicatedThread.run { () -> TableFenceSetup.Inspection? in
             try? TableFenceSetup(at: try place()).inspect()
         }
-        let missing = lead == nil ? [] : ["the fence is not installed"]
-        let writes = inspection.map { $0.isInstalled ? $0.uncoveredWrites : missing } ?? uncovered?.writes ?? missing
+        let remedy: String = "run holdfast-agent fence install \(application)"
+        let missing = lead == nil ? [] : ["the fence is not installed: \(remedy)"]
+        var writes = inspection.map { $0.isInstalled ? $0.uncoveredWrites : missing } ?? uncovered?.writes ?? missing
+        if inspection?.followsFile == true {
+            writes = ["its triggers are those of a managed server's nftables fence: \(remedy)"]
+        } else if inspection?.uncoveredWrites.isEmpty == false {
+            await repair()
+        }
         uncovered = (writes, clock.instant + .seconds(writes.isEmpty ? 30 : 2))
         return writes
+    }
+
+    /// Upgrades and completes the triggers, if the agent holds the lease and its role owns them.
+    private func repair() async {
+        guard deliveredTo != nil, clock.instant < deliveredUntil, clock.instant >= nextRepair else { return }
+        nextRepair = clock.instant + .seconds(30)
+        let (application, place) = (application, place)
+        let failure: PostgresFailure? = await PostgresFailure.of {
+            let setup = TableFenceSetup(at: try place())
+            guard try setup.standing().isOwner else { return }
+            let role: String = try TableFenceSetup.login(of: try place()).role
+            try setup.install(for: application, operatedBy: role, isUnattended: true) { _ in }
+        }
+        guard let failure else { return }
+        log.warning(
+            "the fence's triggers were not updated",
+            metadata: ["application": "\(application)", "reason": "\(failure.message)"]
+        )
     }
 
     // MARK: Requests

@@ -126,8 +126,14 @@ struct AgentCheck {
                 let findings = await definition.findings(of: fence, in: environment)
                 guard definition.closesPorts else { return findings }
                 let databases = (try? file.databaseDefinitions) ?? [:]
-                let audit = FenceAudit(of: fence, definition, databases: databases, environment: environment)
-                return await findings + audit.findings(at: "fences.\(application)")
+                let audit = FenceAudit(
+                    of: fence,
+                    definition,
+                    databases: databases,
+                    environment: environment,
+                    directories: file.fencing.directories
+                )
+                return await findings + audit.obstacles().map { .error("fences.\(application): \($0)") }
             }
         }
         await report.add { () async throws(PortError) in

@@ -170,8 +170,25 @@ actor AgentReload {
         }
     }
 
-    /// Reports who can bypass a fence, and any server that has committed behind one.
+    /// Keeps the fences complete inside the servers, and reports gaps and any server that has committed behind one.
     func keepFencesVerified() async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask { try await self.auditFences() }
+            group.addTask { try await self.maintainFences() }
+        }
+    }
+
+    /// Apart from the audits, because an installation of triggers can take seconds.
+    private func maintainFences() async throws {
+        while true {
+            try await Task.sleep(for: audits?.isEmpty == true ? .seconds(2) : .milliseconds(500))
+            await withDiscardingTaskGroup { [audits] group in
+                for audit in (audits ?? [:]).values { group.addTask { await audit.maintain() } }
+            }
+        }
+    }
+
+    private func auditFences() async throws {
         while true {
             let audits = audits ?? makeAudits()
             self.audits = audits
@@ -184,8 +201,7 @@ actor AgentReload {
                 }
                 for await (application, found) in group { take(found, of: application) }
             }
-            // At uneven times, so that a job with a fixed period is not always missed.
-            try await Task.sleep(for: audits.isEmpty ? .seconds(2) : .milliseconds(Int.random(in: 300...700)))
+            try await Task.sleep(for: audits.isEmpty ? .seconds(2) : .milliseconds(500))
         }
     }
 
@@ -224,7 +240,7 @@ actor AgentReload {
     }
 
     private func makeAudits() -> [ApplicationID: FenceAudit] {
-        let guarding = FenceAudit.Guarding(present.fencing.directories, parts.status, log: logger)
+        let guarding = FenceAudit.Guarding(parts.status, log: logger)
         return fences.reduce(into: [:]) { audits, fence in
             let application = fence.description.application
             audits[application] = present.fencing.fences?[application].map {
@@ -233,6 +249,7 @@ actor AgentReload {
                     $0,
                     databases: capabilities.databases,
                     environment: capabilities.environment,
+                    directories: present.fencing.directories,
                     guarding: guarding
                 )
             }

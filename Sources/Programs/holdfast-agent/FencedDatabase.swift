@@ -49,13 +49,14 @@ struct FencedDatabase: ParsableArguments {
         guard ownerDsnFile == nil || !names.isEmpty, let server = try serverBehindPorts() else {
             return [TableFenceSetup(at: try ownerPlace())]
         }
-        guard !(names + server.marked).isEmpty else {
+        let chosen: [String] = names.isEmpty ? try server.fenced() : names
+        guard !chosen.isEmpty else {
             throw PortError(
                 .rejected,
                 "no database of this host has the fence of \(application) beside that of the ports"
             )
         }
-        return (names.isEmpty ? server.marked : names).map(server.setup)
+        return chosen.map(server.setup)
     }
 
     /// The server of this host whose ports the application's fence closes; `nil` for a fence of another kind.
@@ -87,7 +88,7 @@ struct FencedDatabase: ParsableArguments {
             of: application,
             agents: agents,
             superuser: superuser,
-            owner: database.server?.owner ?? "postgres"
+            server: database.server
         )
     }
 
@@ -115,26 +116,52 @@ struct PortFencedServer {
     let superuser: ConnectionString
     let agentRole: String
     let isStandby: Bool
-    /// The databases that have the application's fence.
-    let marked: [String]
+    /// Whether agent.yaml has its `server` section, so that the agent maintains the triggers.
+    let isManaged: Bool
+    private let application: ApplicationID
+    private let databases: [String]
+    private let marks: [String: ApplicationID]
 
     /// Without a superuser's connection string, this process becomes the server's user, whom `peer` lets in by the Unix socket.
-    init(of application: ApplicationID, agents: ConnectionString, superuser given: ConnectionString?, owner: String)
+    init(
+        of application: ApplicationID,
+        agents: ConnectionString,
+        superuser given: ConnectionString?,
+        server: ServerDefinition?
+    )
         throws
     {
+        let owner: String = server?.owner ?? "postgres"
+        (self.application, isManaged) = (application, server != nil)
         agentRole = try TableFenceSetup.login(of: agents.text).role
         let place = given ?? agents.using(role: owner)
         superuser = place
         if given == nil, let account = Account(name: owner) { _ = seteuid(account.id) }
-        let activity: ServerActivity
-        do throws(PostgresFailure) { activity = try ActivityProbe { place.text }.sample(within: .seconds(10)) } catch {
+        let probe = ActivityProbe { place.text }
+        do throws(PostgresFailure) {
+            let survey: ServerSurvey = try probe.survey(within: .seconds(10))
+            (isStandby, databases) = (survey.isStandby, survey.databases.map(\.name))
+            marks = try probe.sample(within: .seconds(10)).tableFences
+        } catch {
             throw PortError(
                 .rejected,
                 "\(error.message): name a superuser's connection string with --owner-dsn-file FILE"
             )
         }
-        isStandby = activity.flushed == nil
-        marked = activity.tableFences.filter { $0.value == application }.keys.sorted()
+    }
+
+    /// The databases that have the application's fence.
+    func fenced() throws -> [String] { try databases { _ in false } }
+
+    /// Those, and the ones with tables that have no fence and are not excluded.
+    func wanted() throws -> [String] { try databases { !$0.isInstalled && $0.tableCount > 0 } }
+
+    private func databases(or isMeant: (TableFenceSetup.Inspection) -> Bool) throws -> [String] {
+        try databases.filter { name in
+            if let mark = marks[name] { return mark == application }
+            let found: TableFenceSetup.Inspection = try setup(in: name).inspect()
+            return found.followsFile || isMeant(found)
+        }
     }
 
     func setup(in database: String) -> TableFenceSetup { TableFenceSetup(at: superuser.using(database: database).text) }

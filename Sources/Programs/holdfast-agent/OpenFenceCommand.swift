@@ -103,7 +103,8 @@ struct OpenFenceCommand: AsyncParsableCommand {
             of: fence,
             definition,
             databases: try file.databaseDefinitions,
-            environment: ProcessInfo.processInfo.environment
+            environment: ProcessInfo.processInfo.environment,
+            directories: file.fencing.directories
         ).run()
         _ = await fence.extend(until: .never)
         withExtendedLifetime(files) {}

@@ -15,8 +15,8 @@ struct TableFenceCommand: AsyncParsableCommand {
             through replication.
 
             With kind: postgres in agent.yaml, Holdfast blocks writes with triggers alone. With nftables, it uses the \
-            firewall, which cannot stop clients on the Unix socket. If you have such clients, add the triggers too: \
-            run fence install as root on the primary's host, and leave agent.yaml unchanged.
+            firewall, and triggers for the clients that bypass it. The agent maintains those itself if agent.yaml has \
+            the database's server section. Otherwise, run fence install as root on the primary's host.
             """,
         subcommands: [
             InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self, OpenFenceCommand.self,
@@ -31,11 +31,11 @@ struct InstallFenceCommand: AsyncParsableCommand {
         abstract: "Installs or updates the write-blocking triggers on a database's tables.",
         discussion: """
             Run it on the primary before you configure agents to use the triggers, and after each Holdfast upgrade. \
-            Installing them blocks no writes.
+            Installing them blocks no writes. You do not need it with an nftables fence and a server section in \
+            agent.yaml, except to undo fence remove.
 
-            If the host blocks writes with nftables, the triggers are needed only to stop Unix socket clients, which \
-            bypass the firewall. By default, the command then acts on every database that has such clients or already \
-            has the triggers. To choose the databases yourself, use --database.
+            With an nftables fence, the command acts on every database that has tables. To choose the databases \
+            yourself, use --database.
             """
     )
 
@@ -60,23 +60,25 @@ struct InstallFenceCommand: AsyncParsableCommand {
         guard !server.isStandby else {
             throw PortError(.rejected, "this server is a standby: run this on the primary's host")
         }
-        let names =
-            database.names.isEmpty
-            ? Set(server.marked + (try SocketClients(at: server.superuser.text).databases())).sorted() : database.names
-        if names.isEmpty { print("no database is used by the Unix socket, so none needs the fence") }
+        let names: [String] = database.names.isEmpty ? try server.wanted() : database.names
+        if names.isEmpty { print("no database has tables, so none needs the fence") }
         for name in names {
             print("database \(name):")
             let setup = server.setup(in: name)
             // Agents open only a marked one; until their first command it refuses nothing.
-            try install(by: setup, as: "the superuser", for: server.agentRole)
-            try setup.mark(for: database.application, operatedBy: server.agentRole)
+            try install(by: setup, as: "the superuser", for: server.agentRole, followsFile: server.isManaged)
+            if !server.isManaged { try setup.mark(for: database.application, operatedBy: server.agentRole) }
             try FenceStatusCommand.show(try setup.inspect(), of: database.application)
         }
     }
 
-    private func install(by setup: TableFenceSetup, as owner: String, for agents: String) throws {
+    private func install(by setup: TableFenceSetup, as owner: String, for agents: String, followsFile: Bool = false)
+        throws
+    {
         do throws(PostgresFailure) {
-            try setup.install(for: database.application, operatedBy: agents) { print("warning: \($0)") }
+            try setup.install(for: database.application, operatedBy: agents, followsFile: followsFile) {
+                print("warning: \($0)")
+            }
         } catch {
             guard error.kind == .refused(state: "42501") else { throw error }
             throw PortError(.rejected, "\(owner): \(error.message); name such a role with --owner-dsn-file FILE")
@@ -151,13 +153,18 @@ struct RemoveFenceCommand: AsyncParsableCommand {
             For a fence of kind postgres, first remove it from agent.yaml on all hosts, and restart their agents. Then \
             run this command with --owner-dsn-file, naming a file with the connection string of the role that owns the \
             tables. With that option and no --database, only the database in the connection string is changed.
+
+            An agent that maintains the triggers leaves that database alone until you run fence install with --database.
             """
     )
 
     @OptionGroup var database: FencedDatabase
 
     func run() async throws {
-        for setup in try database.setups() { try setup.remove() }
+        for setup in try database.setups() {
+            if try setup.inspect().followsFile { try setup.exclude() }
+            try setup.remove()
+        }
         print("removed")
     }
 }

@@ -57,7 +57,7 @@ struct UninstallFenceCommand: AsyncParsableCommand {
         let directories: AgentDirectories = file.fencing.directories
         if !dryRun { try requireUnmanaged(directories) }
         if fence.closesPorts {
-            try removePortFence(fence, of: file)
+            try await removePortFence(fence, of: file)
         } else if let place = try fence.connectionString(for: application) {
             try removeTableFence(TableFenceSetup(at: try ownerPlace() ?? place))
         } else if !fence.isStateless {
@@ -84,7 +84,7 @@ struct UninstallFenceCommand: AsyncParsableCommand {
         }
     }
 
-    private func removePortFence(_ fence: FenceDefinition, of file: AgentConfiguration) throws {
+    private func removePortFence(_ fence: FenceDefinition, of file: AgentConfiguration) async throws {
         let tables = try FenceTables(fence, of: application)
         let state: FenceTables.State = try tables.state()
         let environment: [String: String] = ProcessInfo.processInfo.environment
@@ -100,13 +100,17 @@ struct UninstallFenceCommand: AsyncParsableCommand {
                 of: application,
                 agents: try ConnectionString(try database.place.connectionString(of: name, in: environment)),
                 superuser: try ownerPlace().map { try ConnectionString($0) },
-                owner: database.server?.owner ?? "postgres"
+                server: database.server
             )
             guard !server.isStandby else { continue }
             if state == .closed { try refuse("the server \(name) is a primary", remedy: Self.rejoining) }
-            for marked in server.marked { try removeTableFence(server.setup(in: marked), isOpen: state == .open) }
+            for fenced in try server.fenced() { try removeTableFence(server.setup(in: fenced), isOpen: state == .open) }
         }
-        if !dryRun { try tables.remove() }
+        guard !dryRun else { return }
+        for server in behind.compactMap(\.value.server) {
+            try await ServerFence.remove(from: server, in: file.fencing.directories)
+        }
+        try tables.remove()
     }
 
     /// A standby loses the fence by replication.

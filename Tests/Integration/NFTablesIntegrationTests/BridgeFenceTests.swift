@@ -1,7 +1,6 @@
 import ConfigurationFile
 import Domain
 import Host
-import PostgreSQL
 import TestSupport
 import Testing
 
@@ -55,20 +54,6 @@ import Testing
             #expect(await sh(connect) == "refused")
             #expect(await fence.open(until: clock.instant + .seconds(300)))
             #expect(await sh(connect) == "connected")
-        }
-    }
-
-    @Test(arguments: [[], ["172.19.0.2"]])
-    func theFenceKnowsWhetherItSeesAClient(addresses: [String]) async throws {
-        try await withOpenFence(naming: addresses) { fence, application in
-            try await Background.with(application + talk) { client in
-                let words = try #require(await client.line("from")).split(separator: " ")
-                let (address, port) = (try #require(InternetAddress(String(words[1]))), try #require(UInt16(words[2])))
-                let endpoint = ClientSession.Endpoint(address, port: port)
-                let longAgo = clock.instant - .seconds(60)
-                let seen = await fence.hasSeen([(endpoint, clock.instant), (.init(address, port: 1), longAgo)])
-                #expect(seen == [!addresses.isEmpty, nil])
-            }
         }
     }
 }

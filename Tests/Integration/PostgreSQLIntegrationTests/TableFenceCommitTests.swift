@@ -121,12 +121,25 @@ import Testing
         #expect(try server.execute("SELECT count(*) FROM holdfast.writing") == "0", "rows stay behind")
     }
 
-    @Test func whatAQueryHasPutIntoANewTableIsAWriteToo() throws {
+    @Test func aChangeOfTheSchemaIsAWriteToo() throws {
         let (server, fence) = try guarded()
+        try server.execute("CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM orders")
+        let changes = [
+            "CREATE TABLE copied AS SELECT 1 AS number", "ALTER TABLE orders ADD note text",
+            "REVOKE ALL ON orders FROM shop",
+            "CREATE INDEX CONCURRENTLY ON orders (number)", "REFRESH MATERIALIZED VIEW totals",
+            "DROP TABLE orders CASCADE",
+        ]
         #expect(try permit(fence) == .done)
-        #expect(try fence.close(5_000, within: timeLimit).result == .done)
-        #expect(refusal { try server.execute("CREATE TABLE copied AS SELECT 1 AS number") } == readOnly)
-        try server.execute("CREATE TEMP TABLE own AS SELECT 1 AS number")
+        let lapse = "SELECT setval('holdfast.lease_end', 1)"
+        #expect(refusal { try send(["BEGIN", changes[1], lapse, "COMMIT"], to: server) } == readOnly)
+        for change in changes { #expect(refusal { try server.execute(change) } == readOnly, "\(change)") }
+        try server.execute("CREATE TEMP TABLE own AS SELECT 1 AS number", "DROP TABLE own")
+        // As at the end of a dump.
+        try server.execute("SET check_function_bodies = off", "SET row_security = off", changes[4])
+        try install(on: server)
+        #expect(try permit(fence) == .done)
+        try server.execute(changes)
     }
 
     /// It could be committed at any time.

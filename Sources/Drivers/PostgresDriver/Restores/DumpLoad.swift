@@ -191,7 +191,7 @@ struct DumpLoad: Sendable {
         /^-- PostgreSQL database (cluster )?dump$/ { preamble = 1; between = 0 }
         /^-- Database .* dump$/ { between = 1 }
         between && /^(pg_dump|WARNING|DETAIL|HINT): / { next }
-        /^-- Name: / { schema = /; Type: SCHEMA;/; orphan = ENVIRON["orphans"] && / holdfast_(lease|new_tables); Type: (EVENT )?TRIGGER;/ }
+        /^-- Name: / { schema = /; Type: SCHEMA;/; orphan = ENVIRON["orphans"] && / holdfast_(lease|new_tables|schema|drops); Type: (EVENT )?TRIGGER;/ }
         schema && /^CREATE SCHEMA "?public"?;$/ || orphan && /^(CREATE|ALTER| )/ { next }
         /^-- (Data for )?Name: / { preamble = 0; database = /; Type: DATABASE;/ }
         preamble && /^(DROP |ALTER .* DROP |SELECT pg_catalog.lo_unlink|(CREATE|ALTER|.* ON) TABLESPACE )/ { next }

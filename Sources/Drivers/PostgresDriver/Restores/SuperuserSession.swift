@@ -22,7 +22,9 @@ struct SuperuserSession: Sendable {
     var isHosted: Bool { login != nil }
 
     static let options: String =
-        "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none -c array_nulls=on"
+        "-c client_min_messages=error -c statement_timeout=0 -c standard_conforming_strings=on -c role=none -c array_nulls=on \(exemption)"
+    /// A restored database may have a closed fence, which would refuse changes of its schema.
+    private static let exemption: String = "-c holdfast.maintenance=on"
 
     func using(_ database: String) -> SuperuserSession {
         var session: SuperuserSession = self
@@ -45,7 +47,8 @@ struct SuperuserSession: Sendable {
 
     var client: [String] {
         [
-            "env", "--chdir=/", "\(programs)/psql", "-XqAtw", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse",
+            "env", "--chdir=/", "PGOPTIONS=\(Self.exemption)", "\(programs)/psql", "-XqAtw", "-v", "ON_ERROR_STOP=1",
+            "-v", "VERBOSITY=terse",
             "--dbname=\(connection(to: database)) client_encoding=UTF8",
         ] + (precondition.map { ["-c", $0, "-f", "-"] } ?? [])
     }

@@ -174,7 +174,7 @@ struct SwitchPreflight: Sendable {
         let prepared: String = "pg_prepared_xacts WHERE database = ANY (\(databases.sqlArray)) AND prepared < now()"
         return """
             SELECT 'the server is read-only: turn off default_transaction_read_only'
-                WHERE current_setting('transaction_read_only')::boolean AND NOT pg_is_in_recovery()
+                WHERE current_setting('transaction_read_only')::boolean AND NOT pg_is_in_recovery() AND NOT \(SystemSettings.fencesClientsQuery)
             UNION ALL SELECT 'waited' WHERE CASE WHEN EXISTS (SELECT FROM \(prepared)) THEN pg_sleep(2) IS NULL END
             UNION ALL SELECT format('%I cannot be renamed while the transaction %L is prepared: commit it, or roll it back', database, gid)
                 FROM \(prepared)
@@ -188,7 +188,7 @@ struct SwitchPreflight: Sendable {
         UNION ALL SELECT format('after a switch, %I receives nothing from its subscription %I: recreate it', datname, subname)
             FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = ANY (\(databases.sqlArray)) AND subenabled
         UNION ALL SELECT 'a switch would wait for a synchronous standby: connect one, or clear synchronous_standby_names'
-            WHERE current_setting('synchronous_standby_names') <> '' AND NOT EXISTS (TABLE pg_stat_replication)
+            WHERE current_setting('synchronous_standby_names') <> '' AND NOT EXISTS (TABLE pg_stat_replication) AND NOT \(SystemSettings.fencesClientsQuery)
                 AND current_setting('synchronous_commit') NOT IN ('off', 'local')
         """
     }

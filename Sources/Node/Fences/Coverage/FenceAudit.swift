@@ -9,7 +9,7 @@ import Logging
 import Ports
 import PostgreSQL
 
-/// Measures whether one fence does what it promises: who can bypass it, and whether a server of this host commits while it is closed.
+/// Keeps one fence complete inside the servers of this host, and reports what it cannot cover and any commit behind it.
 package actor FenceAudit {
     /// The audit's results.
     package struct Findings: Hashable, Sendable {
@@ -31,44 +31,49 @@ package actor FenceAudit {
 
     /// What the audit of a running agent needs to stop a split brain.
     package struct Guarding: Sendable {
-        let directories: AgentDirectories
         let status: StatusServer
         let log: Logger
 
-        package init(_ directories: AgentDirectories, _ status: StatusServer, log: Logger) {
-            (self.directories, self.status, self.log) = (directories, status, log)
+        package init(_ status: StatusServer, log: Logger) {
+            (self.status, self.log) = (status, log)
         }
     }
 
     private struct Server {
         let name: DatabaseName
         let probe: ActivityProbe
-        let coverage: ServerCoverage?
+        /// Behind an nftables fence, one of these two is set.
+        var managed: ServerFence?
+        var unmanaged: UnmanagedServer?
         let splitBrain: SplitBrainGuard?
         /// The last findings, which remain in effect while the server does not respond.
-        var known = Findings()
+        var gaps: [String] = []
         /// It has answered once, or was found down.
         var isSurveyed: Bool = false
     }
 
     private let fence: any Fence
-    private var servers: [Server] = []
-    private let clock = SystemTime()
+    private var servers: [Server]
+    private let guarding: Guarding?
 
     /// - Parameters:
     ///   - fence: the fence.
     ///   - definition: what it was made of.
     ///   - databases: all that agent.yaml defines.
     ///   - environment: variables that may contain connection strings.
+    ///   - directories: the agent's.
     ///   - guarding: `nil` if nothing may be changed.
     package init(
         of fence: any Fence,
         _ definition: FenceDefinition,
         databases: [DatabaseName: DatabaseDefinition],
         environment: [String: String],
+        directories: AgentDirectories,
         guarding: Guarding? = nil
     ) {
         self.fence = fence
+        self.guarding = guarding
+        var servers: [Server] = []
         let application = fence.description.application
         for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
             guard database.isBehind(definition, of: application, named: name, in: environment) else { continue }
@@ -77,28 +82,58 @@ package actor FenceAudit {
                     throw PostgresFailure(.unusable, error.message)
                 }
             }
-            let port = database.connection(named: name, in: environment)?.port
-            let coverage = (fence as? LayeredFence).map {
-                ServerCoverage(of: name, by: $0, probe, dialledPort: port, ignoring: definition.ignoredClients ?? [])
+            let splitBrain = guarding?.splitBrainGuard(
+                for: database,
+                named: name,
+                behind: definition,
+                in: environment,
+                directories
+            )
+            var server = Server(name: name, probe: probe, splitBrain: splitBrain)
+            if let layered = fence as? LayeredFence {
+                server.managed = database.server.map {
+                    ServerFence($0, named: name, asking: probe, following: layered.permission, in: directories)
+                }
+                server.unmanaged =
+                    server.managed == nil ? UnmanagedServer(named: name, behind: layered, asking: probe) : nil
             }
-            let splitBrain = guarding?.splitBrainGuard(for: database, named: name, behind: definition, in: environment)
-            servers.append(Server(name: name, probe: probe, coverage: coverage, splitBrain: splitBrain))
+            servers.append(server)
+        }
+        (fence as? LayeredFence)?.permission.resume(for: application, in: directories)
+        (fence as? LayeredFence)?.adopt(servers.compactMap(\.managed))
+        self.servers = servers
+    }
+
+    /// Sets up, upgrades and completes the fence inside the managed servers. Not to be called again before it has returned.
+    package func maintain() async {
+        let (application, status): (ApplicationID, StatusServer?) = (fence.description.application, guarding?.status)
+        for index in servers.indices {
+            guard let managed = servers[index].managed else { continue }
+            servers[index].gaps = await managed.maintain { status?.leaseHolder(of: application)?.fencedSince != nil }
         }
     }
 
-    var hasServers: Bool { !servers.isEmpty }
+    /// What ``run()`` finds, and what would keep ``maintain()`` from its work. It changes nothing.
+    package func obstacles() async -> [String] {
+        var gaps: [String] = await run().gaps
+        for managed in servers.compactMap(\.managed) { gaps += await managed.obstacles() }
+        return gaps
+    }
 
     /// Samples each server once. Not to be called again before it has returned.
     package func run() async -> Findings {
         var findings = Findings()
         for index in servers.indices {
-            if let known = await review(servers[index]) {
-                (servers[index].known, servers[index].isSurveyed) = (known, true)
+            await servers[index].managed?.resume()
+            if let activity = await review(servers[index]) {
+                servers[index].isSurveyed = true
+                if let gaps = await servers[index].unmanaged?.gaps(marks: activity.tableFences) {
+                    servers[index].gaps = gaps
+                }
             } else if !servers[index].isSurveyed, fence is LayeredFence {
                 servers[index].isSurveyed = await isDown(servers[index].probe)
             }
-            findings.gaps += servers[index].known.gaps
-            findings.blindSpots += servers[index].known.blindSpots
+            findings.gaps += servers[index].gaps
             let breaches = [findings.breach, await servers[index].splitBrain?.breach].compactMap(\.self)
             findings.breach = breaches.max { $0.at < $1.at }
         }
@@ -118,19 +153,18 @@ package actor FenceAudit {
         }
     }
 
-    private func review(_ server: Server) async -> Findings? {
-        let (asked, probe) = (clock.instant, server.probe)
+    private func review(_ server: Server) async -> ServerActivity? {
+        let probe: ActivityProbe = server.probe
         let sample: @Sendable () async -> ServerActivity? = {
             await DedicatedThread.run { () -> ServerActivity? in try? probe.sample(within: Self.timeout) }
         }
         let sampled = if let splitBrain = server.splitBrain { await splitBrain.review(sample) } else { await sample() }
-        guard let activity = sampled, let coverage = server.coverage else { return nil }
-        let blindness =
-            "the agent's role cannot see the sessions of database \(server.name), so the fence is not verified: GRANT pg_monitor to it"
-        return Findings(
-            gaps: await coverage.gaps(in: activity, asked: asked),
-            blindSpots: activity.sessions == nil ? [blindness] : []
-        )
+        if let sampled, let layered = fence as? LayeredFence {
+            let marked: [String] = sampled.tableFences.filter { $0.value == fence.description.application }.keys
+                .sorted()
+            layered.adopt(marked, of: server.name, by: probe)
+        }
+        return sampled
     }
 
     private static let timeout = Duration.seconds(5)
@@ -141,7 +175,8 @@ extension FenceAudit.Guarding {
         for database: DatabaseDefinition,
         named name: DatabaseName,
         behind fence: FenceDefinition,
-        in environment: [String: String]
+        in environment: [String: String],
+        _ directories: AgentDirectories
     ) -> SplitBrainGuard? {
         let context = StepContext(directories: directories) { [log] in
             log.warning("guarding against split brain", metadata: ["database": "\(name)", "news": "\($0)"])

@@ -20,10 +20,18 @@ package struct OrphanedFences: Sendable {
 
     private let directories: AgentDirectories
     private let fences: [any Fence]
+    private let closeServers: @Sendable (ApplicationID) async -> Void
     private let clock = SystemTime()
     private let log: Logger
 
-    package init(_ directories: AgentDirectories, fences: [any Fence], log: Logger) {
+    /// `closeServers` runs after a fence has closed, for the database servers behind it.
+    package init(
+        _ directories: AgentDirectories,
+        fences: [any Fence],
+        log: Logger,
+        closeServers: @escaping @Sendable (ApplicationID) async -> Void = { _ in }
+    ) {
+        self.closeServers = closeServers
         self.directories = directories
         self.fences = fences
         self.log = log
@@ -42,7 +50,7 @@ package struct OrphanedFences: Sendable {
     /// hard stop would follow, and a host that it restarts would never come up.
     package func closeAtBoot() async {
         let inKernel = fences.filter { $0.description.kind == NFTablesFence.kind }
-        _ = await OrphanedFences(directories, fences: inKernel, log: log).closeAtDeadlines()
+        _ = await OrphanedFences(directories, fences: inKernel, log: log, closeServers: closeServers).closeAtDeadlines()
     }
 
     /// Closes all fences without a permit at once, regardless of their leases, because the host is shutting down.
@@ -56,6 +64,7 @@ package struct OrphanedFences: Sendable {
                 return .leftOpen
             }
             await fence.close()
+            await closeServers(fence.description.application)
             return .closed
         }
     }
@@ -92,6 +101,7 @@ package struct OrphanedFences: Sendable {
             metadata: ["application": "\(application)"]
         )
         await fence.close()
+        await closeServers(application)
         return .closed
     }
 

@@ -136,26 +136,16 @@ class ApplicationCluster(SystemdCluster):
             host.write("/opt/take-over", self.hook_of_guide(first))
             host.run("chmod", "+x", "/opt/take-over")
         self.init(first, "--take-over /opt/take-over")
-        if self.mode == "containers":
-            self.name_container(first)
         self.follow_check()
+        if self.mode == "containers":
+            self.name_container()
         for application in others:
             self.add(application)
         for application in self.applications:
             self.away.run("systemctl", "enable", "--now", application.name)
 
-    def name_container(self, application: Application) -> None:
-        """"Unix sockets and containers" of integrations/applications.md, once `holdfast check` has named the client on the bridge."""
-        def is_named() -> bool:
-            view = self.desk.type("holdfast check --output json").view
-            if not view["obstacles"] and view.get("next"):
-                self.desk.type(view["next"])
-            if not view["obstacles"] and view["isGuarded"]:
-                # The bundle gives a database without sessions the fence inside PostgreSQL, which would hide a leak of the bridge.
-                self.home.run("sh", "-c", f"holdfast-agent fence remove {application.name} || true")
-            return f"bypasses the fence in database {application.name}, from {APPLICATION_CONTAINER}" in str(view["obstacles"])
-
-        wait_for("holdfast check names the client that bypasses the fence", is_named)
+    def name_container(self) -> None:
+        """"Choose the ports to fence" of operate/fences.md, for a client on the bridge."""
         for host in self.serving:
             text = host.read("/etc/holdfast/agent.yaml")
             host.write("/etc/holdfast/agent.yaml", text.replace("{ports:", f"{{addresses: [{DATABASE_CONTAINER}], ports:"))

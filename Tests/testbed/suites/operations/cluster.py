@@ -41,7 +41,6 @@ class ShopCluster(ApplicationCluster):
         plan = "/root/acme/shop.yaml"
         self.replace_detection(plan)
         self.follow_check()
-        self.home.do("holdfast-agent fence install shop --database shop")
         self.wait_until_ready()
 
     @staticmethod

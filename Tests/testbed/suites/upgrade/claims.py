@@ -104,7 +104,7 @@ def upgrade_other_agents(cluster: UpgradeCluster, heading: str) -> None:
         install, agents = cluster.commands(heading, host)
         cluster.desk.do(install)
         wait_for_agent(cluster, agents, host)
-    # A new agent may find the triggers outdated, until their step.
+    # The active region's agents are still of the old release.
     expect_clis_to_work(cluster, must_be_ready=False)
 
 
@@ -128,8 +128,10 @@ def wait_for_agent(cluster: UpgradeCluster, agents: str, host: Machine) -> None:
 
 
 def update_triggers(cluster: UpgradeCluster, heading: str) -> None:
-    outputs: list[str] = [cluster.desk.do(command) for command in cluster.commands(heading, cluster.home)]
-    expect("1 of 1 tables have the fence" in outputs[-1], f"the shop's table has the triggers: {outputs}")
+    [status] = cluster.commands(heading, cluster.home)
+    wait_for("the agent to upgrade the triggers", lambda: cluster.desk.type(status).code == 0)
+    output: str = cluster.desk.do(status)
+    expect("1 of 1 tables have the fence" in output, f"the shop's table has the triggers: {output}")
     expect_clis_to_work(cluster)
 
 

@@ -1,4 +1,5 @@
-"""The agents beside a PostgreSQL primary are killed and stay down: the kernel closes its port, also for a server that restarts."""
+"""The agents beside a PostgreSQL primary are killed and stay down: the kernel closes its port, also for a server that restarts,
+and the server makes itself read-only."""
 
 import time
 
@@ -23,8 +24,9 @@ def run(testbed: World) -> None:
     testbed.cluster.units.kill(*EAST.agents)
     testbed.wait_until_fenced(EAST)
     fenced = time.time()
+    testbed.wait_for("the server to make itself read-only", lambda: postgres.ask(EAST, "SHOW transaction_read_only") == "on")
     postgres.crash(EAST)
-    expect(postgres.ask(EAST, "SHOW transaction_read_only").strip() == "off", "the server itself would take a write again")
+    expect(postgres.ask(EAST, "SELECT pg_is_in_recovery()").strip() == "f", "the server is a primary again")
 
     # Other regions see this one as up, so this is not a regional failure, but needs an operator.
     verdict = testbed.record("failover.verdictTaken", since=killed)
