@@ -96,7 +96,7 @@ package enum ServerFenceScript {
                     PERFORM pg_terminate_backend(pid) FROM pg_stat_activity
                     WHERE application_name NOT IN ('\(ConnectionString.agentName)', 'pg_dump') AND datid IS NOT NULL
                         AND backend_type NOT IN ('autovacuum worker', 'walsender')
-                        AND (has_failed OR backend_xid IS NOT NULL OR is_new AND xact_start IS NOT NULL);
+                        AND (has_failed OR backend_xid IS NOT NULL OR wait_event = 'SyncRep' OR is_new AND xact_start IS NOT NULL);
                 END IF;
                 round := round + 1;
                 -- A smart shutdown waits for every session.
