@@ -17,9 +17,8 @@ actor UnmanagedServer {
         (self.name, self.fence, self.probe) = (name, fence, probe)
     }
 
-    /// How clients can go on writing while the fence is closed, each with its fix; `nil` if the server does not answer.
-    ///
     /// - Parameter marks: see ``ServerActivity/tableFences``.
+    /// - Returns: how clients can go on writing while the fence is closed, each with its fix; `nil` without an answer.
     func gaps(marks: [String: ApplicationID]) async -> [String]? {
         guard let survey = await DedicatedThread.run({ [probe] in try? probe.survey(within: .seconds(5)) }) else {
             return nil
