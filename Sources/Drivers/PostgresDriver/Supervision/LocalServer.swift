@@ -18,6 +18,8 @@ struct LocalServer: Sendable {
     }
 
     let condition: Condition
+    /// Its condition as a standby; `nil` for a primary, a fenced server, or data that a step works on.
+    let standbyCondition: Condition?
     let processes: [ProcessEntry]
     let postmaster: ProcessEntry?
     /// The process that replays its WAL.
@@ -38,7 +40,10 @@ struct LocalServer: Sendable {
     /// a checkpoint.
     let haltMark: UInt64?
 
-    init(_ files: ServerFiles) {
+    /// - Parameters:
+    ///   - files: those of the server.
+    ///   - holdsLock: whether the caller has locked them.
+    init(_ files: ServerFiles, holdsLock: Bool = false) {
         // A server that starts or stops meanwhile is in one of the two lists, so it is never mistaken for a crashed one.
         let before: [ProcessEntry] = ServerProcesses(data: files.data).living
         let control: ControlHeader? = ControlHeader(at: files.controlFile)
@@ -47,7 +52,7 @@ struct LocalServer: Sendable {
         isStandby = has("\(files.data)/standby.signal")
         let isRebuilt: Bool =
             ["\(files.data)/recovery.signal", "\(files.data)/backup_label", files.mark].contains(where: has)
-            || files.isLocked
+            || !holdsLock && files.isLocked
         let after: [ProcessEntry] = ServerProcesses(data: files.data).living
         processes = after + before.filter { old in !after.contains { $0.pid == old.pid } }
         let unkilled: [ProcessEntry] = processes.filter { ProcessActivity(of: $0)?.isPending(SIGKILL) != true }
@@ -74,6 +79,14 @@ struct LocalServer: Sendable {
                 pidFile == nil ? .unreadable : .crashed
             }
         self.condition = condition
+        standbyCondition =
+            if !isStandby || isRebuilt || control?.isStandby != true || (try? files.isFenced) != false {
+                nil
+            } else if postmaster != nil {
+                status == "stopping" ? .stopped : .running
+            } else {
+                control?.isInRecovery == true ? .crashed : .stopped
+            }
         let remaining: Set<String> = condition == .stopped ? Set(unkilled.compactMap(\.backendType)) : []
         shutdownWaitsFor = remaining.isEmpty ? [] : Self.blockersOfShutdown(among: unkilled, control)
         // In the last phase of a shutdown, nothing is left that could commit.
@@ -123,6 +136,8 @@ private struct ControlHeader {
     var isWritingLastCheckpoint: Bool { state == 3 }
     /// `DB_SHUTDOWNED_IN_RECOVERY` or `DB_IN_ARCHIVE_RECOVERY`.
     var isStandby: Bool { state == 2 || state == 5 }
+    /// `DB_IN_ARCHIVE_RECOVERY`, which a clean shutdown replaces.
+    var isInRecovery: Bool { state == 5 }
 }
 
 extension ServerFiles {

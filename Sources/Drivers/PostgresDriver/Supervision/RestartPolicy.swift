@@ -1,6 +1,6 @@
 import Domain
 
-/// Decides when a primary that does not answer is restarted, and when it counts as lost (safety contract, 3.11).
+/// Decides when a server that does not answer is restarted, and when it counts as lost (safety contract, 3.11).
 struct RestartPolicy: Sendable {
     /// From a server's first failed probe until it answers again.
     private struct Outage {

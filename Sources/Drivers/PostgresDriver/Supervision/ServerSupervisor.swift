@@ -6,14 +6,16 @@ import Ports
 import PostgreSQL
 import Synchronization
 
-/// Explains why a server of this host does not answer its checks, and restarts a primary that has crashed or hangs, if the plan asks
-/// for that (safety contract, 3.11).
+/// Explains why a server of this host does not answer its checks, and restarts a primary that has crashed or hangs, or a standby
+/// that has crashed, if the plan asks for that (safety contract, 3.11).
 ///
 /// Checks pass their results through ``annotate(_:of:)``. Each failure makes one ``examine(mayRestart:report:)`` due, which may take
 /// longer than a check.
 package final class ServerSupervisor: Sendable {
     private struct State {
         var policy = RestartPolicy()
+        /// Its faults are not reported: a standby that is down is no reason for a move.
+        var standbyPolicy = RestartPolicy()
         var hangs = HangDetector()
         var crashes = CrashLoopDetector()
         /// The check that has it supervised.
@@ -107,6 +109,7 @@ package final class ServerSupervisor: Sendable {
         if !isVisible { isVisible = await DedicatedThread.run { !ServerProcesses(data: self.files.data).isEmpty } }
         state.withLock { state in
             if state.policy.noteAnswer(at: clock.instant) { state.restartedAt = clock.wall }
+            if state.standbyPolicy.noteAnswer(at: clock.instant) { state.restartedAt = clock.wall }
             (state.isVisible, state.hangs, state.startFailure, state.finalWAL) = (isVisible, HangDetector(), nil, nil)
             (state.crashes, state.unreadableSince) = (CrashLoopDetector(), nil)
             if state.walDamage.take() != nil { state.flushed = nil }
@@ -173,7 +176,7 @@ package final class ServerSupervisor: Sendable {
     /// Samples the server once, and restarts it if the policy says so.
     ///
     /// - Parameters:
-    ///   - mayRestart: whether this host holds the application's write lease.
+    ///   - mayRestart: whether this host holds the application's write lease, which a standby does not need.
     ///   - report: receives a line for the log about each restart.
     package func examine(mayRestart: @Sendable () -> Bool, report: @Sendable (String) -> Void) async {
         guard !state.withLock({ exchange(&$0.isExamining, with: true) }) else { return }
@@ -192,6 +195,7 @@ package final class ServerSupervisor: Sendable {
     private func recover(by check: AssignedCheck, mayRestart: () -> Bool, report: (String) -> Void) async {
         var local: LocalServer = await sample()
         guard state.withLock({ $0.canSee(local) }) else { return }
+        await restartIfCrashedStandby(local, report: report)
         var condition: LocalServer.Condition = local.condition
         var isLooping: Bool = false
         if let postmaster = local.postmaster, [.starting, .running].contains(condition) {
@@ -231,6 +235,37 @@ package final class ServerSupervisor: Sendable {
         } catch {
             // A start that has definitely failed need not wait for the next check.
             state.withLock { ($0.startFailure, $0.isRestartDue) = (error.message, true) }
+        }
+    }
+
+    private func restartIfCrashedStandby(_ local: LocalServer, report: (String) -> Void) async {
+        let restarts: Bool = state.withLock { state in
+            let condition: LocalServer.Condition = local.standbyCondition ?? .notPrimary
+            return state.standbyPolicy.handle(condition, mayRestart: state.check != nil, at: clock.instant)
+        }
+        guard restarts else { return }
+        // Under the lock, no rejoin, restore or promotion can begin to change its files. A full disk may not allow one.
+        let lock: FileLock? = try? await files.lock()
+        let latest: LocalServer = await DedicatedThread.run { [holdsLock = lock != nil] in
+            LocalServer(self.files, holdsLock: holdsLock)
+        }
+        await withDiscardingTaskGroup { group in
+            defer { group.cancelAll() }
+            // Its recovery may take minutes, for which a promotion must not wait.
+            group.addTask { [files] in
+                while await DedicatedThread.run({ LocalServer(files).postmaster == nil }), !Task.isCancelled {
+                    try? await Task.sleep(for: .milliseconds(50))
+                }
+                if let lock { await files.unlock(lock) }
+            }
+            guard latest.standbyCondition == .crashed else { return }
+            report("the standby has crashed")
+            do throws(PortError) {
+                try await ServerProcesses(data: files.data).kill(latest.processes)
+                try await files.start()
+            } catch {
+                report("the standby does not start: \(error.message)")
+            }
         }
     }
 
