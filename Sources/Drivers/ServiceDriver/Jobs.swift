@@ -5,9 +5,9 @@ import Glibc
 import Host
 import Ports
 
-/// The services, timers and cron jobs of one application, which run only where it is active (safety contract, 3.10).
+/// The services, timers and cron jobs of one application, which run only under its lease (safety contract, 3.10).
 ///
-/// They depend on a marker file and not on the agent: it outlives every process, and a reboot removes it.
+/// They depend on a marker file and not on the agent: it outlives a restart of the agent, and a reboot removes it.
 package struct Jobs: Hashable, Sendable {
     package let application: ApplicationID
     package let units: [String]
@@ -35,11 +35,18 @@ package struct Jobs: Hashable, Sendable {
 
     private var marker: String { "\(directories.activeMarkers)/\(application)" }
 
-    /// Starts each unit once after a boot or a move, so a restart of the agent leaves alone what an operator has stopped.
+    /// Replaces the marker until the units have stopped, so that a successor finishes the work.
+    private var stoppingMarker: String { "\(directories.runtime)/\(application).stopping" }
+
+    /// Whether Holdfast has let the units run in this boot, and has not stopped them since.
+    package var areStarted: Bool { access(marker, F_OK) == 0 || access(stoppingMarker, F_OK) == 0 }
+
+    /// Starts each unit once after a boot, a move or a suspension, so a restart of the agent leaves alone what an operator has stopped.
     package func start() async throws(PortError) {
         try await DedicatedThread.run { () throws(PortError) in
             try Self.createPublicDirectory(directories.activeMarkers)
             try Self.touch(marker)
+            unlink(stoppingMarker)
         }
         try await forEachUnit(concurrently: false) { unit throws(PortError) in
             guard access(startRecord(of: unit), F_OK) != 0 else { return }
@@ -52,24 +59,40 @@ package struct Jobs: Hashable, Sendable {
     /// Returns when the units, and the services that they have triggered, have stopped. They share one timeout.
     ///
     /// Cancellation does not end it: a start would have to wait for a unit that is still stopping.
-    package func stop(onKill: @escaping @Sendable (_ unit: String) -> Void) async throws(PortError) {
-        for file in [marker] + units.map(startRecord) where unlink(file) != 0 && errno != ENOENT {
-            throw PortError(.unavailable, "\(file) cannot be removed: \(errorText(errno))")
-        }
+    ///
+    /// - Parameters:
+    ///   - limit: when they are killed, if that is before `jobs_stop_timeout`.
+    ///   - isFinal: whether the region has become a standby. Otherwise the next ``start()`` omits what was already stopped.
+    ///   - onKill: receives each unit that did not stop in time.
+    package func stop(within limit: Duration?, isFinal: Bool, onKill: @escaping @Sendable (_ unit: String) -> Void)
+        async throws(PortError)
+    {
+        try? Self.touch(stoppingMarker)
+        try Self.remove(marker)
+        let deadline: ContinuousClock.Instant = .now + min(limit ?? stopTimeout, stopTimeout)
         try await forEachUnit(concurrently: true) { unit throws(PortError) in
-            let triggered: String = try await Self.systemctl("show", "--value", "--property=Triggers", unit)
-            let deadline: ContinuousClock.Instant = .now + stopTimeout
+            let shown: String = try await Self.systemctl(
+                "show",
+                "--property=Triggers,ActiveState,ConditionResult",
+                unit
+            )
+            let lines: [Substring] = shown.split(whereSeparator: \.isNewline)
+            // An automatic restart that has just failed the marker's condition also leaves a unit inactive.
+            let wasStopped: Bool = lines.contains("ActiveState=inactive") && !lines.contains("ConditionResult=no")
+            if isFinal || !wasStopped { try Self.remove(startRecord(of: unit)) }
+            let triggered: Substring = lines.first { $0.hasPrefix("Triggers=") }?.trimmingPrefix("Triggers=") ?? ""
             for name in [unit] + triggered.split(separator: " ").map(String.init) {
-                let remaining: Duration = max(ContinuousClock.now.duration(to: deadline), .seconds(1))
+                let remaining: Duration = max(ContinuousClock.now.duration(to: deadline), Self.minStopTime)
                 do throws(PortError) { try await Self.systemctl("stop", name, within: remaining) } catch {
                     guard error.code == .outcomeUnknown else { throw error }
-                    onKill(name)
                     // It fails if no process is left. systemd's stop job goes on, so the unit is not restarted.
                     _ = try? await Self.systemctl("kill", "--signal=SIGKILL", name)
+                    onKill(name)
                     try await Self.systemctl("stop", name, within: stopTimeout)
                 }
             }
         }
+        unlink(stoppingMarker)
     }
 
     /// Why a unit could not be started on this host; `nil` if all are installed.
@@ -140,6 +163,11 @@ package struct Jobs: Hashable, Sendable {
         close(file)
     }
 
+    private static func remove(_ path: String) throws(PortError) {
+        guard unlink(path) != 0, errno != ENOENT else { return }
+        throw PortError(.unavailable, "\(path) cannot be removed: \(errorText(errno))")
+    }
+
     private static func createPublicDirectory(_ path: String) throws(PortError) {
         guard mkdir(path, 0o755) == 0 ? chmod(path, 0o755) == 0 : errno == EEXIST else {
             throw PortError(.unavailable, "\(path) cannot be created: \(errorText(errno))")
@@ -164,6 +192,8 @@ package struct Jobs: Hashable, Sendable {
         return output
     }
 
+    /// For systemd to begin a stop. Another region may start its jobs half a second after a lease has expired.
+    private static let minStopTime: Duration = .milliseconds(100)
     private static let unitDirectory: String = "/etc/systemd/system"
     private static let dropIn: String = "holdfast-jobs.conf"
 }

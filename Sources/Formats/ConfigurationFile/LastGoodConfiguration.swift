@@ -13,7 +13,7 @@ package struct LastGoodConfiguration<Value: Codable>: Sendable {
         package let value: Value
         /// Why the file was rejected, if this is the copy.
         package fileprivate(set) var rejection: PortError?
-        fileprivate let text: String
+        package let text: String
     }
 
     private let path: String
@@ -79,7 +79,8 @@ package struct LastGoodConfiguration<Value: Codable>: Sendable {
         Choice(value: try ConfigurationFile.decode(Value.self, from: text, as: path, isLenient: isLenient), text: text)
     }
 
-    private var differingCopy: Choice? {
+    /// The copy; `nil` if there is none, or if it reads the same as the file.
+    package var differingCopy: Choice? {
         let text: String? = try? ConfigurationFile.text(of: path)
         guard let copy = text.flatMap(directory).flatMap(saved) ?? saved(in: defaultDirectory) else { return nil }
         // What an earlier release accepted must still start the program, even if the file is now refused.
@@ -110,6 +111,8 @@ package struct LastGoodConfiguration<Value: Codable>: Sendable {
     /// A mistyped `--config` must not start the program on the copy of another file.
     private var header: String { "# The last good copy of \(URL(filePath: path).standardized.path.debugDescription)\n" }
 }
+
+extension LastGoodConfiguration.Choice: Sendable where Value: Sendable {}
 
 extension SetupFinding {
     /// - Throws: its message, if it is an error.

@@ -49,8 +49,8 @@ package struct AgentCapabilities: Sendable {
             fencedPorts: (file.fencing.fences ?? [:]).values.flatMap { $0.ports ?? [] },
             quotesLogs: file.own.logExcerpts ?? true
         )
-        roleResources = try RoleResources(file)
         fencedProjects = try FencedProject.all(in: file, environment: environment)
+        roleResources = try RoleResources(file, projects: fencedProjects)
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
         let builtinActions = BuiltinActions(
             program: [program ?? CommandLine.arguments[0]] + subcommand,

@@ -15,12 +15,14 @@ extension AgentConfiguration {
     }
 
     /// The last good configuration, if the file is broken. It rejects what a starting agent does, except the listen
-    /// address, which that agent holds.
+    /// address, which that agent holds. Instead of probing anything, it goes by the agent's last ``ConfigurationTrial``.
     ///
     /// After an agent's death no disk may delay its fences: with `isUrgent`, the state directory is used only for a broken file.
     package static func lastGood(replacing path: String, isUrgent: Bool = false) -> LastGood.Choice? {
         do throws(PortError) {
-            let file: AgentConfiguration = try lastGood(of: path).current().value
+            let choice: LastGood.Choice = try lastGood(of: path).current()
+            if let rejection = TrialRecord(of: choice).rejection { throw rejection }
+            let file: AgentConfiguration = choice.value
             try file.validate(in: path)
             try SetupFinding.directory("runtime_dir", file.fencing.directories.runtime, heldBy: nil).require()
             if !isUrgent {
@@ -38,10 +40,13 @@ extension AgentConfiguration {
 
     /// What a starting agent runs on.
     package static func choose(_ path: String, log: Logger) async throws(PortError) -> LastGood.Choice {
-        let choice: LastGood.Choice = try await lastGood(of: path).choose { file, copy throws(PortError) in
+        var choice: LastGood.Choice = try await lastGood(of: path).choose { file, copy throws(PortError) in
             try file.validate(in: path)
             try file.validateHost(changedFrom: copy)
             try await file.fencing.requireClosingCommands()
+        }
+        if choice.rejection == nil, let rejection = await ConfigurationTrial(of: path, log: log).judgeAtStart(choice) {
+            choice = lastGood(of: path).fallback(after: rejection) ?? choice
         }
         if let rejection = choice.rejection {
             log.error("running on the last good configuration", metadata: ["reason": "\(rejection.message)"])
@@ -49,8 +54,9 @@ extension AgentConfiguration {
         return choice
     }
 
-    /// Saves the configuration that is in effect. A full disk must not stop the agent.
+    /// Saves the configuration that is in effect, unless it has yet to prove itself. A full disk must not stop the agent.
     package static func keep(_ choice: LastGood.Choice, of path: String, log: Logger) {
+        guard !TrialRecord(of: choice).isUnproven else { return }
         do throws(PortError) { try lastGood(of: path).keep(choice, in: choice.value.fencing.directories.state) } catch {
             log.warning("the last good configuration is not saved", metadata: ["reason": "\(error.message)"])
         }

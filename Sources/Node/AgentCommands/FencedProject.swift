@@ -6,9 +6,10 @@ import Fences
 import Logging
 import Ports
 
-/// A Docker Compose project behind a fence: it may run only in the active region (safety contract, 3.6).
-package struct FencedProject: Sendable {
+/// A Docker Compose project behind a fence: it may run only under its lease (safety contract, 3.6).
+package struct FencedProject: Hashable, Sendable {
     package let application: ApplicationID
+    let name: BackupName
     private let region: ComposeRegion
     private let directories: AgentDirectories
 
@@ -36,7 +37,12 @@ package struct FencedProject: Sendable {
                 )
             }
             projects.append(
-                FencedProject(application: application, region: region, directories: file.fencing.directories)
+                FencedProject(
+                    application: application,
+                    name: name,
+                    region: region,
+                    directories: file.fencing.directories
+                )
             )
         }
         return projects
@@ -54,17 +60,22 @@ package struct FencedProject: Sendable {
         return (exposure?.obstacles ?? []) + uncovered
     }
 
-    /// As with jobs, only knowledge of another active region stops it. A lost lease does not.
-    package func stop(log: Logger, if isDeposed: @Sendable () -> Bool) async {
-        do throws(PortError) {
-            let stopped: [String] = try await region.stop(in: directories, if: isDeposed)
-            guard !stopped.isEmpty else { return }
-            log.notice("another region is active, so containers were stopped", metadata: ["containers": "\(stopped)"])
-        } catch {
-            log.warning(
-                "containers cannot be stopped",
-                metadata: ["application": "\(application)", "reason": "\(error.message)"]
-            )
-        }
+    /// Stops its workers until the lease returns. They are killed after `limit`, if there is one.
+    func suspend(within limit: Duration?, log: Logger) async throws(PortError) {
+        let stopped: [String] = try await region.suspend(in: directories, within: limit)
+        guard !stopped.isEmpty else { return }
+        log.warning("the lease has ended, so containers were stopped", metadata: ["containers": "\(stopped)"])
+    }
+
+    func resume(log: Logger) async throws(PortError) {
+        guard try await region.resume(in: directories) else { return }
+        log.notice("the lease is back, so containers were started", metadata: ["application": "\(application)"])
+    }
+
+    /// Stops all its containers for good.
+    func stop(log: Logger, if isDeposed: @Sendable () -> Bool) async throws(PortError) {
+        let stopped: [String] = try await region.stop(in: directories, if: isDeposed)
+        guard !stopped.isEmpty else { return }
+        log.notice("another region is active, so containers were stopped", metadata: ["containers": "\(stopped)"])
     }
 }

@@ -2,14 +2,15 @@ import AgentFile
 import ConfigurationFile
 import Domain
 import FileDriver
+import Host
 import Logging
 import Ports
 import ServiceDriver
 import Synchronization
 import TLS
 
-/// Keeps a running agent's directories and jobs in step with its role (safety contract, 3.10). Their failures are
-/// logged and retried: none ends the agent, which holds the leases.
+/// Keeps a running agent's directories, jobs and containers in step with its role (safety contract, 3.6 and 3.10). Their
+/// failures are logged and retried: none ends the agent, which holds the leases.
 package final class RoleFollower: Sendable {
     private let identity: ReplicationIdentity
     private let leaseHolder: @Sendable (ApplicationID) -> LeaseHolderStatus?
@@ -29,7 +30,7 @@ package final class RoleFollower: Sendable {
 
     /// Works until the task is cancelled, by the resources that are in force at each moment.
     package func run(_ resources: @escaping @Sendable () async -> RoleResources) async {
-        await Self.follow(resources, every: .seconds(2)) { [self] resources in
+        await Self.follow(resources, every: { .seconds(2) }) { [self] resources in
             running.withLock { $0 = Set(resources.jobs.map(\.application)) }
             await withDiscardingTaskGroup { group in
                 group.addTask {
@@ -42,7 +43,8 @@ package final class RoleFollower: Sendable {
                         try await Replica.forget(allBut: resources.replicas, in: resources.directories)
                     }
                 }
-                for jobs in resources.jobs { group.addTask { await self.manage(jobs, after: resources.replicas) } }
+                for jobs in resources.jobs { group.addTask { await self.manage(jobs, among: resources) } }
+                for project in resources.projects { group.addTask { await self.manage(project, among: resources) } }
                 for replica in resources.replicas { group.addTask { await self.replicate(replica) } }
                 let listeners: [DirectoryDefinition.Address?: [Replica]] = Dictionary(grouping: resources.replicas) {
                     $0.definition.address(in: identity.region)
@@ -54,30 +56,68 @@ package final class RoleFollower: Sendable {
         }
     }
 
-    /// Only knowledge of another active region stops jobs. A lost lease does not.
-    private func manage(_ jobs: Jobs, after replicas: [Replica]) async {
+    private func manage(_ jobs: Jobs, among resources: RoleResources) async {
         let application: ApplicationID = jobs.application
-        await Self.follow({ self.leaseHolder(application).map(HostRole.init) }) { [self] role in
-            guard let role else { return }
+        await followLease(of: application) { [self] state in
             await retry("jobs.\(application)") {
-                switch role.phase {
-                case .fenced, .changing: return
-                case .standby:
-                    try await jobs.stop { unit in
-                        self.logger.warning("job exceeded jobs_stop_timeout, killing it", metadata: ["unit": "\(unit)"])
-                    }
-                    running.withLock { _ = $0.remove(application) }
-                    logger.info("jobs are stopped", metadata: ["application": "\(application)"])
-                case .open, .active:
-                    for replica in replicas where replica.definition.application == application && role.phase == .open {
-                        while try await !replica.isPromoted(in: role.epoch) { try await Task.sleep(for: Self.tick) }
+                switch state {
+                case .pending: return
+                case .ended(let end):
+                    // Units that ran before Holdfast was set up are left to their first lease.
+                    guard jobs.areStarted || end.isDeposed else { return }
+                    try await jobs.stop(within: jobs.areStarted ? end.grace : nil, isFinal: end.isDeposed, log: logger)
+                    if end.isDeposed { running.withLock { _ = $0.remove(application) } }
+                case .held(let epoch, let isActivated):
+                    for replica in resources.replicas
+                    where replica.definition.application == application && !isActivated {
+                        while try await !replica.isPromoted(in: epoch) { try await Task.sleep(for: Self.tick) }
                     }
                     running.withLock { _ = $0.insert(application) }
-                    try await jobs.start()
+                    try await WorkerLock(of: jobs, in: resources.directories).hold { try await jobs.start() }
                     logger.info("jobs may run", metadata: ["application": "\(application)"])
                 }
             }
         }
+    }
+
+    private func manage(_ project: FencedProject, among resources: RoleResources) async {
+        let key: String = "backups.\(project.name).compose"
+        await followLease(of: project.application) { [self] state in
+            switch state {
+            case .pending: return
+            case .held:
+                await retry(key) {
+                    try await WorkerLock(of: project, in: resources.directories).hold {
+                        try await project.resume(log: logger)
+                    }
+                }
+            case .ended(let end):
+                // Unlike a unit, a container has no condition that keeps Docker or a deployment from starting it.
+                while !Task.isCancelled {
+                    await retry(key) {
+                        guard end.isDeposed else { return try await project.suspend(within: end.grace, log: logger) }
+                        try await project.stop(log: logger) { self.leaseHolder(project.application)?.isDeposed == true }
+                    }
+                    try? await Task.sleep(for: .seconds(5))
+                }
+            }
+        }
+    }
+
+    /// The status is read more often while the lease is about to expire.
+    private func followLease(
+        of application: ApplicationID,
+        _ work: @escaping @Sendable (LeaseWatch.State) async -> Void
+    ) async {
+        let watch = LeaseWatch()
+        await Self.follow(
+            { watch.state(of: self.leaseHolder(application)) },
+            every: {
+                let end: Instant = self.leaseHolder(application)?.leaseEnd ?? .never
+                return end < SystemTime().instant + Self.tick ? .milliseconds(10) : Self.tick
+            },
+            work
+        )
     }
 
     /// A change of role or epoch ends the pass that is under way.
@@ -133,14 +173,14 @@ package final class RoleFollower: Sendable {
     /// Does the work for the current value. When that changes, it cancels the work, awaits its end, and starts over.
     private static func follow<Value: Equatable & Sendable>(
         _ read: @Sendable () async -> Value,
-        every period: Duration = tick,
+        every period: @Sendable () -> Duration = { tick },
         _ work: @escaping @Sendable (Value) async -> Void
     ) async {
         while !Task.isCancelled {
             let value: Value = await read()
             await withDiscardingTaskGroup { group in
                 group.addTask { await work(value) }
-                while !Task.isCancelled, await read() == value { try? await Task.sleep(for: period) }
+                while !Task.isCancelled, await read() == value { try? await Task.sleep(for: period()) }
                 group.cancelAll()
             }
         }

@@ -7,15 +7,16 @@ import Host
 import Ports
 import ServiceDriver
 
-/// What agent.yaml makes depend on whether this region is active: `directories` and `jobs`.
+/// What agent.yaml makes depend on whether this region is active: `directories`, `jobs` and Compose projects.
 package struct RoleResources: Hashable, Sendable {
     private(set) var replicas: [Replica] = []
     private(set) var jobs: [Jobs] = []
+    let projects: [FencedProject]
     let directories: AgentDirectories
 
     /// - Throws: ``PortError/Code/rejected`` naming the key to correct.
-    package init(_ file: AgentConfiguration) throws(PortError) {
-        directories = file.fencing.directories
+    package init(_ file: AgentConfiguration, projects: [FencedProject] = []) throws(PortError) {
+        (directories, self.projects) = (file.fencing.directories, projects)
         func requireFence(of application: ApplicationID, at key: String) throws(PortError) {
             guard file.fencing.fences?[application] == nil else { return }
             throw PortError(

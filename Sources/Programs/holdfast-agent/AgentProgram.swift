@@ -53,12 +53,13 @@ struct GuardCommand: AsyncParsableCommand {
             return try await WorkingAgent(by: config, logger).run()
         }
         let orphans = try FencingConfiguration.orphans(by: config, atBoot: fenceAtBoot, log: logger)
-        if fenceAtBoot {
-            await orphans.closeAtBoot()
-        } else if atOnce {
+        if fenceAtBoot { return await orphans.closeAtBoot() }
+        async let workers: Void = OrphanedWorkers.stop(by: config, atOnce: atOnce, log: logger)
+        if atOnce {
             await orphans.closeNow()
         } else {
             _ = await orphans.closeAtDeadlines()
         }
+        await workers
     }
 }

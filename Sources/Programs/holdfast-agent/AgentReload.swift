@@ -48,6 +48,8 @@ actor AgentReload {
     private var shortages: [Shortage] = []
     private var symptoms: [Symptom] = []
     private var configurationDefect: String?
+    /// Whether it was started with a file that it rejected, and has not been reloaded since.
+    private var hasStartedOnCopy: Bool
     /// When hooks are checked again.
     private var nextCheck = ContinuousClock.now
     private let path: String
@@ -66,6 +68,7 @@ actor AgentReload {
         present = file
         self.hello = hello
         configurationDefect = hello.configurationDefect
+        hasStartedOnCopy = hello.configurationDefect != nil
         self.fences = fences
         self.capabilities = capabilities
         self.path = path
@@ -86,6 +89,24 @@ actor AgentReload {
         }
     }
 
+    /// Goes on with the trial of a changed file. It returns when the agent has to exit, so that its service manager restarts it on
+    /// the other configuration.
+    func runUntilAnotherConfigurationWins() async throws {
+        while true {
+            try await Task.sleep(for: .seconds(3))
+            guard let change = await ConfigurationTrial(of: path, log: logger).review(hasClosedFence: hasClosedFence)
+            else { continue }
+            guard change == .adopt, !hasStartedOnCopy else {
+                return logger.warning("restarting to change the configuration")
+            }
+            do { try await run() } catch { logger.error("not reloaded", metadata: ["reason": "\(error)"]) }
+        }
+    }
+
+    private var hasClosedFence: Bool {
+        fences.contains { parts.status.leaseHolder(of: $0.description.application)?.isOpen != true }
+    }
+
     private func adopt(_ choice: AgentConfiguration.LastGood.Choice) async throws {
         let file: AgentConfiguration = choice.value
         let certificates = file.certificates(beside: path)
@@ -100,17 +121,21 @@ actor AgentReload {
         _ = try file.controllerAddresses
         try file.validateHost(changedFrom: present)
         let capabilities = try AgentCapabilities(file, in: path)
+        try await file.fencing.requireClosingCommands()
+        if let rejection = await ConfigurationTrial(of: path, log: logger).judge(choice, hasClosedFence: hasClosedFence)
+        {
+            throw rejection
+        }
         var newer = file
         let waiting = newer.keepWhatARestartChanges(of: present)
         let supervision = await newer.supervision(watchdog: ServiceNotifier().watchdogInterval)
-        try await file.fencing.requireClosingCommands()
         let added = try file.fencing.makeFences(in: identity.region, supervision: supervision, log: logger)
             .filter { present.fencing.fences?[$0.description.application] == nil }
         try newer.fencing.keep()
         try parts.client.reloadTLS(certificates.mutualTLS)
         // From here on nothing can fail.
         AgentConfiguration.keep(choice, of: path, log: logger)
-        configurationDefect = nil
+        (configurationDefect, hasStartedOnCopy) = (nil, false)
         present = newer
         parts.hooks.adopt(capabilities.hooks)
         fences += added
@@ -208,18 +233,6 @@ actor AgentReload {
             introduce()
             // A standby reads the repository each time.
             try await Task.sleep(for: .seconds(60))
-        }
-    }
-
-    /// Keeps Compose projects stopped while another region is active, whoever starts them.
-    func stopDeposedProjects() async throws {
-        while true {
-            try await Task.sleep(for: .seconds(5))
-            for project in capabilities.fencedProjects {
-                await project.stop(log: logger) { [status = parts.status] in
-                    status.leaseHolder(of: project.application)?.isDeposed == true
-                }
-            }
         }
     }
 

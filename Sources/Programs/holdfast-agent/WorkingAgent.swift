@@ -135,7 +135,7 @@ struct WorkingAgent {
                     group.addTask(executorPreference: leaseThread) { try await agent.run() }
                     group.addTask { try await reload.keepFencesVerified() }
                     group.addTask { try await reload.auditProjects() }
-                    group.addTask { try await reload.stopDeposedProjects() }
+                    group.addTask { try await reload.runUntilAnotherConfigurationWins() }
                     group.addTask { try await reload.monitorFences() }
                     group.addTask { try await reload.serveOpenRequests() }
                     group.addTask {

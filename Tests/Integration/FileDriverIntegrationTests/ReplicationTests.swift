@@ -208,7 +208,9 @@ import Testing
             """
         try scratch.write("agent.yaml", text.replacing(old, with: new))
         let error = #expect(throws: PortError.self) {
-            try AgentConfiguration.read(scratch.file("agent.yaml"), RoleResources.init)
+            try AgentConfiguration.read(scratch.file("agent.yaml")) { file throws(PortError) in
+                try RoleResources(file)
+            }
         }
         #expect(error?.message.contains(expected) == true)
     }

@@ -117,8 +117,11 @@ struct Container: Sendable {
 
     var mainProcess: Process? { processes.first }
 
-    var needsTimeToStop: Bool {
-        guard json[["Config", "StopTimeout"]] == nil, let program = mainProcess?.program else { return false }
+    var needsTimeToStop: Bool { json[["Config", "StopTimeout"]] == nil && isStore }
+
+    /// Whether it runs a database server, which acts only on its clients' requests.
+    var isStore: Bool {
+        guard let program = mainProcess?.program else { return false }
         return Dump.Engine(program: program) != nil
             || ["redis", "valkey", "mongod", "clickhouse"].contains(where: program.hasPrefix)
     }

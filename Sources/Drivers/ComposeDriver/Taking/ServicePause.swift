@@ -14,16 +14,18 @@ struct ServicePause: Sendable {
     private let list: String
     private let finalBackup: FinalBackup
     private let stops: ServiceStops
+    private let suspended: SuspendedWorkers
     private var lockFile: String { "\(list).lock" }
 
     init(_ site: ComposeSite, in directories: AgentDirectories) {
         (self.site, list) = (site, directories.stoppedServices(of: site.name))
         finalBackup = FinalBackup(of: site.name, in: directories)
         stops = ServiceStops(of: site.name, in: directories)
+        suspended = SuspendedWorkers(of: site.name, in: directories)
     }
 
-    /// The IDs of the stopped containers.
-    var stopped: String { TextFile.read(list) ?? "" }
+    /// The IDs of the containers that a backup, or the end of a lease, has stopped.
+    var stopped: String { (TextFile.read(list) ?? "") + suspended.text }
 
     /// `tiers` are in the order in which they start. `work` gets their containers once they have stopped.
     func hold<Value: Sendable>(
@@ -94,9 +96,7 @@ struct ServicePause: Sendable {
         return value
     }
 
-    private var resumption: [String] {
-        site.docker.prefix + ["sh", "-c", String(cString: script_compose_resume), "sh", list]
-    }
+    private var resumption: [String] { site.docker.resumption(of: list) }
 
     private func start() async throws(PortError) {
         _ = try await BackupTool(Command(resumption), named: "starting the services", within: Docker.patience).output(
@@ -112,5 +112,12 @@ struct ServicePause: Sendable {
             throw PortError(.unavailable, "an earlier backup is still starting the services; check Docker")
         }
         return lock
+    }
+}
+
+extension Docker {
+    /// The command that starts the containers in a file, line by line, and then removes it.
+    func resumption(of list: String) -> [String] {
+        prefix + ["sh", "-c", String(cString: script_compose_resume), "sh", list]
     }
 }

@@ -8,14 +8,14 @@ from testbed.compose.regions import ComposeLab
 from testbed.hosts.regions import APPLICATION, EAST, WEST, Region
 from testbed.support.answer import DONE, expect
 
-SECONDS = 360
+SECONDS = 400
 WORLD = "testbed.compose.regions:ComposeLab"
 
 
 def run(lab: ComposeLab) -> None:
     lab.deploy()
     for claim in (a_backup_is_no_outage, the_empty_standby_finds_gaps_in_its_fence, a_rehearsal_passes_beside_the_closed_fence,
-                  the_lost_region_is_rebuilt, the_old_region_returns_fenced, a_failback_loses_nothing):
+                  workers_stop_with_the_lease, the_lost_region_is_rebuilt, the_old_region_returns_fenced, a_failback_loses_nothing):
         lab.prove(claim)
 
 
@@ -45,6 +45,18 @@ def a_rehearsal_passes_beside_the_closed_fence(lab: ComposeLab) -> None:
     ended = lab.record("execution.ended", since=0)
     expect(ended["outcome"] == "succeeded", f"the rehearsal succeeds: {ended}")
     expect(not running(lab, WEST), "the standby runs nothing afterwards")
+    lab.wait_until_movable()
+
+
+def workers_stop_with_the_lease(lab: ComposeLab) -> None:
+    engine = lab.blogs[EAST.name].engine
+    lab.order("freeze", APPLICATION).must_be(DONE)
+    lab.wan.cut(EAST)
+    lab.wait_for("only the database to run", lambda: engine.run("docker", "ps", "--format={{.Names}}").split() == ["blog-db-1"])
+    lab.wan.join(EAST)
+    lab.wait_for_orders(EAST)
+    lab.wait_for("the other regions to see the east", lambda: lab.is_seen_up(EAST))
+    lab.order("unfreeze", APPLICATION).must_be(DONE)
     lab.wait_until_movable()
 
 

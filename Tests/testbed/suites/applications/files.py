@@ -86,6 +86,25 @@ class FilesTrial(Trial):
         self.planned_moves_lose_no_file_and_page_no_one()
         self.home.type("journalctl -u holdfast-agent --grep jobs_stop_timeout").must_be(DONE, "mail.service")
 
+    def jobs_stop_with_the_lease_and_start_again_with_it(self) -> None:
+        plan, worker = self.desk.read("/root/acme/shop.yaml"), self.home.main_process("shop")
+        self.apply(plan.replace("fencing: confirmed", "fencing: lease\ndetection: {lease: {ttl: 8s}}"), fails_open=False)
+        self.home.do("systemctl restart holdfast-agent; systemctl stop mail.timer")
+        self.wait_for_a_pass(self.home, self.away)
+        expect(self.home.main_process("shop") == worker, "a restart of the agent stops nothing")
+        for end, restore in ((self.cluster.partition, self.cluster.heal),
+                             (lambda: self.home.do("systemctl stop holdfast-agent"),
+                              lambda: self.home.do("systemctl start holdfast-agent"))):
+            end()
+            wait_for("the jobs to stop", lambda: runs_jobs(self.home) == {False})
+            wait_for("the worker to be killed", lambda: "=9" in self.home.do("systemctl show -p ExecMainStatus shop"))
+            restore()
+            wait_for("the worker to start again", lambda: self.home.state("shop") == "active")
+            expect(self.home.state("mail.timer") == "inactive", "a unit that an operator has stopped stays stopped")
+        self.home.do("systemctl start mail.timer")
+        self.apply(plan, fails_open=True)
+        self.settle(self.home, self.away)
+
     def jobs_outlive_holdfast(self) -> None:
         worker = self.home.main_process("shop")
         self.desk.do("systemctl kill -s KILL holdfast-controller; systemctl stop holdfast-controller")
@@ -152,6 +171,12 @@ class FilesTrial(Trial):
         wait_for("replication halts", lambda: "was found empty" in self.desk.type("holdfast ready").text, pause=1)
         expect(stored(self.home) == {"0"}, "the excluded log does not hide that the source is empty")
 
+    def apply(self, plan: str, fails_open: bool) -> None:
+        self.desk.write("/root/acme/shop.yaml", plan)
+        self.desk.do("holdfast plan apply /root/acme/shop.yaml --reason trial")
+        has_permit = """grep -q '"permit"' /run/holdfast/agent/shop.lease"""
+        wait_for("the fence to change its mode", lambda: (self.home.type(has_permit, is_noted=False).code == DONE) == fails_open)
+
     def settle(self, active: Machine, standby: Machine) -> None:
         wait_for("jobs in the active region alone", lambda: (runs_jobs(active), runs_jobs(standby)) == ({True}, {False}))
         self.wait_for_a_pass(active, standby)
@@ -166,7 +191,7 @@ class FilesTrial(Trial):
 CLAIMS: list[Callable[[FilesTrial], None]] = [
     FilesTrial.init_alone_sets_up_replication, FilesTrial.only_the_active_region_runs_jobs,
     FilesTrial.planned_moves_lose_no_file_and_page_no_one, FilesTrial.a_job_that_does_not_stop_is_killed,
-    FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
+    FilesTrial.jobs_stop_with_the_lease_and_start_again_with_it, FilesTrial.jobs_outlive_holdfast, FilesTrial.stale_files_hold_a_move,
     FilesTrial.an_old_primary_that_stays_open_overwrites_nothing, FilesTrial.a_rebooted_old_primary_follows_and_keeps_its_own_files,
     FilesTrial.a_unit_that_is_taken_off_the_list_is_released, FilesTrial.a_wiped_source_destroys_nothing,
 ]
