@@ -64,6 +64,7 @@ package struct Jobs: Hashable, Sendable {
     ///   - limit: when they are killed, if that is before `jobs_stop_timeout`.
     ///   - isFinal: whether the region has become a standby. Otherwise the next ``start()`` omits what was already stopped.
     ///   - onKill: receives each unit that did not stop in time.
+    /// - Throws: why a unit may still run.
     package func stop(within limit: Duration?, isFinal: Bool, onKill: @escaping @Sendable (_ unit: String) -> Void)
         async throws(PortError)
     {

@@ -56,6 +56,7 @@ package struct ComposeRegion: Hashable, Sendable {
     ///   - directories: the agent's.
     ///   - limit: when they are killed; `nil` for their own grace periods.
     /// - Returns: their names.
+    /// - Throws: why one may still run, or why they are not listed.
     package func suspend(in directories: AgentDirectories, within limit: Duration?) async throws(PortError) -> [String]
     {
         let running: [Container] = try await LiveProject(definition, docker).containers.filter(\.isRunning)

@@ -41,6 +41,11 @@ def runs_jobs(host: Machine) -> set[bool]:
     return {host.state(unit) == "active" for unit in JOBS} | {host.type(CRON_JOB, is_noted=False).code == DONE}
 
 
+def isolate_home() -> None:
+    run("nft", "-f", "-", input="""table inet partition { chain forward { type filter hook forward priority 0;
+        iifname region1 drop; oifname region1 drop; }; }\n""")
+
+
 class FilesTrial(Trial):
     def __init__(self, work: Path) -> None:
         super().__init__(ApplicationCluster(work, "django", "tcp"))
@@ -92,7 +97,7 @@ class FilesTrial(Trial):
         self.home.do("systemctl restart holdfast-agent; systemctl stop mail.timer")
         self.wait_for_a_pass(self.home, self.away)
         expect(self.home.main_process("shop") == worker, "a restart of the agent stops nothing")
-        for end, restore in ((self.cluster.partition, self.cluster.heal),
+        for end, restore in ((isolate_home, self.cluster.heal),
                              (lambda: self.home.do("systemctl stop holdfast-agent"),
                               lambda: self.home.do("systemctl start holdfast-agent"))):
             end()
