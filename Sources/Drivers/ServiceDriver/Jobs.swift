@@ -68,20 +68,13 @@ package struct Jobs: Hashable, Sendable {
     package func stop(within limit: Duration?, isFinal: Bool, onKill: @escaping @Sendable (_ unit: String) -> Void)
         async throws(PortError)
     {
+        // While the marker exists, no unit is inactive merely because its automatic restart has failed the condition.
+        let stopped: [String] = isFinal ? [] : await inactiveUnits()
         try? Self.touch(stoppingMarker)
-        try Self.remove(marker)
+        for file in units.filter({ !stopped.contains($0) }).map(startRecord) + [marker] { try Self.remove(file) }
         let deadline: ContinuousClock.Instant = .now + min(limit ?? stopTimeout, stopTimeout)
         try await forEachUnit(concurrently: true) { unit throws(PortError) in
-            let shown: String = try await Self.systemctl(
-                "show",
-                "--property=Triggers,ActiveState,ConditionResult",
-                unit
-            )
-            let lines: [Substring] = shown.split(whereSeparator: \.isNewline)
-            // An automatic restart that has just failed the marker's condition also leaves a unit inactive.
-            let wasStopped: Bool = lines.contains("ActiveState=inactive") && !lines.contains("ConditionResult=no")
-            if isFinal || !wasStopped { try Self.remove(startRecord(of: unit)) }
-            let triggered: Substring = lines.first { $0.hasPrefix("Triggers=") }?.trimmingPrefix("Triggers=") ?? ""
+            let triggered: String = try await Self.systemctl("show", "--value", "--property=Triggers", unit)
             for name in [unit] + triggered.split(separator: " ").map(String.init) {
                 let remaining: Duration = max(ContinuousClock.now.duration(to: deadline), Self.minStopTime)
                 do throws(PortError) { try await Self.systemctl("stop", name, within: remaining) } catch {
@@ -94,6 +87,25 @@ package struct Jobs: Hashable, Sendable {
             }
         }
         unlink(stoppingMarker)
+    }
+
+    /// A unit that systemd does not report on at once counts as active.
+    private func inactiveUnits() async -> [String] {
+        await withTaskGroup(of: String?.self) { group in
+            for unit in units {
+                group.addTask {
+                    let state: String? = try? await Self.systemctl(
+                        "show",
+                        "--value",
+                        "--property=ActiveState",
+                        unit,
+                        within: .milliseconds(200)
+                    )
+                    return state == "inactive" ? unit : nil
+                }
+            }
+            return await group.reduce(into: []) { if let unit = $1 { $0.append(unit) } }
+        }
     }
 
     /// Why a unit could not be started on this host; `nil` if all are installed.
