@@ -107,8 +107,8 @@ class FilesTrial(Trial):
             wait_for("the worker to start again", lambda: self.home.state("shop") == "active")
             expect(self.home.state("mail.timer") == "inactive", "a unit that an operator has stopped stays stopped")
         self.home.do("systemctl start mail.timer")
-        self.apply(plan, fails_open=True)
         self.settle(self.home, self.away)
+        self.apply(plan, fails_open=True)
 
     def jobs_outlive_holdfast(self) -> None:
         worker = self.home.main_process("shop")
