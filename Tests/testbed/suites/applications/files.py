@@ -178,7 +178,8 @@ class FilesTrial(Trial):
 
     def apply(self, plan: str, fails_open: bool) -> None:
         self.desk.write("/root/acme/shop.yaml", plan)
-        self.desk.do("holdfast plan apply /root/acme/shop.yaml --reason trial")
+        command = "holdfast plan apply /root/acme/shop.yaml --reason trial"
+        wait_for("a healthy shop, whose fencing may change", lambda: self.desk.type(command).code == DONE, pause=1)
         has_permit = """grep -q '"permit"' /run/holdfast/agent/shop.lease"""
         wait_for("the fence to change its mode", lambda: (self.home.type(has_permit, is_noted=False).code == DONE) == fails_open)
 
