@@ -163,7 +163,7 @@ package enum ReplicationState: Hashable, Sendable {
             (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming') AS standbys,
             CASE WHEN NOT pg_is_in_recovery() THEN txid_snapshot_xmax(txid_current_snapshot()) END AS transactions,
             greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS received,
-            current_setting('synchronous_standby_names') <> '' AS synchronous, \(ArchiveSettings.query),
+            current_setting('synchronous_standby_names') <> '' AND NOT \(SystemSettings.fencesClientsQuery) AS synchronous, \(ArchiveSettings.query),
             pg_last_wal_receive_lsn() IS NOT NULL AS asked,
             pg_last_wal_replay_lsn() AS replayed, \(SystemSettings.query),
             CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,

@@ -4,7 +4,7 @@ package struct ServerState: Hashable, Sendable {
     package var isStandby: Bool
     /// It is an instance of Amazon Aurora, which has an ``AuroraStatus`` instead of a ``ReplicationState``.
     package var isAurora: Bool
-    /// It accepts no writes although it is not a standby.
+    /// It accepts no writes although it is not a standby. A closed fence does not count: the server is healthy behind it.
     package var isReadOnly: Bool
     /// New sessions of the database that was asked are read-only, unless their role has another setting.
     package var isDatabaseReadOnly: Bool
@@ -157,9 +157,10 @@ package struct ServerState: Hashable, Sendable {
     /// Only members of `pg_read_all_stats` see the connections of others.
     private static let query = """
         SELECT pg_is_in_recovery() AS standby, \(AuroraStatus.isAurora) AS aurora,
-            (SELECT source FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on') AS read_only_by,
+            (SELECT source FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
+                AND NOT \(SystemSettings.fencesClientsQuery)) AS read_only_by,
             (\(dataQuery)) AS data,
-            current_setting('synchronous_standby_names') <> '' AS synchronous,
+            current_setting('synchronous_standby_names') <> '' AND NOT \(SystemSettings.fencesClientsQuery) AS synchronous,
             (SELECT sum(CASE name WHEN 'max_connections' THEN setting::int ELSE -setting::int END) FROM pg_settings
                 WHERE name IN ('max_connections', 'superuser_reserved_connections', 'reserved_connections')) AS most,
             CASE WHEN pg_has_role('pg_read_all_stats', 'USAGE') THEN count(*) END AS connections,

@@ -73,7 +73,7 @@ extension AgentConfiguration {
     private func validate(in path: String) throws(PortError) {
         _ = try certificates(beside: path).agent(own.id, of: own.region, in: own.cluster)
         try certificates(beside: path).requireLoadable()
-        _ = try (controllerAddresses, statusAddress, AgentCapabilities(self, in: path))
+        _ = try (controllerAddresses, statusAddress, guarantorAddresses, AgentCapabilities(self, in: path))
         let quiet = Logger(label: "holdfast-agent") { _ in SwiftLogNoOpLogHandler() }
         _ = try fencing.makeFences(in: nil, supervision: .failure(SupervisionDefect("it only validates")), log: quiet)
     }

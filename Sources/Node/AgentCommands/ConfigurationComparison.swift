@@ -171,8 +171,14 @@ final class ConfigurationComparison: Sendable {
             let findings: [SetupFinding] = await definition.findings(of: fence, in: environment)
             guard definition.closesPorts else { return findings }
             let databases: [DatabaseName: DatabaseDefinition] = (try? version.databaseDefinitions) ?? [:]
-            let audit = FenceAudit(of: fence, definition, databases: databases, environment: environment)
-            return await findings + audit.findings(at: "fences.\(application)")
+            let audit = FenceAudit(
+                of: fence,
+                definition,
+                databases: databases,
+                environment: environment,
+                directories: version.fencing.directories
+            )
+            return await findings + audit.obstacles().map { .error("fences.\(application): \($0)") }
         }
     }
 

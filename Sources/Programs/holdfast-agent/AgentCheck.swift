@@ -59,6 +59,7 @@ struct AgentCheck {
         report.add(.directory("runtime_dir", directories.runtime, heldBy: running))
         await report.add { () throws(PortError) in
             let address = try file.statusAddress
+            _ = try file.guarantorAddresses
             return [.address("status_listen", address, heldBy: running, requireFree: address.requireFree)]
         }
         await report.add { () async throws(PortError) in

@@ -410,12 +410,15 @@ extension AgentConfiguration {
             ("state_dir", fencing.directories.state == present.fencing.directories.state),
             ("runtime_dir", fencing.directories.runtime == present.fencing.directories.runtime),
             ("status_listen", (try? statusAddress) == (try? present.statusAddress)),
+            ("guarantor_listen", own.guarantorListen == present.own.guarantorListen),
+            ("guarantor_advertise", own.guarantorAdvertise == present.own.guarantorAdvertise),
             ("unit", own.unit == present.own.unit),
         ]
         let (newer, old) = (fencing.fences ?? [:], present.fencing.fences ?? [:])
         let changedFences = old.filter { newer[$0.key] != $0.value }.keys.sorted().map { "fences.\($0)" }
         own.controllers = present.own.controllers
         own.statusListen = present.own.statusListen
+        (own.guarantorListen, own.guarantorAdvertise) = (present.own.guarantorListen, present.own.guarantorAdvertise)
         own.unit = present.own.unit
         fencing = present.fencing
         fencing.fences = newer.merging(old) { _, old in old }

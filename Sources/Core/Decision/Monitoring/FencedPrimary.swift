@@ -55,6 +55,10 @@ extension Monitoring {
             let written: Set<String> = Set(open.flatMap { $0.ownPrimaries(of: state.plan) })
             closed.removeAll { written.isSuperset(of: $0.agent.ownPrimaries(of: state.plan)) }
         }
+        let isUnheard: Bool = !guardians.contains {
+            $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
+        }
+        guard !isUnheard || !areOthersGranting(application) else { return nil }
         guard let last = closed.map(\.end).max() else { return nil }
         return FencedPrimary(
             epoch: state.assignment.epoch,
@@ -63,11 +67,21 @@ extension Monitoring {
         )
     }
 
+    /// Whether a majority publishes valid grants, so that only this controller misses the guardians.
+    private func areOthersGranting(_ application: ApplicationID) -> Bool {
+        snapshot.controllerSet.isMajority {
+            $0 != settings.id
+                && snapshot.publications[$0].map { $0.withoutGrant?.contains(application) != true } == true
+        }
+    }
+
     /// Since when a guardian lets no write through, as far as this controller's grants go; `nil` if it may.
     private func endOfWrites(on guardian: AgentView, _ state: ApplicationState) -> Instant? {
         let (application, detection): (ApplicationID, Detection) = (state.plan.application, state.plan.detection)
         if guardian.isHeard(within: detection.silenceAfter, at: now.instant) {
-            return guardian.isFenced(for: application) ? now.instant : nil
+            // A slow fence may be reopening.
+            return guardian.isFenced(for: application)
+                ? now.instant + (guardian.fence(of: application)?.bound ?? .zero) : nil
         }
         // An announced absence extends no lease.
         let lastSign: Instant = max(

@@ -124,6 +124,7 @@ extension Monitoring {
 
     func guaranteeNotes(of state: ApplicationState) -> [String] {
         guard state.failsClosed, !state.plan.isWatchOnly, !settings.isStandalone, state.assignment.isActivated,
+            !agents.all(in: state.assignment.region, where: { $0.hello?.guarantorAddress != nil }).isEmpty,
             let reason = missingGuarantee(of: state)
         else { return [] }
         return ["writes would stop without the controllers, because \(reason)"]

@@ -47,9 +47,10 @@ package struct RegionJudge: Sendable {
         well.since != nil ? now : well.brokenAt == .boot ? nil : well.brokenAt
     }
 
-    /// Whether `isolated` took effect by then, and the evidence still says so.
+    /// Whether `isolated` took effect by then, and the evidence still says so. Silence alone also makes a region count as fenced.
     func isIsolated(since time: Instant) -> Bool {
-        standing == .isolated && assessment?.verdict == .isolated && standingSince ?? .never <= time
+        if assessment?.isFencedOut == true, silence.since != nil, seenUp.since != nil { return true }
+        return standing == .isolated && assessment?.verdict == .isolated && standingSince ?? .never <= time
     }
 
     /// Marks the evidence as lost. The verdict is still shown, and counts again once there is new evidence.

@@ -233,7 +233,12 @@ extension Monitoring {
     /// The verdict that would take effect next, and when.
     func suspected(_ region: RegionID, of state: ApplicationState) -> (verdict: Verdict, at: Instant)? {
         let pair = JudgedPair(application: state.plan.application, region: region)
-        return verdicts.judges[pair]?.suspected(by: state.plan.detection)
+        let (judge, detection): (RegionJudge?, Detection) = (verdicts.judges[pair], state.plan.detection)
+        let next: (verdict: Verdict, at: Instant)? = judge?.suspected(by: detection)
+        guard next == nil, region == state.assignment.region, let fenced = verdicts.fenced[pair.application],
+            judge?.standing == .degraded || judge?.standing == .isolated || judge?.standing == .unknown
+        else { return next }
+        return (.failed, fenced.failsAt(by: detection) + detection.confirm)
     }
 
     func assessment(of region: RegionID, for application: ApplicationID) -> Assessment? {

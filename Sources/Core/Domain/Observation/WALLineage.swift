@@ -1,5 +1,6 @@
 /// Which history the WAL of a PostgreSQL server belongs to. Positions of different lineages cannot be compared.
 package struct WALLineage: Hashable, Codable, Sendable {
+    /// The timeline that the server writes or follows.
     package var timeline: Int
     /// A fingerprint of the system identifier; `nil` if the check does not report it.
     package var system: UInt64?

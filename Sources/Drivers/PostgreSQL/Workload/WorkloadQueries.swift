@@ -120,7 +120,7 @@ extension WorkloadSample {
     private static let query: String = """
         SET LOCAL jit = off;
         SELECT 'server' AS kind, extract(epoch FROM pg_postmaster_start_time()) AS start, pg_is_in_recovery() AS standby,
-            \(AuroraStatus.isAurora) AS aurora, \(SystemSettings.blockQuery) IS NOT NULL AS blocked,
+            \(AuroraStatus.isAurora) AS aurora, \(SystemSettings.blockQuery) IS NOT NULL OR \(SystemSettings.fencesClientsQuery) AS blocked,
             session_user AS role, current_database() AS database, extract(epoch FROM pg_conf_load_time()) AS configured,
             CASE WHEN pg_conf_load_time() > pg_postmaster_start_time() THEN extract(epoch FROM now() - pg_conf_load_time()) END AS reloaded,
             current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int

@@ -15,12 +15,10 @@ preview_primary() {
     show_changes
 }
 
-# stage [APPLICATION]: writes standard input next to agent.yaml, with the same owner and mode, and checks it. The
-# application first gets its fence for clients on the Unix socket, which refuses no write until an agent uses it.
+# stage: writes standard input next to agent.yaml, with the same owner and mode, and checks it.
 stage() {
     cp -p "$agent_file" "$agent_file.staged"
     sed "${filling-}" >"$agent_file.staged"
-    [ $# = 0 ] || holdfast-agent fence install "$1" --config "$agent_file.staged"
     check_configuration holdfast-agent "$agent_file.staged"
 }
 

@@ -98,6 +98,8 @@ start() {
     systemctl "$order" "$@" || fail "$1 does not start: journalctl -u $1 says why"
     # With a mistake in its file, a program starts on the last good copy.
     good=$root/var/lib/holdfast/${1#holdfast-}/last-good.yaml file=$folder/${1#holdfast-}.yaml
+    # An agent that cannot try its file yet runs on it without saving it.
+    [ ! -e "$root/run/holdfast/${1#holdfast-}/unproven.yaml" ] || return 0
     if [ $# = 1 ] && [ -e "$good" ] && [ "$(sed 1d "$good")" != "$(cat "$file")" ]; then
         fail "$1 has not accepted $file, and runs on its last good configuration: $1 --check says why"
     fi

@@ -173,7 +173,7 @@ show_changes() {
     echo "- these lines at the top of $hba:" && rules | sed 's/^/    /'
     [ -z "$changes" ] || { echo "- these settings:" && echo "$changes" | sed 's/^/    /'; }
     if needs_restart "$changes"; then echo "- one restart"; fi
-    echo "- when its agent starts, in each database that is used by the Unix socket: a schema holdfast and a trigger on each table"
+    echo "- when its agent gets the lease, in each database that has tables: a schema holdfast and a trigger on each table"
 }
 
 # The role is only that of the first day: by now the application may have moved, and this host may be a new one.
@@ -232,12 +232,9 @@ set_up_server() {
     fi
 }
 
-# The agent closes the port until it has a lease. Where customers are served, clients on the Unix socket first get a
-# fence that covers them, and it starts only if its --check passes.
+# The agent closes the port until it has a lease. Where customers are served, it starts only if its --check passes.
 try_agent() {
     if ! is_primary || systemctl is-active --quiet holdfast-agent; then return; fi
-    holdfast-agent fence install "$application" ||
-        fail "the agent was not started, and the database serves as before: repair that, then run this again"
     said=$(holdfast-agent --check 2>&1) || fail "$(echo "$said" | grep -v ^ok)
 the agent was not started, and the database serves as before: repair that, then run this again"
 }

@@ -1168,6 +1168,7 @@ extension DocComments {
         Verdict/failed Agents silent or critical, and clients cannot reach it from anywhere.
         Verdict/unknown The evidence does not suffice. The answer is to hold and page.
         WALLineage Which history the WAL of a PostgreSQL server belongs to. Positions of different lineages cannot be compared.
+        WALLineage.timeline The timeline that the server writes or follows.
         WALLineage.system A fingerprint of the system identifier; absent if the check does not report it.
         WALLineage.history A fingerprint of where each earlier timeline was left; absent if the agent cannot read that.
         WatchedDecision What a watch-only plan would have done about a verdict on its active region.

@@ -71,8 +71,8 @@ struct AgentDocument {
     }
 
     /// The call of `stage` in ``HostScript/applications``, which writes it next to the host's agent.yaml and checks it.
-    func staging(fencing application: ApplicationID? = nil) -> String {
-        HostScript.command(["stage"] + (application.map { [$0.rawValue] } ?? []), reading: text, of: "agent.yaml")
+    func staging() -> String {
+        HostScript.command(["stage"], reading: text, of: "agent.yaml")
     }
 
     /// The lines of a key and its value; the end of the file if there is no such key.

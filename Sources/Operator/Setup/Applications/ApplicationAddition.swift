@@ -179,7 +179,7 @@ struct ApplicationAddition {
         let hasServer: Bool = host.settings.server != nil
         var commands: [String] = host.settings.requirements + (hasServer ? ["find_server"] : [])
         commands += host.settings.files
-        commands.append(host.document.staging(fencing: hasServer && host.isServing ? outline.application : nil))
+        commands.append(host.document.staging())
         try await run(commands, on: host)
     }
 

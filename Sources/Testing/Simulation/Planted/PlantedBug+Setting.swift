@@ -112,8 +112,8 @@ extension Setting {
         // A vantage region counts only while it sees some other region up.
         case .sourceHealthIsIgnored: regions = Self.regions(standbys: 3)
         case .isolatedIsFailed: regions = Self.regions(standbys: 2)
-        case .onePromiseIsEnough: (regions, agentsPerRegion, rpo) = (Self.regions(standbys: 2), 1, .seconds(600))
-        case .newGuarantorsAttestAtOnce: (regions, rpo) = (Self.regions(standbys: 2), .seconds(600))
+        case .onePromiseIsEnough, .newGuarantorsAttestAtOnce:
+            (regions, rpo) = (Self.regions(standbys: 2), .seconds(600))
         case .lossIsIgnored: rpo = .seconds(10)
         case .newestBackupCounts, .coldHooksAreNotChecked, .builtRegionIsNotChecked, .failedRehearsalIsIgnored,
             .activeRegionIsRehearsed, .unfencedRegionIsLeft:

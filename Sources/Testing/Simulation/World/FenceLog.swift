@@ -24,8 +24,9 @@ struct FenceLog {
 
     /// Controllers count from the end of the lease, and learn of a fence that has opened only with the next reports.
     mutating func note(opened proposal: Proposal, by detection: Detection, at now: Instant) {
-        let period: Period? = closed[Place(application: proposal.application, region: proposal.source)]
-        guard let period, now - (period.until ?? now) < detection.silenceAfter + detection.confirm,
+        let period: Period =
+            closed[Place(application: proposal.application, region: proposal.source)] ?? Period(since: .boot)
+        guard now - (period.until ?? now) < detection.silenceAfter + detection.confirm,
             now - period.since >= .milliseconds(7500) - detection.lease.fenceTimeout
         else { return }
         justified[proposal.application] = proposal.number

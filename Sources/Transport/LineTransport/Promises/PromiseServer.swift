@@ -15,7 +15,7 @@ package struct PromiseServer: Sendable {
     private let listener: any NIOCore.Channel
     private let requests: AsyncStream<ReceivedRequest>
 
-    /// Listens on the address. Without one, it takes the default port or, if another agent of this host has that, any port.
+    /// Listens on the address, or else on the default port. If that port is taken, as by another agent of this host, it takes any.
     ///
     /// Handshakes run on the shared threads, so that strangers cannot keep the agent from its leases.
     ///
@@ -47,7 +47,7 @@ package struct PromiseServer: Sendable {
             (listener, address) = try await listen(at: first)
         } catch {
             let reason: String = "cannot listen on \(first) (guarantor_listen): \(NetworkFailure(error))"
-            guard wanted == nil, let other = try? await listen(at: .everywhere(port: 0)) else {
+            guard let other = try? await listen(at: NetworkAddress(host: first.host, port: 0)) else {
                 throw PortError(.unavailable, reason)
             }
             (listener, address) = other

@@ -35,7 +35,8 @@ import Testing
         _ = cluster.ask(.freeze(application: nil, reason: "audit", duration: nil))
         _ = try Self.held(cluster)
         #expect(Self.holds(cluster).map(\.gate) == [.freeze])
-        // Under a new plan no one has seen the region up, so it no longer counts as failed.
+        // Under a new plan no one has seen the region up, and its agents hold leases again: it no longer counts as failed.
+        for id in ["a1", "a2"] as [AgentID] { cluster.revive(agent: id) }
         cluster.apply(.example())
         cluster.run(for: .seconds(30))
         _ = cluster.ask(.unfreeze(application: nil, reason: "go"))

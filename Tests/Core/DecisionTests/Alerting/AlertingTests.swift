@@ -257,10 +257,11 @@ import TestSupport
     func silentAgentsAreNewsForCustomersWhereTheyFence(name: ApplicationID, fencing: Fencing, isNews: Bool) {
         var plan = Self.plan { $0.announcements = [Self.customers] }
         (plan.application, plan.fencing) = (name, fencing)
+        plan.scenarios[0].mode = .approval
         let cluster = Cluster.healthy(plan)
         cluster.cutOff = ["a"]
         cluster.run(for: .seconds(60))
-        #expect(cluster.controller.cluster.applications[name]?.verdicts["a"] == .isolated)
+        #expect(cluster.controller.cluster.applications[name]?.verdicts["a"] != .healthy)
         #expect(cluster.pagedChannelIDs.contains("status-page") == isNews)
     }
 

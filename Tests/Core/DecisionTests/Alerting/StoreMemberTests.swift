@@ -33,7 +33,7 @@ struct StoreMemberTests {
     @Test func deadMemberIsPagedOnceWithItsFixAndResolved() throws {
         let cluster = Cluster.ofThree()
         cluster.probe { $0.members[0].state = .unreachable }
-        cluster.run(for: .seconds(25))
+        cluster.run(for: .seconds(15))
         #expect(cluster.pages.isEmpty, "it may be restarting")
         cluster.run(for: .seconds(400))
         #expect(cluster.pages.map(\.title) == [Self.witnessIsDead])

@@ -11,7 +11,8 @@ import Testing
     private func cluster(following lineage: [ReplicationFigure: Double]) -> Cluster {
         let cluster = Cluster.withPostgres()
         cluster.logs["a"] = Self.own.merging([.end: 6000]) { $1 }
-        cluster.logs["b"] = Self.own.merging(lineage) { $1 }.merging([.received: 6000, .lag: 0]) { $1 }
+        cluster.logs["b"] = Self.own.merging(lineage) { $1 }.merging([.received: 6000]) { $1 }
+        cluster.gauges["b"] = 0
         cluster.run(for: .seconds(5))
         return cluster
     }

@@ -77,7 +77,7 @@ struct SurvivorTests {
         cluster.blindTo["b"] = ["c"]
         cluster.run(for: .seconds(10))
         #expect(try cluster.obstacles().first?.contains("b: sees no third region up") == true)
-        cluster.kill("a")
+        cluster.serving.remove("a")
         #expect(cluster.run(atMost: .seconds(60)) { cluster.dnsRegion == "b" } == nil, "as ready has said")
     }
 

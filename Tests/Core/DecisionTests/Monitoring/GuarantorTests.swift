@@ -8,8 +8,7 @@ import Testing
 @Suite struct GuarantorTests {
     private func cluster() -> Cluster {
         let cluster = Cluster.withPostgres()
-        for id in cluster.agents.keys.sorted() { cluster.introduce(id) { $0.givesPromises = true } }
-        cluster.run(for: .seconds(20))
+        cluster.enablePromises()
         return cluster
     }
 

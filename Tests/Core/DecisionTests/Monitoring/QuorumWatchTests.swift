@@ -21,7 +21,7 @@ struct QuorumWatchTests {
 
     @Test func aStoreThatIsSilentForLongIsPagedOnceWithoutIt() {
         var bench = bench()
-        bench.run(for: .seconds(29))
+        bench.run(for: .seconds(19))
         #expect(bench.cries.isEmpty)
         bench.run(for: .seconds(60))
         #expect(bench.cries.map(\.deduplicationKey) == ["holdfast/quorum"])
@@ -40,7 +40,7 @@ struct QuorumWatchTests {
     @Test func everyControllerPagesAboutAMissingLeader() {
         var bench = bench()
         bench.loseLeadership()
-        bench.answer(for: .seconds(29), leader: nil)
+        bench.answer(for: .seconds(19), leader: nil)
         #expect(bench.cries.isEmpty)
         bench.answer(for: .seconds(3), leader: nil)
         #expect(bench.cries.first?.details.first?.contains("no controller leads") == true)
@@ -51,7 +51,7 @@ struct QuorumWatchTests {
     @Test func aShortSilenceIsForgotten() {
         var bench = bench()
         for _ in 0..<5 {
-            bench.run(for: .seconds(20))
+            bench.run(for: .seconds(15))
             bench.answer(for: .seconds(1), leader: "c1")
         }
         #expect(bench.cries.isEmpty)

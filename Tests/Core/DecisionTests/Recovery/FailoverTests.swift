@@ -35,22 +35,24 @@ struct FailoverTests {
         #expect(cluster.agents["b1"]?.isActive(at: cluster.now) == true)
     }
 
-    /// What the others saw under the old plan does not count (safety contract, 3.3).
-    @Test func whoAppliesAPlanDuringAnOutageLearnsThatTheFailoverIsTheirs() {
+    /// What the others saw under the old plan does not count, but the end of the leases does (safety contract, 3.3).
+    @Test func aPlanThatIsAppliedDuringAnOutageOnlyDelaysTheFailover() {
         let cluster = Cluster.healthy()
         cluster.kill("a")
         cluster.run(for: .seconds(3))
         cluster.apply(.example())
         #expect(cluster.answers.last?.message.contains("holdfast failover app") == true, "\(cluster.answers)")
-        cluster.run(for: .seconds(60))
+        cluster.run(for: .seconds(7))
         #expect(cluster.epoch == 1)
+        cluster.run(for: .seconds(20))
+        #expect(cluster.epoch == 2)
     }
 
     /// Nothing warned the operator who applied the plan.
     @Test func whoIsPagedAboutAFailureJustAfterAPlanLearnsThatTheFailoverIsTheirs() {
         let cluster = Cluster.healthy()
         cluster.apply(.example())
-        cluster.kill("a")
+        cluster.serving.remove("a")
         cluster.run(for: .seconds(30))
         #expect(cluster.epoch == 1)
         let details = cluster.shown.flatMap(\.details)
@@ -106,8 +108,8 @@ struct FailoverTests {
 
     @Test func f4_aRegionThatClientsStillReachIsIsolatedAndHeld() {
         let cluster = Cluster.healthy()
-        cluster.isolate("a")
-        cluster.serving.insert("a")
+        cluster.enablePromises()
+        cluster.deafen(to: "a")
         cluster.run(for: .seconds(60))
         #expect(cluster.verdict("a") == .isolated)
         #expect(cluster.epoch == 1)
@@ -141,9 +143,10 @@ struct FailoverTests {
         cluster.serving.remove("b")
         cluster.run(for: .seconds(10))
         cluster.kill("a")
-        cluster.run(for: .seconds(60))
-        #expect(cluster.epoch == 1)
+        cluster.run(for: .seconds(10))
         #expect(cluster.verdict("a") == .unknown)
+        cluster.run(for: .seconds(50))
+        #expect(cluster.epoch == 1)
         #expect(cluster.pages.contains { $0.title.contains("unknown") })
     }
 

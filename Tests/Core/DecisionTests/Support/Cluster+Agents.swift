@@ -39,6 +39,12 @@ extension Cluster {
         handle(.agentMessageReceived(agent.id, agent.region, .hello(agent.hello)))
     }
 
+    /// Returns when the first set of guarantors has settled.
+    func enablePromises() {
+        for id in agents.keys.sorted() { introduce(id) { $0.givesPromises = true } }
+        run(for: .seconds(20))
+    }
+
     /// Power loss: services and agents are gone at once.
     func kill(_ region: RegionID) {
         serving.remove(region)

@@ -58,7 +58,8 @@ extension BriefingBuilder {
         }
         // A silent region counts as failed as soon as the votes are in.
         if verdict == .unknown || verdict == .isolated, let next = recovery.comingScenario(on: .failed, of: state) {
-            return "\(next.id) starts only if the other regions and most controllers find \(active) down"
+            let fenced: String = state.failsClosed ? ", or it stays fenced" : ""
+            return "\(next.id) starts only if the other regions and most controllers find \(active) down\(fenced)"
         }
         let tried: Scenario? = state.plan.scenarios.first {
             state.attempted.contains($0.id) || state.askedToFence.contains($0.id)
