@@ -43,7 +43,14 @@ class FailOpenTrial(Trial):
 
     def after_resume_leases_fence_again_and_one_command_opens_the_fence(self) -> None:
         for unit in AGENT, CONTROLLER:
-            self.kill(unit)
+            if unit == AGENT:
+                self.kill(AGENT)
+            else:
+                with self.every_write_taken():
+                    self.kill(CONTROLLER)
+                    self.wait_out_lease()
+                # Promises keep the lease until the guarantor restarts.
+                self.away.do(f"systemctl restart {AGENT}")
             wait_for("writes are refused", lambda: not any(one.is_confirmed for one in self.loads[0].sent_to(self.home)[-5:]))
             refusal = self.home.type("holdfast-agent fence open gitea")
             expect(refusal.code != DONE and "two regions take writes" in refusal.error, "the command states the risk")

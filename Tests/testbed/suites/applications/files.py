@@ -112,6 +112,8 @@ class FilesTrial(Trial):
 
     def jobs_outlive_holdfast(self) -> None:
         worker = self.home.main_process("shop")
+        # Promises would keep the lease.
+        run("nft", "add table inet partition { chain forward { type filter hook forward priority 0; tcp dport 7428 drop; }; }")
         self.desk.do("systemctl kill -s KILL holdfast-controller; systemctl stop holdfast-controller")
         self.home.do("systemctl kill -s KILL holdfast-agent")
         wait_for("an agent without a lease", lambda: 'remaining_ms":null' in self.home.type("curl -s 127.0.0.1:7422/lease").text)
@@ -120,6 +122,7 @@ class FilesTrial(Trial):
         expect(self.home.main_process("shop") == worker, "the application was not interrupted")
         self.home.do("systemctl restart shop")
         expect((runs_jobs(self.home), runs_jobs(self.away)) == ({True}, {False}), "jobs run in the active region alone")
+        self.cluster.heal()
         self.desk.do("systemctl start holdfast-controller")
         self.home.do("systemctl start holdfast-agent")
         self.settle(self.home, self.away)

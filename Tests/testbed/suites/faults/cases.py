@@ -1,4 +1,4 @@
-"""The matrix of cases, and the outcome that the safety contract (3.11, 3.12) requires of each."""
+"""The matrix of cases, and the outcome that the safety contract (3.3, 3.11, 3.12, 3.18) requires of each."""
 
 from dataclasses import dataclass
 from enum import Enum
@@ -37,6 +37,10 @@ class Case:
     @property
     def outcome(self) -> Outcome:
         is_before_move: bool = self.phase not in STEPS
+        if self.phase == "rest" and self.silences("source-agent", "primary"):
+            # An agent that has lost only the controller keeps its lease on promises.
+            is_on_promises: bool = (self.component, self.fault) == ("source-agent", "disconnected")
+            return Outcome.UNDISTURBED if is_on_promises else Outcome.FAILED_OVER
         if self.silences("source-agent", "primary"):
             return Outcome.RESUMED_OR_PAGED if is_before_move or self.phase == "fence" else Outcome.LOSSLESS
         # `promote` may have been sent, and only that agent can say whether it ran.

@@ -11,6 +11,8 @@ from testbed.suites.variants.rules import hold
 from testbed.support.answer import REFUSED
 
 DEPLOY = "#!/bin/sh\nls /srv/templates.tar\n"
+#: In seconds: twice the plan's lease.
+BEYOND_LEASE = 10
 
 
 def a_hook_fails_in_a_failover(incident: Incident) -> None:
@@ -136,13 +138,14 @@ def the_certificate_of_an_agent_has_expired(incident: Incident) -> None:
     cluster.desk.set_variables(LD_PRELOAD="")
     incident.home.do("systemctl restart holdfast-agent")
     incident.expect_page("Customers", "expired", incident.home.known, "--renew")
-    incident.expect_status("Customers", "expired", command="holdfast pki issue agent")
+    incident.expect_served(incident.away)
+    incident.expect_status(CAN, "expired", command="holdfast pki issue agent")
     incident.type_last_line(directory="acme")
     for end in "crt", "key":
         issued = f"/srv/acme/pki/issued/agent-{cluster.east.name}-{incident.home.known}.{end}"
         incident.home.write(f"/etc/holdfast/agent.{end}", cluster.desk.read(issued))
     incident.home.do("systemctl reload holdfast-agent")
-    incident.expect_served(incident.home)
+    cluster.wait("its agent to reconnect", incident.lifecycle.preflight.all_are_there)
 
 
 def certificates_renew_themselves_with_etcd(incident: Incident) -> None:
@@ -156,8 +159,11 @@ def two_years_pass_unattended(incident: Incident) -> None:
 def the_only_controller_dies(incident: Incident) -> None:
     incident.begin()
     incident.cluster.controller.do("kill -KILL $(cat /run/holdfast-controller.pid)")
-    incident.cluster.wait("the fences to close", lambda: incident.cluster.customer.last[1] < time.monotonic() - 2)
-    incident.expect_status(MAYBE, "no controller answers", "fences close", command="systemctl start holdfast-controller")
+    killed = time.monotonic()
+    incident.cluster.wait("a write after the last grant has expired", lambda: incident.cluster.customer.last[1] > killed + BEYOND_LEASE)
+    refused = [one for one in writes(incident.home) if one.asked > killed and not one.is_taken]
+    hold(2, not refused, f"{len(refused)} writes were refused without the controller: {refused[:3]}")
+    incident.expect_status(MAYBE, "no controller answers", command="systemctl start holdfast-controller")
     incident.type_last_line(incident.cluster.controller)
     incident.expect_served(incident.home)
 
@@ -273,9 +279,10 @@ def the_agent_beside_the_database_is_killed(incident: Incident) -> None:
     incident.begin()
     incident.home.do("kill -KILL $(cat /run/holdfast-agent.pid)")
     incident.expect_page("Customers", incident.home.known)
-    incident.expect_status("Customers", f"agent {incident.home.known} is silent", command="systemctl start holdfast-agent")
+    incident.expect_served(incident.away)
+    incident.expect_status(CAN, f"agent {incident.home.known} is silent", command="systemctl start holdfast-agent")
     incident.type_last_line(incident.home)
-    incident.expect_served(incident.home)
+    incident.cluster.wait("its agent to reconnect", incident.lifecycle.preflight.all_are_there)
 
 
 def a_migration_has_locked_a_table(incident: Incident) -> None:

@@ -260,9 +260,11 @@ def its_bundle_brings_it_back_as_one_of_three(cluster: SystemdCluster) -> None:
 
 
 def a_fence_can_be_opened_by_hand(cluster: SystemdCluster) -> None:
-    """Follows on-call/paged.md for the case that only one controller is left."""
-    for address in EAST[1], WEST[1]:
-        cluster.host(address).power_off()
+    """Follows on-call/paged.md for the case that only one controller is left, and no guarantor."""
+    with unnoticed(cluster.away):
+        for address in EAST[1], WEST[1]:
+            cluster.host(address).power_off()
+    cluster.home.do("systemctl stop holdfast-agent")
     wait_for("the fence to close", lambda: not writes(cluster.away)[-1].is_taken)
     cluster.away.type("systemctl stop holdfast-agent; systemctl stop 'holdfast-fence-*'; nft delete table inet holdfast_shop").must_be(DONE)
     cluster.away.type("for d in $(ls /sys/class/net); do tc filter del dev $d egress pref 74; done")

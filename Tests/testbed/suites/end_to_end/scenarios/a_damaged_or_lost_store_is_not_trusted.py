@@ -15,7 +15,9 @@ from testbed.clusters.printshop.world import World
 from testbed.hosts.regions import APPLICATION, EAST, SERVING, WEST
 from testbed.support.answer import DONE, FAILED, REFUSED, USAGE, expect
 
-SECONDS = 55
+SECONDS = 65
+# In seconds.
+BEYOND_LEASE = 8
 
 
 def run(testbed: World) -> None:
@@ -77,13 +79,18 @@ def a_restored_controller_asks_where_all_is(testbed: World, plan: str, backup: P
     expect(copy.runs == 1, f"the hook ran once: {copy.runs}")
     apply(testbed, plan, "3s")
 
+    lost = time.time()
     cluster.kill_controller()
     shutil.rmtree(cluster.data_directory())
-    testbed.wait_until_fenced(WEST)
+    testbed.go_on(BEYOND_LEASE)
+    testbed.expect_open(WEST, lost)
     cluster.restore(backup).must_be(DONE, f"holdfast declare {APPLICATION} --active REGION")
     testbed.journal.begin_anew()
     restored = time.time()
     cluster.start_controller()
+    # Promises keep the lease only until the agents hear of the restore.
+    testbed.wait_until_fenced(WEST)
+    fenced = time.time()
 
     # Until an operator answers, no region takes writes and nothing moves, although the backup says which one was active.
     testbed.record("incident.opened", matches=lambda one: "was restored" in one["title"])
@@ -92,7 +99,7 @@ def a_restored_controller_asks_where_all_is(testbed: World, plan: str, backup: P
     testbed.operate("status").must_be(DONE, "not declared since the restore", "holdfast declare")
     testbed.wait_until_connected()
     for region in SERVING:
-        testbed.expect_fenced(region, restored)
+        testbed.expect_fenced(region, fenced)
     expect(testbed.dig() and not testbed.names.changed_to(EAST, restored), "DNS is left as it is")
 
 

@@ -9,6 +9,8 @@ from testbed.hosts import network
 from testbed.support.answer import DONE, REFUSED, expect
 from testbed.clients.orders import orders
 from testbed.hosts.regions import APPLICATION, EAST
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import changed
 from testbed.clusters.printshop.spare import begin_with_spare
 from testbed.clusters.printshop.world import World
 
@@ -18,7 +20,8 @@ EXECUTION = f"{APPLICATION}-1"
 
 
 def run(world: World) -> None:
-    postgres, spare, taken = begin_with_spare(world)
+    # Otherwise the closed fence would move the whole region before the agent is drained.
+    postgres, spare, taken = begin_with_spare(world, changed(PLAN, "mode: automatic", "mode: approval"))
 
     lost = time.time()
     postgres.lose(EAST)

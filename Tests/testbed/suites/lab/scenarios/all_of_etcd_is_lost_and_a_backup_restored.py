@@ -10,6 +10,8 @@ from testbed.clusters.printshop.plans import changed
 from testbed.hosts.regions import APPLICATION, EAST, WEST
 
 SECONDS = 75
+# In seconds.
+BEYOND_LEASE = 8
 
 
 def run(lab):
@@ -22,12 +24,13 @@ def run(lab):
     lab.order("unfreeze", APPLICATION, reason="after the backup").must_be(DONE)
 
     lab.cluster.restore(backup, "c1").must_be(REFUSED)
+    lost = time.time()
     lab.units.kill(*(seat.id for seat in SEATS))
     lab.etcd.lose_everything()
     for seat in SEATS:
         shutil.rmtree(lab.cluster.data_directory(seat.id))
-    lab.wait_until_fenced(EAST)
-    fenced = time.time()
+    lab.go_on(BEYOND_LEASE)
+    lab.expect_serving(EAST, lost)
     lab.etcd.begin_anew()
     lab.cluster.restore(backup, "c1").must_be(DONE, "repeat this on the hosts of c2 and c3")
     lab.cluster.restore(backup, "c2").must_be(DONE)
@@ -36,6 +39,9 @@ def run(lab):
     for seat in SEATS:
         lab.cluster.start_controller(seat.id)
     lab.wait_for_leader()
+    # Promises keep the lease only until the agents hear of the restore.
+    lab.wait_until_fenced(EAST)
+    fenced = time.time()
 
     lab.record("incident.opened", matches=lambda one: "was restored" in one["title"])
     lab.wait_until_connected()

@@ -3,6 +3,7 @@
 import time
 
 from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.world import LONG_LEASE
 from testbed.hosts import network
 from testbed.hosts.regions import CONTROLLER_PORT, EAST, WEST, WITNESS
 from testbed.suites.lab.clock import Clock
@@ -21,7 +22,7 @@ def run(lab: Lab) -> None:
     lab.begin(lab.with_long_leases(PLAN), leader=SEATS[2])
     lab.prove(a_leader_without_its_uplink_is_replaced)
     lab.prove(cuts_of_one_direction_move_nothing)
-    lab.prove(without_a_majority_writes_stop_and_nothing_moves)
+    lab.prove(without_a_majority_writes_continue_and_nothing_moves)
     # Runs last: the guardian's later records have timestamps from its own clock.
     lab.prove(a_stepped_clock_fences_for_a_moment_at_most)
     expect(lab.last_epoch() == 1, "no epoch has ever moved")
@@ -58,20 +59,19 @@ def cuts_of_one_direction_move_nothing(lab: Lab) -> None:
     lab.expect_unmoved(EAST, began)
 
 
-def without_a_majority_writes_stop_and_nothing_moves(lab: Lab) -> None:
+def without_a_majority_writes_continue_and_nothing_moves(lab: Lab) -> None:
     leader, began = lab.wait_for_leader(), time.time()
     left = next(seat for seat in SEATS if seat.id != leader and seat.region is not EAST)
     lab.units.kill(*(name for seat in SEATS if seat is not left for name in (seat.id, Etcd.name(seat.region))))
-    lab.wait_until_fenced(EAST)
-    fenced = time.time()
+    lab.go_on(LONG_LEASE + 2)
     ask = lab.cluster.tool.try_once
     ask("freeze", "--reason", "no controller leads").must_be(NO_LEADER)
     ask("status").must_be(NO_LEADER, "no leader", "the coordination store does not answer", f"last leader: {leader}")
     # A controller that starts now waits and says so.
     lab.cluster.start_controller(SEATS[0].id)
     lab.wait_for("c1 to say what it waits for", lambda: "waits for the coordination store" in ask("status").error)
+    lab.expect_serving(EAST, began)
     # And now the active region really dies.
-    lab.expect_fenced(EAST, fenced)
     lab.units.kill(*EAST.agents, f"shop-{EAST.name}")
     lab.go_on(JUDGED)
     lab.heal()

@@ -11,6 +11,6 @@ def hosts(cluster: NamespaceCluster) -> None:
             table inet filter {{ chain input {{
                 type filter hook input priority 0; policy drop;
                 ct state established,related accept; iif lo accept; meta l4proto {{ icmp, ipv6-icmp }} accept;
-                th dport {{ 53, 80, 443, 7420, {cluster.servers.port} }} accept;
+                th dport {{ 53, 80, 443, 7420, 7428, {cluster.servers.port} }} accept;
             }}; }}\n""")
         host.serve("nftables", "/usr/sbin/nft -f /etc/nftables.conf", "oneshot")

@@ -1,5 +1,5 @@
 """The agents beside a PostgreSQL primary are killed and stay down: the kernel closes its port, also for a server that restarts,
-and the server makes itself read-only."""
+and the server makes itself read-only. The application then fails over without an operator."""
 
 import time
 
@@ -8,8 +8,8 @@ from testbed.clusters.printshop.cluster import PLAN
 from testbed.clusters.printshop.plans import with_promotion
 from testbed.clusters.printshop.postgres import begin, looked_at
 from testbed.clusters.printshop.world import World
-from testbed.hosts.regions import APPLICATION, EAST, WEST
-from testbed.support.answer import DONE, expect
+from testbed.hosts.regions import EAST, WEST
+from testbed.support.answer import expect
 
 SECONDS = 30
 
@@ -28,17 +28,9 @@ def run(testbed: World) -> None:
     postgres.crash(EAST)
     expect(postgres.ask(EAST, "SELECT pg_is_in_recovery()").strip() == "f", "the server is a primary again")
 
-    # Other regions see this one as up, so this is not a regional failure, but needs an operator.
-    verdict = testbed.record("failover.verdictTaken", since=killed)
-    expect((verdict["region"], verdict["verdict"]) == (EAST.name, "isolated"), f"it is judged as isolated: {verdict}")
-    testbed.record("notification.delivered", since=killed, matches=lambda one: "is isolated" in one["title"])
-    judgement = testbed.ask("explain", EAST.name)["judgements"][0]
-    expect("votes up" in " ".join(judgement["evidence"]), f"`explain` says who sees it up: {judgement}")
-    testbed.expect_unmoved(EAST, killed)
-
-    ordered = time.time()
-    testbed.order("failover", APPLICATION, "--no-follow", reason="the agents stay down").must_be(DONE)
-    testbed.expect_move(WEST, ordered)
+    # Other regions still see this one as up: only its closed fence makes it fail.
+    testbed.record("failover.verdictTaken", since=killed, matches=lambda one: (one["region"], one["verdict"]) == (EAST.name, "failed"))
+    testbed.expect_move(WEST, killed)
     first = testbed.wait_for("orders to be taken in the west", lambda: orders(west))[0]
     # The customer may log its last order only after the fence has closed.
     last = orders(east)[-1]

@@ -5,7 +5,8 @@ import time
 
 from testbed.clusters.printshop.cluster import CONTROLLER, PLAN
 from testbed.clusters.printshop.world import LONG_LEASE, World
-from testbed.hosts.regions import EAST
+from testbed.hosts import network
+from testbed.hosts.regions import EAST, PAGE_PORT, WEST
 from testbed.support import programs
 from testbed.support.answer import expect
 from testbed.support.claims import wait_for
@@ -45,10 +46,13 @@ def a_guardian_goes_on_with_the_lease_of_the_one_before(testbed: World) -> None:
 
 
 def the_only_controller_may_be_away_for_longer_than_a_lease(testbed: World) -> None:
+    """Its handover grant alone keeps the lease: the guarantor, whose port may be any, is out of reach."""
+    network.obstruct(EAST, f"output ip daddr {WEST.address} tcp sport != {PAGE_PORT} tcp dport != {PAGE_PORT}")
     stopped = time.time()
     stop(testbed, CONTROLLER)
     testbed.go_on(AWAY)
     expect(testbed.fence_is_open(EAST), "the fence stays open while the controller is away")
+    network.clear(EAST)
     testbed.cluster.start_controller()
     testbed.wait_until_movable()
     testbed.expect_serving(EAST, stopped)
