@@ -96,7 +96,11 @@ package struct AgentMachine: Sendable {
 
     private mutating func start(_ application: ApplicationID, at now: Instant) -> [Effect] {
         // Only a lease that is still valid passes its guarantors on: an older one may name a set that was replaced.
-        if let lease = settings.savedState.inherited.first(where: { $0.application == application }), lease.end > now {
+        // No controller has seen this process's fence yet, so it must fit the set's terms.
+        if let lease = settings.savedState.inherited.first(where: { $0.application == application }), lease.end > now,
+            let fence = settings.fences.first(where: { $0.application == application }), fence.defect == nil,
+            fence.bound <= lease.guarantors?.terms.fenceTimeout ?? .zero
+        {
             guarantees.change(application) { $0.inherit(lease) }
             passOnPromises(for: application)
         }

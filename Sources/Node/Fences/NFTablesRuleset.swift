@@ -43,9 +43,9 @@ struct NFTablesRuleset: Sendable {
     var bridge: Table { Table(.bridge, inet.name) }
     var tables: [Table] { addresses.isEmpty ? [inet] : [inet, bridge] }
 
-    static let lease = TimedSet("lease", key: .transport)
+    static let lease = TimedSet("lease")
     /// Has an element while a renewal may still take effect.
-    private static let renewal = TimedSet("renewal", key: .transport)
+    private static let renewal = TimedSet("renewal")
 
     // MARK: Transactions
 

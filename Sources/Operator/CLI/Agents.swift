@@ -27,10 +27,10 @@ private struct AgentsListCommand: RunnableCommand {
         abstract: "Lists agents with their checks, leases and hooks.",
         discussion: """
             By default, a protected host accepts writes only while its agent holds a lease, a short-lived permission \
-            from a majority of the controllers.
+            from a majority of the controllers, or else from the standby's agents.
 
-            The LEASES column shows "margin 0" if losing one more controller would block writes. It shows "fails open" \
-            if the host would keep accepting writes without the controllers, for example after holdfast pause.
+            The LEASES column shows "margin 0" if the lease has no controller to spare. It shows "fails open" if the \
+            host would keep accepting writes without any lease, for example after holdfast pause.
 
             Below the table are health checks that fail, warn or cannot run, and hosts that would take too long to \
             block writes.

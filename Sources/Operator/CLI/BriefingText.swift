@@ -62,8 +62,8 @@ struct BriefingText {
     static func withoutControllers(at addresses: [String], about application: ApplicationID?) -> [StyledText] {
         [
             doubt(about: application, "no controller answers"),
-            "  If most controllers are down, the fences close within seconds unless they fail open. Nothing moves, and Holdfast pages no one.",
-            "  Writes resume automatically when the controllers are back.", "",
+            "  If most controllers are down, nothing moves, and Holdfast pages no one.",
+            "  Writes go on while the active region reaches the standby's agents: do not restart those.", "",
         ]
             + lines(
                 of: Briefing.Next(

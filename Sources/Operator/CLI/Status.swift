@@ -67,7 +67,7 @@ struct StatusCommand: StandaloneCommand {
         if let failure { throw failure }
     }
 
-    /// Without controllers nobody is paged and the fences close on their own, so the output says so.
+    /// Without controllers nobody is paged and nothing moves, so the output says so.
     private func answer(
         of cluster: Cluster,
         in environment: CommandEnvironment

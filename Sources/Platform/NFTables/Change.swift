@@ -138,19 +138,11 @@ struct Message {
     fileprivate static func set(_ set: TimedSet, _ table: Table) throws(FilterFailure) -> Message {
         let object = try allocate(set, table)
         defer { nftnl_set_free(object) }
-        // The kernel only stores the type, for nft to print elements by (nftables, `datatype.h`).
-        let (type, length): (UInt32, UInt32) =
-            switch set.key {
-            case .transport: (12, 1)
-            case .endpoint4: (7 << 6 | 13, 8)
-            case .endpoint6: (8 << 6 | 13, 20)
-            }
-        let isFilledByRules = set.key != .transport
-        var numbers = [
-            NFTNL_SET_KEY_TYPE.rawValue: type, NFTNL_SET_KEY_LEN.rawValue: length, NFTNL_SET_ID.rawValue: 1,
-            NFTNL_SET_FLAGS.rawValue: NFT_SET_TIMEOUT.rawValue | (isFilledByRules ? NFT_SET_EVAL.rawValue : 0),
+        // The kernel only stores the type, `inet_proto`, for nft to print elements by (nftables, `datatype.h`).
+        let numbers: [UInt32: UInt32] = [
+            NFTNL_SET_KEY_TYPE.rawValue: 12, NFTNL_SET_KEY_LEN.rawValue: 1, NFTNL_SET_ID.rawValue: 1,
+            NFTNL_SET_FLAGS.rawValue: NFT_SET_TIMEOUT.rawValue,
         ]
-        if isFilledByRules { numbers[NFTNL_SET_DESC_SIZE.rawValue] = UInt32(TimedSet.capacity) }
         for (attribute, number) in numbers { nftnl_set_set_u32(object, UInt16(attribute), number) }
         return Message(NFT_MSG_NEWSET, table, flags: NLM_F_CREATE) { nftnl_set_nlmsg_build_payload($0, object) }
     }

@@ -37,8 +37,6 @@ package enum RuleTerm: Hashable, Sendable {
     case isReset
     /// `meta l4proto @SET`
     case protocolIn(String)
-    /// `update @SET { ip saddr . tcp sport timeout … }`
-    case recordSource(in: TimedSet, for: Duration)
     /// `ether daddr ff:ff:ff:ff:ff:ff`. On bridges only.
     case isBroadcast
     /// `meta pkttype set host ether daddr set ff:ff:ff:ff:ff:ff`: a bridge then passes the frame up to this host's IP stack.
@@ -54,31 +52,14 @@ package enum RuleTerm: Hashable, Sendable {
     case turnIntoReset
 }
 
-/// A named set whose elements expire.
+/// A named set of transport protocols, whose elements expire.
 package struct TimedSet: Hashable, Sendable {
-    package enum Key: Sendable {
-        /// `inet_proto`
-        case transport
-        /// `ipv4_addr . inet_service`, filled by rules.
-        case endpoint4
-        /// `ipv6_addr . inet_service`, filled by rules.
-        case endpoint6
-    }
-
     package let name: String
-    package let key: Key
 
-    package init(_ name: String, key: Key) { (self.name, self.key) = (name, key) }
+    package init(_ name: String) { self.name = name }
 
-    /// How many elements rules can add to a set.
-    package static let capacity = 65_535
-    /// The key of TCP in a set of transports.
+    /// The key of TCP.
     package static let tcp: [UInt8] = [6]
-
-    /// The key in a set of endpoints: each part is padded to four bytes.
-    package static func key(of address: InternetAddress, port: UInt16) -> [UInt8] {
-        address.octets + port.octets + [0, 0]
-    }
 }
 
 // The translation into the kernel's expressions follows `nft --debug=netlink`, so that `nft list` prints these rules as written above.
@@ -111,7 +92,6 @@ extension RuleTerm {
         case .protocolIn(let set):
             let lookup = OpaquePointer?.expression("lookup", [NFTNL_EXPR_LOOKUP_SREG: register])
             return [.meta(NFT_META_L4PROTO), lookup.with(NFTNL_EXPR_LOOKUP_SET, set)]
-        case .recordSource(let set, let timeout): return Self.recordSource(in: set, for: timeout, family)
         case .isBroadcast: return [.load(NFT_PAYLOAD_LL_HEADER, at: 0, count: 6), .equals(Self.broadcast)]
         case .divertToHost:
             let destination = [
@@ -138,23 +118,6 @@ extension RuleTerm {
         }
     }
 
-    private static func recordSource(in set: TimedSet, for timeout: Duration, _ family: Table.Family)
-        -> [OpaquePointer?]
-    {
-        let isIPv6 = set.key == .endpoint6
-        let update = OpaquePointer?.expression(
-            "dynset",
-            [NFTNL_EXPR_DYNSET_SREG_KEY: register, NFTNL_EXPR_DYNSET_OP: NFT_DYNSET_OP_UPDATE.rawValue]
-        )
-        let milliseconds = withUnsafeBytes(of: UInt64(timeout.wholeMilliseconds)) { Array($0) }
-        // The port follows the address in the next free register.
-        let next = isIPv6 ? NFT_REG_2.rawValue : NFT_REG32_01.rawValue
-        return isVersion(six: isIPv6, in: family) + [
-            address(.source, six: isIPv6), port(.source, into: next),
-            update.with(NFTNL_EXPR_DYNSET_SET_NAME, set.name).with(NFTNL_EXPR_DYNSET_TIMEOUT, milliseconds),
-        ]
-    }
-
     private static func isVersion(six: Bool, in family: Table.Family) -> [OpaquePointer?] {
         switch family {
         case .inet: [.meta(NFT_META_NFPROTO), .equals([six ? 10 : 2])]
@@ -170,8 +133,8 @@ extension RuleTerm {
             : .load(NFT_PAYLOAD_NETWORK_HEADER, at: end == .source ? 12 : 16, count: 4)
     }
 
-    private static func port(_ end: End, into target: UInt32 = register) -> OpaquePointer? {
-        .load(NFT_PAYLOAD_TRANSPORT_HEADER, at: end == .source ? 0 : 2, count: 2, into: target)
+    private static func port(_ end: End) -> OpaquePointer? {
+        .load(NFT_PAYLOAD_TRANSPORT_HEADER, at: end == .source ? 0 : 2, count: 2)
     }
 
     private static let broadcast = [UInt8](repeating: 0xFF, count: 6)
@@ -202,16 +165,11 @@ extension OpaquePointer? {
         expression("meta", [NFTNL_EXPR_META_KEY: key.rawValue, NFTNL_EXPR_META_DREG: register])
     }
 
-    fileprivate static func load(
-        _ base: nft_payload_bases,
-        at offset: UInt32,
-        count: UInt32,
-        into target: UInt32 = register
-    ) -> Self {
+    fileprivate static func load(_ base: nft_payload_bases, at offset: UInt32, count: UInt32) -> Self {
         expression(
             "payload",
             [
-                NFTNL_EXPR_PAYLOAD_DREG: target, NFTNL_EXPR_PAYLOAD_BASE: base.rawValue,
+                NFTNL_EXPR_PAYLOAD_DREG: register, NFTNL_EXPR_PAYLOAD_BASE: base.rawValue,
                 NFTNL_EXPR_PAYLOAD_OFFSET: offset, NFTNL_EXPR_PAYLOAD_LEN: count,
             ]
         )

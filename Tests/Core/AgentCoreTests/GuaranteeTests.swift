@@ -106,8 +106,8 @@ struct GuaranteeTests {
     @Test func aSuccessorKeepsItsFenceOpenOnPromisesAlone() throws {
         var lease = InheritedLease(application: "app", epoch: 1, controllerSet: nil, deadlines: [:])
         (lease.guarantors, lease.promisedUntil) = (set(1), time(2))
-        func started(at seconds: Double) -> (AgentMachine, [PromiseOutcome]) {
-            let fence = FenceDescription(application: "app", kind: "test", bound: .seconds(1))
+        func started(at seconds: Double, bound: Duration = .seconds(1)) -> (AgentMachine, [PromiseOutcome]) {
+            let fence = FenceDescription(application: "app", kind: "test", bound: bound)
             let saved = SavedLeaseState(process: 2, inherited: [lease])
             var machine = AgentMachine(AgentSettings(id: "a1", region: "a", fences: [fence], savedState: saved))
             let effects = machine.handle(.started, at: time(seconds))
@@ -124,5 +124,6 @@ struct GuaranteeTests {
         #expect(holder.leaseEnd(at: time(1.5)) == time(6) && holder.isActive(at: time(1.5)))
         // An expired lease may name a set that has been replaced.
         #expect(started(at: 3).1.isEmpty)
+        #expect(started(at: 1, bound: .seconds(2)).1.isEmpty, "a commit would not wait for the slower fence")
     }
 }

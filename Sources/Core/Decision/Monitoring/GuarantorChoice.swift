@@ -26,6 +26,9 @@ extension Monitoring {
     private func maySettle(_ state: ApplicationState) -> Bool {
         guard let known = state.guarantors, !known.isSettled else { return false }
         func confirms(_ agent: AgentID) -> Bool {
+            if let view = agents[agent], view.knowsNoPromises {
+                return view.processSince + max(LeaseTerms.maxPromise, known.terms.maxHold) <= now.instant
+            }
             let report: GuaranteeReport? = agents[agent]?.guarantee(of: state.plan.application)
             return report?.version == known.set.version && report?.isSettled == true
         }
@@ -61,11 +64,18 @@ extension Monitoring {
         agents[agent]?.isHeard(within: state.plan.detection.silenceAfter, at: now.instant) == true
     }
 
-    /// The agents that get grants and can ask for promises. A silent one stays: it may be writing on promises.
+    /// The agents that get grants and can ask for promises. A silent one stays while it may be writing on promises,
+    /// or the whole region is silent. Otherwise it would keep later sets from settling.
     private func guardians(of state: ApplicationState, after last: GuarantorSet?) -> [AgentProcess] {
         let plan: Plan = state.plan
         guard plan.fencing != .none, cluster.applications.index(of: plan.application) != nil else { return [] }
-        let expected: [AgentView] = agents.all(in: state.assignment.region) { $0.isExpected(at: now.instant) }
+        var expected: [AgentView] = agents.all(in: state.assignment.region) { $0.isExpected(at: now.instant) }
+        if last?.guardians.contains(where: { isHeard($0.agent, state) }) == true {
+            let mayDrop: Bool = hasNoPromises(state, for: Self.replacedAfter)
+            expected.removeAll {
+                $0.heardAt + Self.replacedAfter <= now.instant && (mayDrop || last?.serves($0.id) == false)
+            }
+        }
         let all: [AgentProcess] = expected.compactMap { agent in
             let named: AgentProcess? = last?.guardians.first { $0.agent == agent.id }
             guard let hello = agent.hello else { return named }
@@ -80,7 +90,7 @@ extension Monitoring {
     private func members(for state: ApplicationState, after last: GuarantorSet?) -> [Guarantor] {
         let (plan, active): (Plan, RegionID) = (state.plan, state.assignment.region)
         let targets: [RegionID] = plan.targets(from: active)
-        let regions: [RegionID] = plan.isSingleSite ? [active] : plan.regions.map(\.id).filter { $0 != active }
+        let regions: [RegionID] = plan.regions.map(\.id).filter { $0 != active }
         var best: [(place: Int, member: Guarantor)] = []
         var bestRank: Int = .max
         for region in regions {

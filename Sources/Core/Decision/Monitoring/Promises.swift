@@ -11,7 +11,7 @@ extension Monitoring {
     }
 
     func guaranteeOrder(for agent: AgentView, of application: ApplicationID) -> GuaranteeOrder? {
-        guard let stored = snapshot.applications[application] else { return nil }
+        guard let stored = snapshot.applications[application], !agent.knowsNoPromises else { return nil }
         let known: GuaranteeReport? = agent.guarantee(of: application)
         let set: GuarantorSet? = storedGuarantors(of: application).flatMap { set in
             let isNewer: Bool = known.map { $0.version < set.version } ?? true
@@ -45,8 +45,14 @@ extension Monitoring {
 
     /// The attesters that report, each with the time of its last possible promise.
     func attesters(of state: ApplicationState) -> [(agent: AgentView, lastPromise: Instant)] {
+        attesters(in: state.guarantors, of: state)
+    }
+
+    private func attesters(in known: GuarantorState?, of state: ApplicationState) -> [(
+        agent: AgentView, lastPromise: Instant
+    )] {
         let application: ApplicationID = state.plan.application
-        return (state.guarantors?.attesters ?? [:]).sorted { $0.key < $1.key }.compactMap { id, processes in
+        return (known?.attesters ?? [:]).sorted { $0.key < $1.key }.compactMap { id, processes in
             guard let agent = agents[id], let process = agent.report?.process, process >= processes.upperBound,
                 agent.isHeard(within: state.plan.detection.silenceAfter, at: now.instant),
                 !hasClone(id, guarding: application)
@@ -61,21 +67,23 @@ extension Monitoring {
     ///
     /// Once an attester has stopped for the open proposal, the others do not count: their reports may be outdated.
     func promisesEnd(of state: ApplicationState) -> Instant? {
-        guard state.guarantors != nil else { return .boot }
-        return attestedEnd(of: state) ?? end(after: attesters(of: state).map(\.lastPromise), state)
+        // Promises under a set that was withdrawn have allowed writes too.
+        guard let known = state.lastGuarantors, known.set.version.epoch == state.assignment.epoch else { return .boot }
+        return attestedEnd(of: state) ?? end(after: attesters(in: known, of: state).map(\.lastPromise), state)
     }
 
     /// The same, by the attesters that have stopped for the open proposal. Only this lets it be committed.
     func attestedEnd(of state: ApplicationState) -> Instant? {
         guard let proposal = state.openProposal else { return nil }
         let stopped: [Instant] = attesters(of: state).compactMap { agent, lastPromise in
-            agent.guarantee(of: proposal.application)?.stoppedFor == proposal.number ? lastPromise : nil
+            agent.knowsNoPromises || agent.guarantee(of: proposal.application)?.stoppedFor == proposal.number
+                ? lastPromise : nil
         }
         return end(after: stopped, state)
     }
 
     private func end(after lastPromises: [Instant], _ state: ApplicationState) -> Instant? {
-        guard let first = lastPromises.min(), let terms = state.guarantors?.terms else { return nil }
+        guard let first = lastPromises.min(), let terms = state.lastGuarantors?.terms else { return nil }
         return first == .boot ? .boot : first + terms.maxHold
     }
 
@@ -91,6 +99,11 @@ extension Monitoring {
         return agents.values.contains { agent in
             agent.lastPromise(for: state.plan.application).map { now.instant < $0 + hold } ?? false
         }
+    }
+
+    /// Whether the attesters report that no guardian has had promises for that long.
+    func hasNoPromises(_ state: ApplicationState, for duration: Duration) -> Bool {
+        attesters(of: state).contains { $0.lastPromise + duration <= now.instant }
     }
 
     /// Whether all guarantors report that they are giving promises.
@@ -132,6 +145,9 @@ extension Monitoring {
 }
 
 extension AgentView {
+    /// Its current process neither gives nor takes promises, as after a downgrade.
+    var knowsNoPromises: Bool { hello.map { $0.guarantorAddress == nil && $0.process == report?.process } ?? false }
+
     /// On this controller's clock, and never too early; `nil` if its process has given none.
     fileprivate func lastPromise(for application: ApplicationID) -> Instant? {
         guarantee(of: application)?.lastPromise.map { heardAt - LeaseTerms.shortestOnAnyClock($0) }

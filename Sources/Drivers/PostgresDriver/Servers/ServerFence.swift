@@ -269,8 +269,12 @@ extension ServerFence {
     /// Ends the permission, and does the watchdog's work for a primary that has restarted or is yet to start.
     package static func close(_ server: ServerDefinition, in directories: AgentDirectories) async throws(PortError) {
         let files = ServerFiles(server, within: programTimeout)
-        guard let named = await files.anchoredPath else { return }
-        if places(of: files, in: directories).contains(where: { $0.path == named }) { unlink(named) }
+        // A server that was promoted a moment ago has no anchor yet.
+        if let named = await files.anchoredPath,
+            places(of: files, in: directories).contains(where: { $0.path == named })
+        {
+            unlink(named)
+        }
         if try !files.exists(files.signal) { try await files.apply { $0.fenceClients() } }
     }
 

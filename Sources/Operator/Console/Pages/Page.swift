@@ -117,7 +117,7 @@ struct Page {
             let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(polled.age))</span>"#
             return """
                 <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: polled.status != nil).</b>\(maybe: since) \
-                If most controllers are down, the fences close within seconds unless they fail open, and nothing moves. If your own network is working, \
+                If most controllers are down, nothing moves, and writes go on while the active region reaches the standby's agents. If your own network is working, \
                 run \(HTML.command("systemctl start holdfast-controller")) on their hosts.\(Self.why(polled.failures))</div>
                 """
         }

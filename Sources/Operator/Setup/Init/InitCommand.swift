@@ -272,7 +272,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The number of controllers: 3 (one per region) or 1. The default is 3, or 1 with --controller, --from or only two sites. With lease fencing, writes stop if the only controller fails. Cannot be used with --aws.",
+            "The number of controllers: 3 (one per region) or 1. The default is 3, or 1 with --controller, --from or only two sites. Nothing fails over while the only controller is down. Cannot be used with --aws.",
             valueName: "number"
         )
     )

@@ -55,6 +55,38 @@ import Testing
         #expect(cluster.agents["a1"]?.mayWrite == false && cluster.agents["a2"]?.mayWrite == true)
     }
 
+    @Test func writesOnPromisesCountAsLossAfterTheirGuardiansAreDrained() throws {
+        let cluster = cluster()
+        cluster.deafen(to: "a")
+        cluster.run(for: .seconds(100))
+        let drainedAt = cluster.now
+        for id in ["a1", "a2"] as [AgentID] { _ = cluster.ask(.drain(agent: id, reason: "test")) }
+        cluster.run(for: .seconds(25))
+        try #require(guarantors(cluster) == nil)
+        #expect(try #require(cluster.controller.layers.monitoring.writesEnded(of: "app")) >= drainedAt)
+    }
+
+    @Test func guarantorsThatWereDowngradedHoldNoMove() throws {
+        let cluster = cluster()
+        for id in cluster.agents.keys.sorted() {
+            cluster.kill(agent: id)
+            cluster.agents[id]?.givesPromises = false
+            cluster.revive(agent: id)
+        }
+        cluster.run(for: .seconds(8))
+        #expect(try cluster.failOver().outcome == .done)
+        #expect(cluster.run(atMost: .seconds(10)) { cluster.epoch == 2 } != nil)
+    }
+
+    @Test func aDeadGuardianDoesNotKeepNewGuarantorsFromAttesting() {
+        let cluster = cluster()
+        cluster.kill(agent: "a2")
+        cluster.run(for: .seconds(55))
+        cluster.kill("b")
+        cluster.run(for: .seconds(55))
+        #expect(guarantors(cluster)?.attesters.keys.sorted() == ["c1", "c2"])
+    }
+
     @Test func theLastAttesterStaysUntilItsSuccessorsAreKnownToAllGuardians() {
         let cluster = cluster()
         cluster.kill("b")
