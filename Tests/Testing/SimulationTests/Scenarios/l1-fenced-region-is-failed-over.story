@@ -8,7 +8,7 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes up: 2 of 2 agents see it up
   14.42  people       are paged: Customers cannot use app1: agent a1 is silent in a; agent a2 is silent in a; active region a is isolated
-                       - waiting for: your decision: region-failure starts only if the other regions and most controllers find a down
+                       - waiting for: your decision: region-failure starts only if the other regions and most controllers find a down, or it stays fenced
                        - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: continue in b: at most 12s of writes (measured 2s ago) stay behind in a, and are lost unless you recover them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-1
