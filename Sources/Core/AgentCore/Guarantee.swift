@@ -78,9 +78,8 @@ package struct Guarantee: Sendable {
 
     /// - Returns: whether it promises not to let that epoch end for the length of a lease.
     package mutating func promise(to guardian: AgentID, in epoch: Epoch, at now: Instant) -> Bool {
-        guard let newest, newest.version.epoch == epoch, newest.serves(guardian),
-            !isStopped || isPlanted(.promisesOutlastAttestations)
-        else { return false }
+        guard let newest, newest.version.epoch == epoch, newest.serves(guardian) else { return false }
+        guard !isStopped else { return isPlanted(.promisesOutlastAttestations) }
         lastGiven = (now, epoch, newest.terms.union(lastGiven?.terms ?? newest.terms))
         return true
     }

@@ -67,6 +67,15 @@ package final class ActivityProbe: Sendable {
         try connection.use(within: limit) { connection throws(PostgresFailure) in try connection.simpleQuery(query) }
     }
 
+    /// The process ID of its own session, and the server's port; `nil` without an answer.
+    package func session(within limit: Duration) -> (process: Int32, port: String)? {
+        guard
+            let row = try? ask("SELECT pg_backend_pid() AS pid, current_setting('port') AS port", within: limit).first,
+            let process = row.text("pid").flatMap({ Int32($0) }), let port = row.text("port")
+        else { return nil }
+        return (process, port)
+    }
+
     var usesSocket: Bool { (try? ConnectionString(try connection.place()))?.usesSocket == true }
 
     /// The connection string for one of the server's databases.

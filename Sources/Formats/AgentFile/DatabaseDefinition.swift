@@ -88,6 +88,13 @@ package struct ServerDefinition: Hashable, Sendable, Codable {
     }
 }
 
+extension ServerDefinition {
+    /// A server that the agent neither starts nor stops.
+    package init(application: ApplicationID, data: ConfiguredPath, programs: ConfiguredPath, owner: String) {
+        self.init(application: application, data: data, programs: programs, user: owner, stop: [], start: [])
+    }
+}
+
 extension DatabaseDefinition {
     /// Where a connection string is kept: in a file, or in a variable of the agent's environment.
     package struct Place: Sendable {

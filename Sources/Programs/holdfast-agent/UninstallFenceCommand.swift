@@ -107,7 +107,10 @@ struct UninstallFenceCommand: AsyncParsableCommand {
             for fenced in try server.fenced() { try removeTableFence(server.setup(in: fenced), isOpen: state == .open) }
         }
         guard !dryRun else { return }
-        for server in behind.compactMap(\.value.server) {
+        for (name, database) in behind {
+            let place: String = try database.place.connectionString(of: name, in: environment)
+            guard let server = database.server ?? ServerDefinition(running: ActivityProbe { place }, for: application)
+            else { continue }
             try await ServerFence.remove(from: server, in: file.fencing.directories)
         }
         try tables.remove()

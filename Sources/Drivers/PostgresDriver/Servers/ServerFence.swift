@@ -129,6 +129,9 @@ package actor ServerFence {
         return gaps
     }
 
+    /// Whether the server already follows a permission file, which must then be renewed.
+    package var isAnchored: Bool { get async { await files.anchoredPath != nil } }
+
     /// Why the agent could not set up the fence. It changes nothing.
     package func obstacles() async -> [String] {
         guard let survey = await DedicatedThread.run({ [probe] in try? probe.survey(within: .seconds(5)) }) else {

@@ -50,11 +50,14 @@ package actor FenceAudit {
         var gaps: [String] = []
         /// It has answered once, or was found down.
         var isSurveyed: Bool = false
+        /// When to try again whether the agent can work inside an unmanaged server.
+        var adoptionDue: Instant = .boot
     }
 
     private let fence: any Fence
     private var servers: [Server]
     private let guarding: Guarding?
+    private let directories: AgentDirectories
 
     /// - Parameters:
     ///   - fence: the fence.
@@ -73,6 +76,7 @@ package actor FenceAudit {
     ) {
         self.fence = fence
         self.guarding = guarding
+        self.directories = directories
         var servers: [Server] = []
         let application = fence.description.application
         for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
@@ -113,6 +117,30 @@ package actor FenceAudit {
         }
     }
 
+    /// Fences a server without a `server` section like a managed one, if it runs on this host and admits its owner.
+    /// One that an operator's triggers cover is left as it is.
+    private func adopt(_ server: inout Server) async {
+        let (application, now): (ApplicationID, Instant) = (fence.description.application, SystemTime().instant)
+        guard let layered = fence as? LayeredFence, server.adoptionDue <= now else { return }
+        server.adoptionDue = now + .seconds(5)
+        let probe: ActivityProbe = server.probe
+        guard let running = await DedicatedThread.run({ ServerDefinition(running: probe, for: application) }) else {
+            return
+        }
+        let own = ServerFence(
+            running,
+            named: server.name,
+            asking: probe,
+            following: layered.permission,
+            in: directories
+        )
+        if await !own.isAnchored {
+            guard !server.gaps.isEmpty, await own.obstacles().isEmpty else { return }
+        }
+        (server.managed, server.unmanaged, server.gaps) = (own, nil, [])
+        layered.adopt(servers.compactMap(\.managed) + [own])
+    }
+
     /// What ``run()`` finds, and what would keep ``maintain()`` from its work. It changes nothing.
     package func obstacles() async -> [String] {
         var gaps: [String] = await run().gaps
@@ -128,7 +156,10 @@ package actor FenceAudit {
             if let activity = await review(servers[index]) {
                 servers[index].isSurveyed = true
                 if let gaps = await servers[index].unmanaged?.gaps(marks: activity.tableFences) {
-                    servers[index].gaps = gaps
+                    var server: Server = servers[index]
+                    server.gaps = gaps
+                    await adopt(&server)
+                    servers[index] = server
                 }
             } else if !servers[index].isSurveyed, fence is LayeredFence {
                 servers[index].isSurveyed = await isDown(servers[index].probe)

@@ -3,8 +3,8 @@ import Host
 import Ports
 import PostgreSQL
 
-/// A server behind an nftables fence that agent.yaml has no `server` section for. The agent has no superuser there, so
-/// only the triggers that an operator installs stop clients that bypass the ports.
+/// A server behind an nftables fence in which the agent has no superuser, as in a container without a `server` section.
+/// Only the triggers that an operator installs stop clients that bypass the ports.
 actor UnmanagedServer {
     private let name: DatabaseName
     private let fence: LayeredFence

@@ -173,7 +173,7 @@ show_changes() {
     echo "- these lines at the top of $hba:" && rules | sed 's/^/    /'
     [ -z "$changes" ] || { echo "- these settings:" && echo "$changes" | sed 's/^/    /'; }
     if needs_restart "$changes"; then echo "- one restart"; fi
-    echo "- when its agent gets the lease, in each database that has tables: a schema holdfast and a trigger on each table"
+    echo "- when its agent gets the lease of $application, in each database that has tables: a schema holdfast and a trigger on each table"
 }
 
 # The role is only that of the first day: by now the application may have moved, and this host may be a new one.

@@ -23,7 +23,7 @@ extension PlantedBug {
     package var seed: UInt64 { Self.laterSeeds[self] ?? 1 }
 
     private static let laterSeeds: [PlantedBug: UInt64] = [
-        .anybodyWritesTheJournal: 9, .executionsAreNotResumed: 2, .placesAreNotKept: 2, .renewalsAreNotRecorded: 2,
+        .anybodyWritesTheJournal: 12, .executionsAreNotResumed: 2, .placesAreNotKept: 2, .renewalsAreNotRecorded: 2,
     ]
 
     /// The duration of its fault schedule.

@@ -7,13 +7,13 @@ struct FenceLog {
         var until: Instant?
     }
 
-    /// The last time without an open fence, of each place that has had one.
+    /// The last time without an open fence; missing for a place that has never had one open.
     private var closed: [Place: Period] = [:]
     private var justified: [ApplicationID: ProposalNumber] = [:]
 
     mutating func note(_ place: Place, isOpen: Bool, at now: Instant) {
         if !isOpen { return closed[place] = Period(since: now) }
-        if closed[place]?.until == nil { closed[place]?.until = now }
+        if closed[place]?.until == nil { closed[place, default: Period(since: now)].until = now }
     }
 
     /// For how long all its fences have been closed.
@@ -27,7 +27,7 @@ struct FenceLog {
         let period: Period =
             closed[Place(application: proposal.application, region: proposal.source)] ?? Period(since: .boot)
         guard now - (period.until ?? now) < detection.silenceAfter + detection.confirm,
-            now - period.since >= .milliseconds(7500) - detection.lease.fenceTimeout
+            (period.until ?? now) - period.since >= .milliseconds(7500) - detection.lease.fenceTimeout
         else { return }
         justified[proposal.application] = proposal.number
     }
