@@ -21,7 +21,7 @@ struct Guarantees: Sendable {
 
     mutating func take(_ outcome: PromiseOutcome) { all.changeAll { _, guarantee in guarantee.take(outcome) } }
 
-    /// - Parameter highestEpoch: the highest that this agent has heard of in any way.
+    /// `highestEpoch` is the highest that this agent has heard of in any way.
     mutating func answer(
         _ request: PromiseRequest,
         of guardian: AgentID,
@@ -35,9 +35,7 @@ struct Guarantees: Sendable {
         return PromiseAnswer(process: own.process, promised: promised)
     }
 
-    /// The requests that are due, one for each guarantor.
-    ///
-    /// - Parameter grantsEnd: until when each application may write without promises.
+    /// The requests that are due, one for each guarantor, given until when each application may write without promises.
     mutating func requests(grantsEnd: (ApplicationID) -> Instant?, at now: Instant) -> [PromiseOutcome] {
         guard requestDue <= now else { return [] }
         let interval: Duration = all.values.contains(where: \.hasUnreachableGuarantor) ? .seconds(5) : .seconds(30)

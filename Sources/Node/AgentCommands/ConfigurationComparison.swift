@@ -107,13 +107,13 @@ final class ConfigurationComparison: Sendable {
         let (new, old): ([Route], [Route]) = (routes[.file] ?? [], routes[.copy] ?? [])
         func reached(by routes: [Route]) -> Int { Set(routes.compactMap { try? answers[$0]?.get() }).count }
         func failure(among routes: [Route]) -> Health? {
-            routes.lazy.compactMap { route -> Health? in
+            routes.firstNonNil { route -> Health? in
                 switch answers[route] {
                 case .success: nil
                 case .failure(let error): .fails(error.message)
                 case nil: .fails("controllers: \(route.address) does not answer")
                 }
-            }.first
+            }
         }
         let noMajority: Health = .fails("controllers: they are fewer than a majority; list each controller once")
         let copy: Health = reached(by: old) > old.count / 2 ? .works : failure(among: old) ?? noMajority

@@ -283,8 +283,11 @@ package struct AgentView: Hashable, Sendable {
 
     /// The latest time at which its fence is known to have been open; `nil` if this controller knows of none.
     func lastKnownOpen(_ application: ApplicationID) -> Instant? {
-        guard isOpen(for: application, at: heardAt) else { return reported.openAfter[application] }
-        return lease(of: application)?.failsOpen == true ? heardAt : reported.sentAfter
+        // Without a lease, a fence that does not count as closed yet is only closing.
+        guard isOpen(for: application, at: heardAt), let lease = lease(of: application),
+            lease.failsOpen || lease.remaining != nil
+        else { return reported.openAfter[application] }
+        return lease.failsOpen ? heardAt : reported.sentAfter
     }
 
     package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.isClosed == true }

@@ -47,7 +47,7 @@ extension Monitoring {
         }
     }
 
-    /// - Parameter rivals: the primaries of the standby's own region.
+    /// `rivals` are the primaries of the standby's own region.
     private func doubt(
         about standby: WALLineage,
         beside rivals: [WALLineage],
