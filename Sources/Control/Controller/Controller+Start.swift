@@ -149,6 +149,8 @@ struct StartState {
 
     /// What blocks start-up; `nil` while nothing is wrong.
     private(set) var obstacle: UndecidedView?
+    /// Where this process may have paged about the obstacle.
+    var pagedChannels: Set<Channel> = []
     private var arrivals: [AgentID: Arrival] = [:]
 
     mutating func note(_ error: PortError, at now: Timestamp) {

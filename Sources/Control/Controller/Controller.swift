@@ -86,7 +86,7 @@ package actor Controller {
     }
 
     private func work() async throws {
-        try await register()
+        try await registerOrPage()
         ports.gateway.setResponder { [renewer] in renewer.answer($0) }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.watchSnapshots() }

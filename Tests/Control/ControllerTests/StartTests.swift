@@ -33,6 +33,29 @@ import Testing
         #expect(ending == nil)
     }
 
+    @Test(arguments: [(refusals: 10, pages: false), (refusals: 70, pages: true)])
+    func aStoreThatKeepsRefusingTheRegistrationIsPagedOnce(refusals: Int, pages: Bool) async throws {
+        let bench = ControllerBench(members: ["c1", "c2"])
+        bench.memory.moveLeadership(to: "c2")
+        let leader = try await bench.memory.register("c2", at: .somewhere).process
+        let term = try #require(try await bench.memory.campaign(leader))
+        let plan = Plan(
+            application: "shop",
+            regions: [PlannedRegion(id: "a", role: .active), PlannedRegion(id: "b", role: .standby)],
+            communications: Communications(channels: [Channel(id: "ops", uses: "slack")])
+        )
+        let applied = JournalEvent.plan(.applied(version: 1, plan: plan, source: "", by: "ann", reason: "first"))
+        _ = try await bench.memory.append([applied], at: bench.time.now.wall, by: leader, term: term)
+        for _ in 0..<refusals { bench.memory.fail(next: .register, with: .unavailable) }
+        try await bench.run {
+            try await bench.wait(until: { await bench.controller.machine != nil }, "c1 never registers")
+            let sent = bench.notifier.notifications
+            #expect(sent.map(\.severity) == (pages ? [.page, .resolved] : []))
+            #expect(sent.allSatisfy { $0.deduplicationKey == IncidentSubject.quorum.deduplicationKey })
+            #expect(!pages || sent.first?.details.first?.contains("did not take register") == true)
+        }
+    }
+
     @Test func agentsThatComeBeforeTheStartAreKnownAfterIt() async throws {
         let bench = ControllerBench()
         for _ in 0..<Self.refusals { bench.memory.fail(next: .register, with: .unavailable) }
