@@ -161,7 +161,20 @@ import Testing
         #expect(isAcknowledged(Self.row))
     }
 
-    @Test func anUnmanagedServerIsAGapUntilItHasTriggers() async throws {
+    @Test func aServerThatTheFileDoesNotDescribeIsFencedToo() async throws {
+        let (fence, audit) = try await opened(isManaged: false)
+        try await waitUntilCovered(by: audit)
+        #expect(await audit.run().gaps.isEmpty)
+        #expect(isAcknowledged(Self.row))
+        await fence.close()
+        #expect(!isAcknowledged(Self.row))
+    }
+
+    @Test func aServerThatRefusesItsOwnerIsAGapUntilItHasTriggers() async throws {
+        let (rules, loaded) = (try server.execute("SELECT current_setting('hba_file')"), "SELECT pg_conf_load_time()")
+        let before = try server.execute(loaded)
+        try server.execute("COPY (VALUES ('host all all 127.0.0.1/32 trust')) TO '\(rules)'", "SELECT pg_reload_conf()")
+        try #require(await eventually { (try? server.execute(loaded)).map { $0 != before } == true })
         let (fence, audit) = try await opened(isManaged: false)
         #expect(await audit.run().gaps.first?.hasSuffix("run holdfast-agent fence install app") == true)
         let setup = TableFenceSetup(at: server.place())

@@ -145,6 +145,8 @@ package struct AgentView: Hashable, Sendable {
         let sentAfter = reported.arrivals.moment(before: whole, as: controller)
         reported.arrivals.note(whole, at: now)
         if affected?.isEmpty != true { noteOpenFences(of: affected.map(Array.init) ?? leased) }
+        // A lease ends before its fence counts as closed, and that alone affects no verdict.
+        noteOpenFences(of: newer.leases.filter { $0.remaining == nil && $0.fencedSince == nil }.map(\.application))
         reported.sentAfter = sentAfter ?? reported.sentAfter
         reported.lag.note(whole.host.loopLag)
         if whole.process != report?.process { reported.processSince = now }
