@@ -48,6 +48,7 @@ WAYS = {
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
     "deploy/bench restore": "deploy/lab down; {} --size 50 --runs 1",
     "deploy/bench s3": "deploy/lab down; {} --objects 100 --listed 1000",
+    "deploy/bench self-failures": "deploy/lab down; {} --only standby-agent-killed",
     "deploy/bench soak": "deploy/lab down; {} --seconds 60",
     "deploy/bench take": "deploy/lab down; {} --size 50 --runs 1",
     "deploy/bench throttle": "deploy/lab down; {} --applications 10 --rest 10 --seconds 10 --percent 80",
