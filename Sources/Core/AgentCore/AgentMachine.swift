@@ -9,9 +9,8 @@ package struct AgentMachine: Sendable {
     private var guarantees: Guarantees
     /// When each closed fence is to be closed again.
     private var watches: SortedDictionary<ApplicationID, FenceWatch> = [:]
-    private var checks: SortedDictionary<CheckKey, RunningCheck> = [:]
+    private var checks: CheckSchedule
     private var assignmentVersion: UInt64 = 0
-    private var observerRole = ObserverRole()
     private var reportEvery = Detection().reportEvery
     private var reportDue: Instant?
     /// The earliest time for the next report of a status change.
@@ -27,6 +26,7 @@ package struct AgentMachine: Sendable {
 
     package init(_ settings: AgentSettings) {
         self.settings = settings
+        checks = CheckSchedule(for: settings)
         guarantees = Guarantees(of: AgentProcess(agent: settings.id, process: settings.savedState.process))
         seen = Dictionary(
             settings.savedState.seen.map { ($0.application, $0) },
@@ -113,30 +113,21 @@ package struct AgentMachine: Sendable {
         for application in leaseHolders.keys { effects += inform(leaseHolderOf: application, .woken, at: now) }
         effects += guarantees.requests(grantsEnd: { leaseHolders[$0]?.grantedUntil(at: now) }, at: now).map { .ask($0) }
         effects += closeAgainWhatIsDue(at: now)
-        for key in dueChecks(at: now) { effects += run(key, at: now) }
+        effects += checks.startDue(at: now).map { .run($0.key, $0.check) }
         if let reportDue, reportDue <= now { effects += report(at: now) }
         return effects
     }
 
     /// The earliest moment at which something has to be done.
     package func nextWake(after now: Instant) -> Instant {
-        let checks = checks.values
-        var next = reportDue ?? now + reportEvery
         let batches: Bool = leaseHolders.count > Self.maxUnbatchedFences
-        for index in checks.indices where !checks[index].isRunning && checks[index].due < next {
-            // Each tick reviews every lease, so with many fences, checks that are due at about the same time share one.
-            next = min(next, checks[index].due + (batches ? checks[index].assigned.every / 50 : .zero))
-        }
+        // Each tick reviews every lease, so with many fences, checks that are due at about the same time share one.
+        var next: Instant = checks.nextStart(before: reportDue ?? now + reportEvery, batching: batches)
         for leaseHolder in leaseHolders.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
         // A batched report may fall due while the shell sleeps.
         if batches { next = min(next, now + Self.minBatchInterval) }
         return next
-    }
-
-    private func dueChecks(at now: Instant) -> [CheckKey] {
-        let (keys, checks) = (checks.keys, checks.values)
-        return keys.indices.filter { !checks[$0].isRunning && checks[$0].due <= now }.map { keys[$0] }
     }
 
     // MARK: Reports
@@ -146,7 +137,7 @@ package struct AgentMachine: Sendable {
         let report = AgentReport(
             process: settings.savedState.process,
             number: nextReport,
-            checks: checks.values.compactMap { $0.report(at: now) },
+            checks: checks.reports(at: now),
             leases: leases,
             guarantees: guarantees.all.values.map { $0.report(at: now) },
             host: hostReport,
@@ -209,63 +200,14 @@ package struct AgentMachine: Sendable {
         guard assignment.version > assignmentVersion else { return }
         assignmentVersion = assignment.version
         reportEvery = max(assignment.reportEvery, Self.minReportInterval)
-        let old = checks
-        checks = [:]
-        for (index, assigned) in assignment.checks.prefix(AgentReport.mostChecks).enumerated() {
-            let key = CheckKey(assigned)
-            // Staggered starts keep the load even.
-            let period = period(of: assigned)
-            let isSlow = period > Self.maxFirstWait
-            let wait = isSlow ? firstWait(of: key, period) : period * index / max(1, assignment.checks.count)
-            let known = old[key].flatMap { $0.assigned == assigned ? $0 : nil }
-            checks[key] = known ?? RunningCheck(assigned, due: settings.staggersChecks ? now + wait : now)
-        }
+        checks.replace(with: assignment.checks, at: now)
     }
-
-    /// The check's interval on this agent.
-    private func period(of assigned: AssignedCheck) -> Duration {
-        assigned.subject == settings.region ? assigned.every : assigned.every * observerRole.turns
-    }
-
-    /// Operators want the first result of an hourly check soon. But it may be expensive, and thousands of agents get it
-    /// at once, so each adds its own jitter. A check that observers run more often can wait a full interval.
-    private func firstWait(of key: CheckKey, _ period: Duration) -> Duration {
-        let share = "\(settings.id) \(key.application) \(key.check) \(key.subject)".fingerprint % 1000
-        let isShared = key.subject != settings.region && observerRole.turns > 1
-        return (isShared ? period : Self.maxFirstWait) * Int(share) / 1000
-    }
-
-    /// From now on this agent probes other regions at the checks' full rate.
-    private mutating func beginToObserve(at now: Instant) {
-        let count = checks.count
-        for (index, key) in checks.keys.enumerated() where key.subject != settings.region {
-            checks.change(key) { check in check.due = min(check.due, now + check.assigned.every * index / count) }
-        }
-    }
-
-    private static var maxFirstWait: Duration { .seconds(10) }
 
     /// A controller may ask for less load, never for a flood.
     private static var minReportInterval: Duration { .milliseconds(50) }
 
-    private mutating func run(_ key: CheckKey, at now: Instant) -> [Effect] {
-        guard let period = checks[key].map({ period(of: $0.assigned) }) else { return [] }
-        let assigned = checks.change(key) { check in
-            check.isRunning = true
-            // Runs missed because the last one was slow are skipped: consecutive results must span some time.
-            let next = check.due + period
-            check.due = next > now ? next : now + period
-            return check.assigned
-        }
-        return assigned.map { [.run(key, $0)] } ?? []
-    }
-
     private mutating func note(_ observation: Observation, of key: CheckKey, at now: Instant) -> [Effect] {
-        let hasChanged = checks.change(key) { check in
-            check.isRunning = false
-            return check.hysteresis.take(observation, at: now)
-        }
-        return hasChanged == true ? reportChange(at: now) : []
+        checks.take(observation, of: key, at: now) ? reportChange(at: now) : []
     }
 
     /// A status change is reported at once. But each report carries all checks, and hundreds may change together: one
@@ -313,7 +255,7 @@ package struct AgentMachine: Sendable {
     /// When a new epoch starts in this region, its leases are requested at once, because clients are waiting.
     private mutating func handle(_ ack: ReportAck, from controller: ControllerID, at now: Instant) -> [Effect] {
         guard ack.process == settings.savedState.process else { return [] }
-        if observerRole.take(ack, at: now) { beginToObserve(at: now) }
+        checks.take(ack, at: now)
         let hasBegun = ack.leases.contains { answer in
             let known = leaseHolders[answer.application]?.highestEpoch
             return answer.assignment.region == settings.region && known.map { $0 < answer.assignment.epoch } ?? false
