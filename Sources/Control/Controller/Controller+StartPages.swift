@@ -31,7 +31,7 @@ extension Controller {
         var delivered: Set<Channel> = []
         var channels: [Channel]?
         while true {
-            if channels == nil, start.obstacle != nil { channels = (try? await foldJournal()).map(Self.pagers) }
+            if channels == nil, start.obstacle != nil { channels = try? await foldJournal().allPagers }
             for channel in channels ?? [] where !delivered.contains(channel) {
                 try Task.checkCancellation()
                 guard let obstacle = start.obstacle else { continue }
@@ -65,15 +65,5 @@ extension Controller {
             at: ports.time.now.wall
         )
         return PendingNotification(notification: notification, channel: channel)
-    }
-
-    /// No rota has been read yet, so everyone on it counts as on call.
-    private static func pagers(in cluster: ClusterState) -> [Channel] {
-        cluster.applications.values.map(\.plan.communications).flatMap { plan -> [Channel] in
-            let onCall: [Contact] = plan.contacts.filter { contact in
-                plan.onCall.map { $0.turns.isEmpty || $0.turns.contains(contact.id) } ?? false
-            }
-            return plan.staffChannels + onCall.compactMap { plan.channel(to: $0.id.rawValue) }
-        }.unique
     }
 }

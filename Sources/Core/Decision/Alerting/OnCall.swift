@@ -45,7 +45,7 @@ extension Alerting {
         guard let communications = cluster.applications[application]?.plan.communications,
             let rota = communications.onCall
         else { return [] }
-        let everyone = communications.contacts.filter { rota.turns.isEmpty || rota.turns.contains($0.id) }
+        let everyone: [Contact] = communications.contactsOnRota
         guard let (source, turn) = onCall.turns[application], source == rota else { return everyone }
         if turn.contacts.isEmpty { return communications.staffChannels.contains(where: \.canPage) ? [] : everyone }
         let present = communications.contacts.filter { turn.contacts.contains($0.id) }
@@ -55,8 +55,7 @@ extension Alerting {
     /// The channels that get every page and note about an application, with those of the on-call contacts.
     func pagers(of application: ApplicationID) -> [Channel] {
         guard let communications = cluster.applications[application]?.plan.communications else { return [] }
-        let onCallChannels = onCallContacts(for: application).compactMap { communications.channel(to: $0.id.rawValue) }
-        return (communications.staffChannels + onCallChannels).unique
+        return communications.pagers(with: onCallContacts(for: application))
     }
 
     /// An escalation step of an incident, and when it is due.
@@ -112,4 +111,22 @@ extension Alerting {
 extension Channel {
     /// Every channel but the controller's log can.
     fileprivate var canPage: Bool { uses.kind != .log }
+}
+
+extension ClusterState {
+    /// Whom to page about all applications before any rota has been read, when everyone on it counts as on call.
+    package var allPagers: [Channel] {
+        applications.values.map(\.plan.communications).flatMap { $0.pagers(with: $0.contactsOnRota) }.unique
+    }
+}
+
+extension Communications {
+    fileprivate var contactsOnRota: [Contact] {
+        guard let onCall else { return [] }
+        return contacts.filter { onCall.turns.isEmpty || onCall.turns.contains($0.id) }
+    }
+
+    fileprivate func pagers(with onCall: [Contact]) -> [Channel] {
+        (staffChannels + onCall.compactMap { channel(to: $0.id.rawValue) }).unique
+    }
 }
