@@ -50,8 +50,8 @@ extension Alerting {
     }
 }
 
-// Lease holders that are lost while their region stays healthy: their fences have closed, so writes that reach their
-// hosts are refused.
+// Lease holders that are lost while the application stays healthy. In the active region their fences have closed, so
+// writes that reach their hosts are refused. In a standby region, nothing can fail over without them.
 extension Alerting {
     /// One page covers all lease holders that are lost together, as with a rack.
     mutating func pageAboutLostLeaseHolders() {
@@ -62,7 +62,7 @@ extension Alerting {
             guard !newlyLost.isEmpty else { continue }
             let names = newlyLost.map(\.agent.rawValue).joined(separator: ", ")
             let title: String =
-                newlyLost.allSatisfy { $0.failsOpen || $0.isOnPromises }
+                newlyLost.allSatisfy { $0.effect != .fenceClosed }
                 ? "\(region): no reports from \(names)" : "\(region): fences closed after the loss of \(names)"
             // The graph has only the first few agents.
             let isDiagnosed: Bool = newlyLost.count < DependencyGraph.maxSimilar
@@ -83,7 +83,7 @@ extension Alerting {
     private mutating func review(_ incident: Incident, about region: RegionID) {
         let reportedLost = monitoring.agents.all(in: region) { !$0.isDrained && incident.reportsLost($0.id) }
         let back = reportedLost.filter { $0.isHeard(within: Detection.gracePeriod, at: now.instant) }
-        if back.count == reportedLost.count || !hasActive(in: region) {
+        if back.count == reportedLost.count || !cluster.applications.values.contains(where: { needs(region, $0) }) {
             return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")
         }
         for agent in back {
@@ -140,26 +140,37 @@ struct LapseWatch: Sendable {
 
 /// An agent that has fallen silent, and what it guarded.
 private struct LostLeaseHolder {
+    enum Effect {
+        case fenceClosed
+        case fenceStaysOpen
+        case onPromises
+        case standbyUnusable
+    }
+
     var agent: AgentID
     var applications: [ApplicationID]
-    var failsOpen: Bool
-    var isOnPromises: Bool
+    var effect: Effect
 
     var displayText: String {
-        if isOnPromises {
-            return """
-                agent \(agent) does not reach the controllers, and keeps \(applications.names) writable on its guarantors' promises: \
-                on its host, run holdfast-agent --check
-                """
-        }
-        if failsOpen {
-            return
-                "agent \(agent) is silent, so it cannot close its fence for a move of \(applications.names): start it"
-        }
-        return """
+        switch effect {
+        case .onPromises:
+            """
+            agent \(agent) does not reach the controllers, and keeps \(applications.names) writable on its guarantors' promises: \
+            on its host, run holdfast-agent --check
+            """
+        case .fenceStaysOpen:
+            "agent \(agent) is silent, so it cannot close its fence for a move of \(applications.names): start it"
+        case .fenceClosed:
+            """
             agent \(agent) is silent, so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
             or, only if customers can do without its host: holdfast agents drain \(agent) --reason …
             """
+        case .standbyUnusable:
+            """
+            agent \(agent) is silent, so \(applications.names) cannot fail over to its host: start it; if it is running, \
+            run holdfast-agent --check on its host
+            """
+        }
     }
 }
 
@@ -171,7 +182,7 @@ extension Incident {
 }
 
 extension Alerting {
-    /// By region, if it is still healthy: otherwise operators are paged about the region. An open recovery mutes nothing: it may be
+    /// By region, if the active one is still healthy: otherwise operators are paged about that. An open recovery mutes nothing: it may be
     /// waiting for that very agent.
     fileprivate func lostLeaseHolders(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
         let silent = monitoring.agents.all {
@@ -179,34 +190,45 @@ extension Alerting {
                 && $0.report?.leases.isEmpty == false
         }
         guard !silent.isEmpty else { return [:] }
-        let healthy = Dictionary(
-            grouping: cluster.applications.values.filter {
-                monitoring.standingVerdict(on: $0.assignment.region, of: $0.plan.application) == .healthy
-            },
-            by: \.assignment.region
-        )
+        let healthy: [ApplicationState] = cluster.applications.values.filter {
+            monitoring.standingVerdict(on: $0.assignment.region, of: $0.plan.application) == .healthy
+        }
         var lost: [RegionID: [LostLeaseHolder]] = [:]
         for agent in silent {
-            let guarded = (healthy[agent.region] ?? []).map(\.plan).filter { agent.lease(of: $0.application) != nil }
-            guard guarded.contains(where: { agent.isMissing(after: $0.detection.toleratedLeaseHolderSilence, at: now) })
-            else {
-                continue
-            }
+            let held: [ApplicationState] = healthy.filter { agent.lease(of: $0.plan.application) != nil }
+            let active: [ApplicationState] = held.filter { $0.assignment.region == agent.region }
+            let guarded: [ApplicationState] = active.isEmpty ? held.filter { isNeededAsStandby(agent, by: $0) } : active
+            let silence: Duration? = guarded.map(\.plan.detection.toleratedLeaseHolderSilence).min()
+            guard let silence, agent.isMissing(after: silence, at: now) else { continue }
             let leaseHolder = LostLeaseHolder(
                 agent: agent.id,
-                applications: guarded.map(\.application),
-                failsOpen: guarded.allSatisfy { agent.lease(of: $0.application)?.failsOpen == true },
-                isOnPromises: guarded.allSatisfy {
-                    cluster.applications[$0.application].map(monitoring.isOnPromises) == true
-                }
+                applications: guarded.map(\.plan.application),
+                effect: active.isEmpty ? .standbyUnusable : effect(ofLosing: agent, on: active)
             )
             lost[agent.region, default: []].append(leaseHolder)
         }
         return lost
     }
 
-    fileprivate func hasActive(in region: RegionID) -> Bool {
-        cluster.applications.values.contains { $0.assignment.region == region }
+    private func effect(ofLosing agent: AgentView, on active: [ApplicationState]) -> LostLeaseHolder.Effect {
+        if active.allSatisfy(monitoring.isOnPromises) { return .onPromises }
+        return active.allSatisfy { agent.lease(of: $0.plan.application)?.failsOpen == true }
+            ? .fenceStaysOpen : .fenceClosed
+    }
+
+    /// Whether the agent has the standby's database, in a region that is not lost as a whole.
+    private func isNeededAsStandby(_ agent: AgentView, by state: ApplicationState) -> Bool {
+        let verdict: Verdict? = monitoring.standingVerdict(on: agent.region, of: state.plan.application)
+        return !AgentNoun.database.names(in: agent.hello?.hooks ?? []).isEmpty && needs(agent.region, state)
+            && verdict != .failed && verdict != .unreachable
+    }
+
+    /// Whether the application is active in the region, or could move there. A region that it has just left after a
+    /// failure has an incident of its own.
+    fileprivate func needs(_ region: RegionID, _ state: ApplicationState) -> Bool {
+        state.assignment.region == region
+            || state.plan.targets(from: state.assignment.region).contains(region) && !state.isDormant(region)
+                && cluster.openIncident(about: .region(region, state.plan.application)) == nil
     }
 }
 

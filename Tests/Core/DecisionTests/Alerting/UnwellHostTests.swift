@@ -69,6 +69,28 @@ import Testing
         #expect(again == 1, "\(cluster.pages.map(\.title))")
     }
 
+    @Test func aSilentAgentOfTheStandbyDatabaseIsPagedOnceUntilItIsBack() throws {
+        let cluster = Cluster.withPostgres()
+        let message = "b: no reports from b1"
+        cluster.kill(agent: "b1")
+        cluster.run(for: .seconds(15))
+        #expect(Self.pages(cluster, .page, message) == 0, "it may just be restarted")
+        cluster.run(for: .seconds(15))
+        #expect(Self.pages(cluster, .page, message) == 1)
+        cluster.restartController()
+        cluster.run(for: .seconds(60))
+        #expect(Self.pages(cluster, .page, message) == 1 && Self.pages(cluster, .resolved, message) == 0)
+        cluster.revive(agent: "b1")
+        _ = try #require(cluster.run(atMost: .seconds(30)) { Self.pages(cluster, .resolved, message) == 1 })
+    }
+
+    @Test func theAgentsOfARegionThatAFailoverHasLeftAreNotPagedAsStandbys() {
+        let cluster = Cluster.withPostgres()
+        cluster.kill("a")
+        cluster.run(for: .seconds(120))
+        #expect(cluster.activeRegion == "b" && Self.pages(cluster, .page, "no reports from") == 0)
+    }
+
     @Test func aRegionThatDiesIsNotReportedAgentByAgent() {
         let cluster = Cluster.healthy(.example(mode: .approval))
         cluster.kill("a")
