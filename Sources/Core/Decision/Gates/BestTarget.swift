@@ -170,16 +170,18 @@ extension GateEvaluator {
         let assessment = monitoring.assessment(of: target, for: application)
         let agents = monitoring.agents.all(in: target, where: \.isConnected)
         let reports = agents.flatMap { $0.reports(on: application, subject: target) }
-        let failing = reports.filter(state.plan.holdsMoves)
+        let failing: [CheckID] = agents.flatMap(\.failedAt.keys)
+            .filter { $0.application == application && state.plan.check($0.check)?.holdsMoves == true }.map(\.check)
+        let down: [CheckReport] = reports.filter { $0.status == .down && failing.contains($0.check) }
         let gauges = state.plan.gauges(of: .replicationLag).map(\.id)
-        let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
+        let pages = down.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
         let oldPrimaries = target == source ? [] : databasesWithoutSource(in: target, state)
         return TargetState(
             region: target,
             verdict: monitoring.standingVerdict(on: target, of: application),
             votes: (assessment?.votes ?? []).filter { $0.region != source }.map(\.vote),
-            failingChecks: Set(failing.map(\.check)).sorted(),
-            isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
+            failingChecks: Set(failing).sorted(),
+            isRecovering: !down.isEmpty && down.allSatisfy { $0.latest.outcome == .passed },
             databasesWithoutSource: oldPrimaries,
             hasLeaseHolder: state.plan.fencing == .none || state.plan.isWatchOnly
                 || agents.contains { $0.hasSoundFence(for: state.plan) },
@@ -279,11 +281,8 @@ extension GateEvaluator {
     }
 }
 
-extension Plan {
-    /// Whether this report from a target blocks a move. Backups go stale because their source is gone, which must not
+extension CheckDefinition {
+    /// Whether its failure in a target blocks a move. Backups go stale because their source is gone, which must not
     /// block the resulting failover (failure F11).
-    func holdsMoves(by report: CheckReport) -> Bool {
-        let check = check(report.check)
-        return report.status == .down && check?.isAboutPrecautions != true && check?.isOnlyForActive != true
-    }
+    fileprivate var holdsMoves: Bool { !isAboutPrecautions && isOnlyForActive != true }
 }

@@ -61,7 +61,7 @@ package struct TargetState: Hashable, Sendable {
     package var verdict: Verdict?
     /// How the vantage regions other than the source see it; empty when none is left.
     package var votes: [VantageVote]
-    /// Checks of the target that are down, critical or not.
+    /// Checks of the target that fail, critical or not.
     package var failingChecks: [CheckID]
     /// The last run of each of them passed: a few more, and they count as up.
     package var isRecovering: Bool

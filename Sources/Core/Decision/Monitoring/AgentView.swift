@@ -56,6 +56,9 @@ package struct AgentView: Hashable, Sendable {
     var notRunSince: [SeenCheck: Instant] { reported.notRunSince }
     /// Since when checks of its own region have been down.
     var downSince: [SeenCheck: Instant] { reported.downSince }
+    /// When checks of its own region were last reported as failing. A new plan or a restart of the agent removes a check
+    /// from its reports until it has run again, which is no recovery.
+    var failedAt: [SeenCheck: Instant] { reported.failedAt }
     /// Since when checks that pass have warned without a break.
     var warnedSince: [SeenCheck: Instant] { reported.warnedSince }
     /// Since when standbys have received nothing from their sources.
@@ -88,6 +91,7 @@ package struct AgentView: Hashable, Sendable {
         var processSince = Instant.boot
         var notRunSince: [SeenCheck: Instant] = [:]
         var downSince: [SeenCheck: Instant] = [:]
+        var failedAt: [SeenCheck: Instant] = [:]
         var warnedSince: [SeenCheck: Instant] = [:]
         var stoppedSince: [SeenCheck: Instant] = [:]
     }
@@ -157,6 +161,7 @@ package struct AgentView: Hashable, Sendable {
             reported.replication.forget(reportedBefore: whole.process)
         }
         noteFaultyChecks(of: newer, at: now)
+        noteFailingChecks(of: newer, at: now)
         reported.failures.note(newer.checks, of: region, at: now)
         if !newer.guarantees.elementsEqual(report?.guarantees ?? [], by: { $0.application == $1.application }) {
             reported.guaranteeIndices = Dictionary(zip(newer.guarantees.map(\.application), 0...)) { first, _ in first }
@@ -220,6 +225,15 @@ package struct AgentView: Hashable, Sendable {
         reported.stoppedSince = stopped
         hasFault = !(notRun.isEmpty && warned.isEmpty && down.isEmpty && stopped.isEmpty)
         hasServerFault = report.checks.contains { $0.latest.serverFault != nil }
+    }
+
+    private mutating func noteFailingChecks(of report: AgentReport, at now: Instant) {
+        guard !failedAt.isEmpty || report.checks.contains(where: \.isFailing) else { return }
+        var failed: [SeenCheck: Instant] = failedAt.filter { now - $0.value < Self.maxStartTime }
+        for check in report.checks where check.subject == region {
+            failed[SeenCheck(check)] = check.isFailing ? now : nil
+        }
+        reported.failedAt = failed
     }
 
     func hasRunChecks(of application: ApplicationID) -> Bool {
@@ -341,6 +355,9 @@ extension AgentReport {
 }
 
 extension CheckReport {
+    /// It is down, or has only failed since it was started.
+    fileprivate var isFailing: Bool { status == .down || status == .unknown && latest.outcome == .failed }
+
     fileprivate func isSameCheck(as older: CheckReport) -> Bool {
         check == older.check && subject == older.subject && application == older.application
     }

@@ -17,6 +17,29 @@ struct ObstacleCodeTests {
         #expect(try cluster.failOver().message.contains("(accept it with --override readiness)"))
     }
 
+    /// Both start the checks afresh, and several failed runs pass before one is down again.
+    @Test(arguments: [false, true])
+    func aFailingCheckHoldsMovesAcrossANewPlanOrARestartOfItsAgents(restartsAgents: Bool) throws {
+        let cluster = Cluster.healthy()
+        cluster.unready = ["b"]
+        cluster.run(for: .seconds(30))
+        if restartsAgents {
+            for agent in ["b1", "b2"] as [AgentID] {
+                cluster.kill(agent: agent)
+                cluster.revive(agent: agent)
+            }
+        } else {
+            cluster.apply(.example().adding("other", "hook"))
+        }
+        for _ in 1...50 {
+            try #require(obstacles(cluster).contains { $0.code == .targetChecksDown })
+            cluster.run(for: .milliseconds(200))
+        }
+        cluster.unready = []
+        cluster.run(for: .seconds(30))
+        #expect(!obstacles(cluster).contains { $0.code == .targetChecksDown })
+    }
+
     @Test(arguments: [("b", .targetUnhealthy), ("c", .tooFewObservers)] as [(RegionID, ReasonCode)])
     func everyObstacleOfALostRegionHasACode(region: RegionID, code: ReasonCode) {
         let cluster = Cluster.healthy()
