@@ -140,7 +140,7 @@ import Testing
         GateBlocker(.targetHealthier, "the source is healthy too") { $0.sourceVerdict = .healthy },
         GateBlocker(.dataLoss, "the loss would be above the RPO") { $0.recoveryPoint = .seconds(59) },
         GateBlocker(.dataLoss, "the loss is not known, though a check measures it") { $0.loss = nil },
-        GateBlocker(.readiness, "a check of the target is down") { $0.target.failingChecks = ["ready"] },
+        GateBlocker(.readiness, "a check of the target is failing") { $0.target.failingChecks = ["ready"] },
         GateBlocker(.readiness, "clients can bypass a fence of the source, and the move does not fence its server") {
             $0.fenceGap = FenceGap(agent: "a1", region: "a", text: "role shop bypasses the fence")
         },

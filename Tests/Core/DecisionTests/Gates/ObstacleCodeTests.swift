@@ -29,10 +29,10 @@ struct ObstacleCodeTests {
                 cluster.revive(agent: agent)
             }
         } else {
-            cluster.apply(.example().adding("other", "hook"))
+            cluster.apply(.example(mode: .approval))
         }
         for _ in 1...50 {
-            try #require(obstacles(cluster).contains { $0.code == .targetChecksDown })
+            try #require(cluster.failOver().message.contains("checks of b are down: ready"))
             cluster.run(for: .milliseconds(200))
         }
         cluster.unready = []
