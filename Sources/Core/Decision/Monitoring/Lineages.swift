@@ -44,7 +44,27 @@ extension Monitoring {
                 $0.replication.primaries[gauge]?.isFenced == false ? $0.replication.writers[gauge]?.lineage : nil
             }
             return standbys.firstNonNil { doubt(about: $0, beside: rivals, by: check, in: region, state) }
+                ?? own.firstNonNil { doubt(aboutWALOf: $0, gauge, state) }
         }
+    }
+
+    /// A standby that once ran as a primary without a promotion keeps its timeline, so only its position gives it away:
+    /// it had WAL that the primary had not written yet. It can never stream again.
+    private func doubt(aboutWALOf agent: AgentView, _ gauge: ReplicationView.Gauge, _ state: ApplicationState)
+        -> String?
+    {
+        guard let log = agent.replication.received[gauge], log.position.bytes > 0,
+            agent.report(of: gauge)?.latest.figure(.stopped) == 1
+        else { return nil }
+        let active: RegionID = state.assignment.region
+        let isAhead: Bool = agents.all(in: [active]).compactMap { $0.replication.sources[gauge] }.contains { source in
+            source.timeline == log.timeline
+                && source.complete(with: LogPosition(bytes: log.position.bytes - 1)).flatMap(log.reached(by:))
+                    == log.position
+        }
+        return isAhead
+            ? "the standby in \(agent.region) does not follow the primary in \(active): it has WAL that the primary did not write"
+            : nil
     }
 
     /// `rivals` are the primaries of the standby's own region.

@@ -28,6 +28,21 @@ import Testing
         #expect(answer.outcome == .refused && "\(answer)".contains(reason))
     }
 
+    @Test(arguments: [(9000.0, false), (6000, true)])
+    func aStoppedStandbyThatWasAheadOfThePrimaryStaysRefused(position: Double, isDescendant: Bool) throws {
+        let cluster = cluster(following: [:])
+        cluster.logs["b"]?.merge([.received: position, .stopped: 1]) { $1 }
+        for end in [6000.0, 7000, 9500] {
+            cluster.logs["a"]?[.end] = end
+            cluster.run(for: .seconds(4))
+        }
+        let answer = try cluster.failOver("holdfast failover app --dry-run")
+        #expect(
+            answer.message.contains("it has WAL that the primary did not write") != isDescendant,
+            "\(answer.message)"
+        )
+    }
+
     @Test(arguments: [true, false]) func aControllerThatNeverSawThePrimaryKnowsItsLineage(isDescendant: Bool) {
         let cluster = cluster(following: isDescendant ? [:] : [.history: 21])
         cluster.killController()
