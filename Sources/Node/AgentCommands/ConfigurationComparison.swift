@@ -92,12 +92,20 @@ final class ConfigurationComparison: Sendable {
         var parts: [(file: Health, copy: Health)] = results.parts.sorted { $0.key < $1.key }.map {
             ($1[.file] ?? .unknown, $1[.copy] ?? .unknown)
         }
+        if lacksFences {
+            parts.append((.fails("fences: it is missing; to remove every fence, write fences: {}"), .works))
+        }
         if !routes.isEmpty { parts.append(healthOfControllers(by: results.routes)) }
         if parts.allSatisfy({ $0.file == .works }) { return .works }
         if parts.allSatisfy({ $0.copy == .works }) {
             for case (.fails(let reason), _) in parts { return .worse(reason) }
         }
         return .undecided(isBetter: parts.contains { $0.file == .works && ![.works, .unknown].contains($0.copy) })
+    }
+
+    /// As in a file that was cut short. No agent would renew the fences that the copy has installed.
+    private var lacksFences: Bool {
+        versions[.file]?.fencing.fences == nil && versions[.copy]?.fencing.fences?.isEmpty == false
     }
 
     /// A lease needs a majority. A controller that is down under both of its addresses counts against neither side.

@@ -67,6 +67,7 @@ import Testing
             let mistakes = [
                 trial.moved, trial.good.replacing(testbed.scratch.file("pki"), with: foreign),
                 trial.good.replacing("open: [touch", with: "open: [/nowhere/touch"),
+                String(trial.good[..<(try #require(trial.good.range(of: "fences:"))).lowerBound]),
             ]
             for (index, text) in mistakes.enumerated() {
                 try await trial.restart(with: text)
