@@ -7,6 +7,9 @@ struct FailOpenRules: Checker {
     private var permitted: [ApplicationID: Set<AgentID>] = [:]
     private var unreleased: [ApplicationID: Set<AgentID>] = [:]
     private var announcedHooks: [ApplicationID: Int] = [:]
+    private var startedHooks: [HookKey: AgentID] = [:]
+    /// Those whose agent has ended since. If it has lost its disk, it runs the same request again.
+    private var repeatableHooks: Set<HookKey> = []
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         switch event {
@@ -16,8 +19,10 @@ struct FailOpenRules: Checker {
                 host.devices.contains(where: { $0.application == application && $0.deadline == .never })
             else { return nil }
             return "the fail-open fence of \(agent) for \(application) has closed without a move"
+        case .agentEnded(let agent): repeatableHooks.formUnion(startedHooks.filter { $0.value == agent }.keys)
         case .hookStarted(let request, let agent) where request.hook == SimulatedHooks.powerOff:
-            announcedHooks[request.application, default: 0] -= 1
+            startedHooks[request.key] = agent
+            if repeatableHooks.remove(request.key) == nil { announcedHooks[request.application, default: 0] -= 1 }
             guard announcedHooks[request.application, default: 0] >= 0 else {
                 return "\(agent) runs a fencing hook that no record announced"
             }

@@ -55,7 +55,8 @@ final class Customers {
         if known < history.count { lose(region, from: known) }
         history.append(world.scheduler.now)
         copies[region] = history.count
-        currentAsOf[region] = world.scheduler.now
+        // The former writer had everything until now, however long ago its last write was.
+        for current in [writer ?? region, region] { currentAsOf[current] = world.scheduler.now }
         writer = region
         lastWrite = world.scheduler.now
         acknowledged += 1
