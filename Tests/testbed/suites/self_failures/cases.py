@@ -58,9 +58,11 @@ class Case:
     def cause(self) -> str | None:
         """A regular expression for the cause that a page must name; None if no page is required."""
         first, *others = self.breakages
-        # Only controllers send pages.
-        has_no_sender: bool = first.part == "all-controllers" and first.fault not in ("mistyped", "blocked")
-        if others or has_no_sender or first.fault in TRANSIENT_FAULTS:
+        # Only controllers send pages, and one that has never reached its store does not know whom to page.
+        has_no_sender: bool = first.part == "all-controllers" and first.fault not in ("expired", "blocked")
+        # A controller that shuts down gracefully leaves grants for five minutes, and is missed only then.
+        is_announced: bool = (first.part, first.fault) == ("one-controller", "stopped")
+        if others or has_no_sender or is_announced or first.fault in TRANSIENT_FAULTS:
             return None
         if first.part in CONTROLLERS:
             return r"\b(controllers?|etcd|store)\b"
